@@ -332,8 +332,11 @@ export class LinkPair {
       this.#network.delivered += 1;
       const [from, to] = isOut ? [this.#from.host, this.#host] : [this.#host, this.#from.host];
       this.#network.arrived(from, to, parcel.number);
-      if (isOut) this.#acceptorEvents?.onData(bytes);
-      else this.#dialerEvents.onData(bytes);
+      // As with real sockets, the chunk is overwritten afterwards.
+      const chunk = Buffer.from(bytes);
+      if (isOut) this.#acceptorEvents?.onData(chunk);
+      else this.#dialerEvents.onData(chunk);
+      chunk.fill(0xff);
     });
   }
 

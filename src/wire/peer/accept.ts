@@ -1,6 +1,6 @@
 /** The accepting side of a peer connection: handshake as the acceptor, then incoming frames. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
-import { decodeFrame, FRAME_BYTES_MAX, FrameSplitter } from './frame.ts';
+import { decodeFrame, FRAME_BYTES_MAX } from './frame.ts';
 import {
   decodeHello,
   decodeRemembered,
@@ -16,7 +16,7 @@ import {
 } from './handshake.ts';
 import type { Lane } from './frame.ts';
 import type { HandshakeRefusal, Hello, PeerIdentity } from './handshake.ts';
-import { lengthPrefixed } from './length-prefix.ts';
+import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { LinkEvents, PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { PeerAddress, PeerHandler } from './peer-network.ts';

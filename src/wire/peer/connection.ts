@@ -1,7 +1,7 @@
 /**
  * An outgoing connection to a peer: handshake as the dialer, then outgoing frames. Reconnects with a back-off until it is closed.
  */
-import { encodeFrame, FrameSplitter } from './frame.ts';
+import { encodeFrame, encodeFrameStart } from './frame.ts';
 import type { Lane, PeerFrame } from './frame.ts';
 import {
   decodeHelloAnswer,
@@ -18,7 +18,7 @@ import {
 } from './handshake.ts';
 import type { PeerIdentity, AcknowledgedPosition } from './handshake.ts';
 import { MalformedBytesError } from '../../shared/bytes.ts';
-import { lengthPrefixed } from './length-prefix.ts';
+import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { PeerAddress, PeerHandler } from './peer-network.ts';
@@ -48,6 +48,9 @@ export const STALE_CONNECTION_AGE_MS = 5000;
 
 /** Bytes that may wait in this process for each lane; a frame that does not fit is dropped, as on a real network. */
 export const QUEUE_BYTES_MAX: Record<Lane, number> = { control: 1024 * 1024, bulk: 96 * 1024 * 1024 };
+
+/** Longer messages of the protocol are not copied into their frame. */
+const COPIED_BYTES_MAX = 16 * 1024;
 
 /** Events of an outgoing connection. */
 interface DialEvents {
@@ -92,7 +95,12 @@ export class PeerConnection {
     const link = this.#link;
     if (this.#state !== 'open' || !link || link.isDestroyed) return false;
     if (link.waitingBytes > QUEUE_BYTES_MAX[this.#lane]) return false;
-    link.write(encodeFrame(frame, this.#events.identity().featureLevel, this.#options.clock.wallMs()));
+    const { featureLevel } = this.#events.identity();
+    const sentAtMs = this.#options.clock.wallMs();
+    if (frame.type === 'protocol' && frame.bytes.length > COPIED_BYTES_MAX) {
+      link.write(encodeFrameStart(frame, featureLevel, sentAtMs));
+      link.write(frame.bytes);
+    } else link.write(encodeFrame(frame, featureLevel, sentAtMs));
     return true;
   }
 

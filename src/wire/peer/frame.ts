@@ -191,6 +191,17 @@ export function encodeFrame(frame: PeerFrame, featureLevel: number, sentAtMs: nu
   return writer.view();
 }
 
+/** What `encodeFrame` would put before the bytes of this frame, so that a long message can be sent without a copy. */
+export function encodeFrameStart(
+  frame: PeerFrame & { readonly type: 'protocol' },
+  featureLevel: number,
+  sentAtMs: number,
+): Buffer {
+  const start = encodeFrame({ ...frame, bytes: frame.bytes.subarray(0, 0) }, featureLevel, sentAtMs);
+  start.writeUInt32LE(start.length - 4 + frame.bytes.length, 0);
+  return start;
+}
+
 function payloadEstimate(frame: PeerFrame): number {
   return 'bytes' in frame ? frame.bytes.length + 40 : 64;
 }
@@ -337,58 +348,4 @@ function readSnapshotOffer(reader: ByteReader): SnapshotOffer {
   const [transfer, term] = [reader.uint53(), reader.uint53()];
   const position = { term: reader.uint53(), index: reader.uint53() };
   return { type: 'snapshot-offer', transfer, term, position, totalBytes: reader.uint53(), checksum: reader.uint32() };
-}
-
-/** Splits a byte stream into length-prefixed units of limited size, copying each byte at most once. */
-export class FrameSplitter {
-  readonly #bytesMax: number;
-  #chunks: Buffer[] = [];
-  #buffered = 0;
-
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
-  }
-
-  push(chunk: Buffer): void {
-    this.#chunks.push(chunk);
-    this.#buffered += chunk.length;
-  }
-
-  /** The next unit without its length; null until it is complete. @throws MalformedBytesError if it exceeds the limit. */
-  next(): Buffer | null {
-    if (this.#buffered < 4) return null;
-    const head = this.#gather(4);
-    const length = head.readUInt32LE(0);
-    if (length > this.#bytesMax)
-      throw new MalformedBytesError(`a frame of ${length} bytes exceeds the limit of ${this.#bytesMax}`);
-    if (this.#buffered < 4 + length) return null;
-    const unit = this.#gather(4 + length);
-    const rest = unit.subarray(4 + length);
-    this.#chunks = rest.length > 0 ? [rest, ...this.#chunks.slice(1)] : this.#chunks.slice(1);
-    this.#buffered -= 4 + length;
-    return unit.subarray(4, 4 + length);
-  }
-
-  /** Returns and removes the bytes after the last complete unit. */
-  rest(): Buffer {
-    const rest = Buffer.concat(this.#chunks);
-    this.#chunks = [];
-    this.#buffered = 0;
-    return rest;
-  }
-
-  /** Makes the first chunk at least `count` bytes long and returns it. */
-  #gather(count: number): Buffer {
-    let first = this.#chunks[0] ?? Buffer.alloc(0);
-    if (first.length >= count) return first;
-    let taken = 0;
-    let total = 0;
-    while (total < count) {
-      total += this.#chunks[taken]?.length ?? 0;
-      taken += 1;
-    }
-    first = Buffer.concat(this.#chunks.slice(0, taken), total);
-    this.#chunks = [first, ...this.#chunks.slice(taken)];
-    return first;
-  }
 }

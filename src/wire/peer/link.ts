@@ -4,7 +4,7 @@
  */
 
 export interface PeerLink {
-  /** Bytes written after the end are silently lost. */
+  /** The link may free the memory of `bytes` once they are sent. Bytes written after the end are silently lost. */
   write(bytes: Uint8Array): void;
   /** Writes these bytes, then closes the connection. */
   end(bytes: Uint8Array): void;
@@ -25,6 +25,7 @@ export interface PeerLink {
 export interface LinkEvents {
   /** Only on the side that opened the connection. */
   onConnected(): void;
+  /** The chunk is overwritten after this call. */
   onData(chunk: Buffer): void;
   /**
    * Called once, whichever side closed the connection. `refused`: the remote machine rejected it; a timeout is not a rejection.

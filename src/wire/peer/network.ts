@@ -41,7 +41,7 @@ export class MemberNetwork implements PeerNetwork {
   readonly #authenticated = new Set<PeerLink>();
   /** The newest connection of each member and lane. */
   readonly #latestInbound = new Map<string, PeerLink>();
-  readonly #outbound = new Map<string, PeerConnection>();
+  readonly #outbound: Record<Lane, Map<MemberId, PeerConnection>> = { control: new Map(), bulk: new Map() };
   readonly #levels = new Map<MemberId, { readonly min: number; readonly max: number }>();
   #closed = false;
 
@@ -62,14 +62,13 @@ export class MemberNetwork implements PeerNetwork {
   }
 
   #connection(to: PeerAddress, lane: Lane): PeerConnection {
-    const key = laneKey(to.id, lane);
-    const known = this.#outbound.get(key);
+    const known = this.#outbound[lane].get(to.id);
     if (known) return known;
     const connection = new PeerConnection(to, lane, this.#options, this.#events, {
       opened: (identity) => this.#recordLevels(identity),
       refused: () => this.#reportIfGone(to.id),
     });
-    this.#outbound.set(key, connection);
+    this.#outbound[lane].set(to.id, connection);
     return connection;
   }
 
@@ -80,17 +79,18 @@ export class MemberNetwork implements PeerNetwork {
   setPeers(members: readonly PeerAddress[]): void {
     if (this.#closed) return;
     const ids = new Set(members.map((member) => member.id));
-    for (const [key, connection] of this.#outbound) {
-      if (ids.has(connection.peer.id)) continue;
-      connection.close();
-      this.#outbound.delete(key);
-    }
+    for (const lane of LANES)
+      for (const [id, connection] of this.#outbound[lane]) {
+        if (ids.has(id)) continue;
+        connection.close();
+        this.#outbound[lane].delete(id);
+      }
     for (const member of members) for (const lane of LANES) this.#connection(member, lane);
   }
 
   async close(): Promise<void> {
     this.#closed = true;
-    for (const connection of this.#outbound.values()) connection.close();
+    for (const lane of LANES) for (const connection of this.#outbound[lane].values()) connection.close();
     for (const link of [...this.#unauthenticated, ...this.#authenticated]) link.destroy();
     await this.#options.transport.close();
   }
@@ -100,7 +100,7 @@ export class MemberNetwork implements PeerNetwork {
   }
 
   #renew(id: MemberId): void {
-    for (const connection of this.#outbound.values()) if (connection.peer.id === id) connection.reconnectIfStale();
+    for (const lane of LANES) this.#outbound[lane].get(id)?.reconnectIfStale();
   }
 
   /**
@@ -109,7 +109,7 @@ export class MemberNetwork implements PeerNetwork {
    */
   #reportIfGone(id: MemberId): void {
     if (LANES.some((lane) => this.#latestInbound.has(laneKey(id, lane)))) return;
-    if (LANES.some((lane) => this.#outbound.get(laneKey(id, lane))?.isRefused === true)) this.#events.onExited(id);
+    if (LANES.some((lane) => this.#outbound[lane].get(id)?.isRefused === true)) this.#events.onExited(id);
   }
 
   /**

@@ -14,7 +14,10 @@ export interface PeerAddress {
  * each has sent the other its record of the other's acknowledgements (rule S12).
  */
 export interface PeerNetwork {
-  /** False if the frame was dropped immediately: not connected yet, or the lane's queue is full. */
+  /**
+   * False if the frame was dropped immediately: not connected yet, or the lane's queue is full. The bytes of a `protocol` frame
+   * belong to the network afterwards.
+   */
   send(to: PeerAddress, lane: Lane, frame: PeerFrame): boolean;
   /** Feature levels that a connected member supports (rule S16); null if unknown. */
   supportedLevels(id: MemberId): { readonly min: number; readonly max: number } | null;
@@ -30,6 +33,7 @@ export interface PeerHandler {
   remembered(id: MemberId): AcknowledgedPosition | null;
   /** What another member remembers about this member's acknowledgements; called before its first frame. */
   onAcknowledgedPosition(from: PeerAddress, remembered: AcknowledgedPosition | null): void;
+  /** The bytes of the frame are overwritten after this call. */
   onFrame(from: PeerAddress, frame: PeerFrame, sentAtMs: number): void;
   onUnreachable(id: MemberId): void;
   /**

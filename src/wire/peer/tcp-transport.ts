@@ -2,6 +2,8 @@
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { freeMemory, hasOwnMemory } from '../../shared/free-memory.ts';
+import { readBorrowed } from '../../system/socket-input.ts';
 import type { MemberTls } from '../../tls/member-tls.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 
@@ -58,7 +60,9 @@ class TcpLink implements PeerLink {
         socket.uncork();
       });
     }
-    socket.write(bytes);
+    // Long buffers would otherwise cause frequent garbage collections of the whole heap.
+    if (hasOwnMemory(bytes)) socket.write(bytes, () => freeMemory(bytes));
+    else socket.write(bytes);
   }
 
   end(bytes: Uint8Array): void {
@@ -72,7 +76,7 @@ class TcpLink implements PeerLink {
   attach(events: LinkEvents): void {
     const socket = this.#socket;
     socket.on(socket instanceof TLSSocket ? 'secureConnect' : 'connect', () => events.onConnected());
-    socket.on('data', (chunk: Buffer) => events.onData(chunk));
+    readBorrowed(socket, (chunk) => events.onData(chunk));
     // 'close' always follows; names that do not resolve yet are normal while pods start.
     let refused = false;
     socket.on('error', (error: NodeJS.ErrnoException) => {

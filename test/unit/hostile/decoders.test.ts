@@ -18,7 +18,8 @@ import type { ForwardedAnswer } from '../../../src/node/writes/forwarding.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../../src/shared/bytes.ts';
 import { FIRST_GENERATION } from '../../../src/shared/ids.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
-import { decodeFrame, encodeFrame, FrameSplitter } from '../../../src/wire/peer/frame.ts';
+import { decodeFrame, encodeFrame } from '../../../src/wire/peer/frame.ts';
+import { FrameSplitter } from '../../../src/wire/peer/length-prefix.ts';
 import type { PeerFrame } from '../../../src/wire/peer/frame.ts';
 import {
   decodeHello,

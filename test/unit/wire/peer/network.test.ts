@@ -139,7 +139,7 @@ describe('the network between members', () => {
     await listen(b);
     await sendUntilTaken(a, b, protocol('first'), 'bulk');
     const big = Buffer.alloc(3 * 1024 * 1024, 7);
-    a.network?.send({ id: b.self.id, name: b.self.name }, 'bulk', { type: 'protocol', since: 0, bytes: big });
+    a.network?.send({ id: b.self.id, name: b.self.name }, 'bulk', { type: 'protocol', since: 0, bytes: Buffer.from(big) });
     a.network?.send({ id: b.self.id, name: b.self.name }, 'bulk', { type: 'membership-query' });
     await eventually('all frames arrived', () => b.frames.length === 3);
     expect(b.frames.map(({ frame }) => frame.type)).toEqual(['protocol', 'protocol', 'membership-query']);
