@@ -7,6 +7,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { keepBytes, readBorrowed } from '../../system/socket-input.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -56,6 +57,7 @@ export class ClientServer {
   readonly #connections = new Set<Connection>();
   readonly #unauthenticated: UnauthenticatedClients;
   #cancelCheck: () => void = () => undefined;
+  #unflushed: Connection[] = [];
   #rejected = 0;
   #closing = false;
   #whenEmpty: (() => void) | null = null;
@@ -139,6 +141,16 @@ export class ClientServer {
     }
   }
 
+  /** One task flushes all connections, because creating a task costs about as much as encoding a reply. */
+  #flushSoon(connection: Connection): void {
+    if (this.#unflushed.push(connection) > 1) return;
+    queueMicrotask(() => {
+      const unflushed = this.#unflushed;
+      this.#unflushed = [];
+      for (const each of unflushed) each.flush();
+    });
+  }
+
   #checkEmpty(): void {
     if (this.#connections.size === 0) this.#whenEmpty?.();
   }
@@ -156,6 +168,7 @@ export class ClientServer {
       const environment = { ...this.#environment, service: this.#options.connect() };
       const connection = new Connection(socket, address, environment, this.#options.clock, {
         authenticated: () => this.#unauthenticated.left(connection),
+        ready: () => this.#flushSoon(connection),
         closed: () => {
           this.#unauthenticated.left(connection);
           this.#connections.delete(connection);
@@ -197,6 +210,8 @@ function closeGracefully(socket: Socket, clock: Clock): void {
 interface ConnectionEvents {
   /** Called when the client authenticates for the first time. */
   authenticated(): void;
+  /** There is something to flush. */
+  ready(): void;
   closed(): void;
   disconnected(reason: DisconnectReason): void;
 }
@@ -210,6 +225,7 @@ class Connection implements UnauthenticatedClient {
   readonly #session: ClientSession;
   readonly #clock: Clock;
   #ended = false;
+  #isReading = true;
   #isAuthenticated: boolean;
 
   constructor(socket: Socket, address: string, environment: SessionEnvironment, clock: Clock, events: ConnectionEvents) {
@@ -223,7 +239,7 @@ class Connection implements UnauthenticatedClient {
     const client = registry.open(address, localAddress, environment.passwords() === null);
     this.#isAuthenticated = client.authenticated;
     this.#session = new ClientSession(client, environment, {
-      ready: () => queueMicrotask(() => this.#flush()),
+      ready: () => events.ready(),
       unreadBytes: () => this.#output.unreadBytes,
       disconnect: (reason) => {
         if (reason === 'slow-reader') registry.slowReadersDisconnected += 1;
@@ -231,8 +247,9 @@ class Connection implements UnauthenticatedClient {
         socket.destroy();
       },
     });
-    socket.on('data', (bytes) => {
-      this.#session.receive(bytes);
+    readBorrowed(socket, (bytes) => {
+      // Commands keep views of their input until they are answered.
+      this.#session.receive(keepBytes(bytes));
       this.#updateFlowControl();
     });
     socket.on('drain', () => this.#resume());
@@ -272,7 +289,7 @@ class Connection implements UnauthenticatedClient {
   }
 
   /** Sends all replies since the last flush in one write. */
-  #flush(): void {
+  flush(): void {
     if (this.#socket.destroyed || this.#ended) return;
     const output = this.#session.takeOutput();
     if (output.length > 0) this.#output.send(output);
@@ -290,7 +307,9 @@ class Connection implements UnauthenticatedClient {
     }
     if (this.#ended) return;
     const { wantsInput } = this.#session;
-    if (!wantsInput && !this.#socket.isPaused()) this.#socket.pause();
-    else if (wantsInput && this.#socket.isPaused()) this.#socket.resume();
+    if (wantsInput === this.#isReading) return;
+    this.#isReading = wantsInput;
+    if (wantsInput) this.#socket.resume();
+    else this.#socket.pause();
   }
 }

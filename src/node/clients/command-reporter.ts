@@ -7,6 +7,13 @@ import { isAdministrative } from './local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
 import { summaryOf } from './slow-log.ts';
 
+export interface StartedCommand {
+  /** With its subcommand, once that is known. */
+  readonly name: string;
+  readonly words: CommandArguments;
+  readonly arrivedAtMs: number;
+}
+
 export class CommandReporter {
   readonly #client: ClientState;
   readonly #registry: ClientRegistry;
@@ -45,14 +52,14 @@ export class CommandReporter {
     this.#registry.commands.rejected(name, reply);
   }
 
-  /** Returns a function that reports the current command later. */
-  later(): (reply: Reply, isRefused: boolean) => void {
-    const { lastCommand, lastCommandAtMs } = this.#client;
-    const words = this.#words;
-    return (reply, isRefused) => {
-      if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
-      else this.#report(lastCommand, words, reply, this.#registry.nowMs() - lastCommandAtMs);
-    };
+  /** The current command, for `ended`. */
+  get current(): StartedCommand {
+    return { name: this.#client.lastCommand, words: this.#words, arrivedAtMs: this.#client.lastCommandAtMs };
+  }
+
+  ended({ name, words, arrivedAtMs }: StartedCommand, reply: Reply, isRefused: boolean): void {
+    if (isRefused) this.#registry.commands.rejected(name, reply);
+    else this.#report(name, words, reply, this.#registry.nowMs() - arrivedAtMs);
   }
 
   #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number): void {

@@ -13,18 +13,18 @@ type Protocol = RespVersion | null;
 export interface ReplySlot {
   reply: Reply | null;
   readonly protocol: Protocol;
+  next: ReplySlot | null;
 }
-
-const COMPACT_AT = 1024;
 
 export class ReplyQueue {
   readonly #encoder = new ReplyEncoder();
-  #slots: ReplySlot[] = [];
-  #head = 0;
+  /** The commands whose reply is not encoded yet, as a linked list. */
+  #first: ReplySlot | null = null;
+  #last: ReplySlot | null = null;
 
-  /** Number of commands whose reply is not encoded yet. */
-  get waiting(): number {
-    return this.#slots.length - this.#head;
+  /** Whether a command has no reply yet. */
+  get isWaiting(): boolean {
+    return this.#first !== null;
   }
 
   get encodedBytes(): number {
@@ -33,33 +33,27 @@ export class ReplyQueue {
 
   /** Reserves the next place in the order; `fill` fills it. */
   reserve(protocol: Protocol): ReplySlot {
-    const slot: ReplySlot = { reply: null, protocol };
-    this.#slots.push(slot);
+    const slot: ReplySlot = { reply: null, protocol, next: null };
+    if (this.#last) this.#last.next = slot;
+    else this.#first = slot;
+    this.#last = slot;
     return slot;
   }
 
   append(reply: Reply, protocol: Protocol): void {
-    if (this.waiting === 0) this.#encode(reply, protocol);
-    else this.#slots.push({ reply, protocol });
+    if (this.isWaiting) this.reserve(protocol).reply = reply;
+    else this.#encode(reply, protocol);
   }
 
   fill(slot: ReplySlot, reply: Reply): void {
     slot.reply = reply;
-    for (;;) {
-      const first = this.#slots[this.#head];
-      if (first === undefined || first.reply === null) break;
+    for (let first = this.#first; first?.reply; first = this.#first) {
       this.#encode(first.reply, first.protocol);
-      // It may hold on to a long value, and its slot stays until the queue is empty.
-      first.reply = null;
-      this.#head += 1;
+      this.#first = first.next;
+      // The slot may stay in memory, and must not keep a long value or later slots there.
+      first.reply = first.next = null;
     }
-    if (this.#head === this.#slots.length) {
-      this.#slots = [];
-      this.#head = 0;
-    } else if (this.#head >= COMPACT_AT && this.#head * 2 >= this.#slots.length) {
-      this.#slots = this.#slots.slice(this.#head);
-      this.#head = 0;
-    }
+    if (this.#first === null) this.#last = null;
   }
 
   /** Sends a message to a subscriber now. It doesn't wait for the replies of earlier commands. */

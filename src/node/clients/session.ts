@@ -109,7 +109,7 @@ export class ClientSession {
 
   /** True if all replies were taken and no more will follow: the connection can be closed. */
   get isOver(): boolean {
-    return this.#ending && this.#replies.waiting === 0 && this.#replies.encodedBytes === 0;
+    return this.#ending && !this.#replies.isWaiting && this.#replies.encodedBytes === 0;
   }
 
   receive(bytes: Buffer): void {
@@ -310,15 +310,22 @@ export class ClientSession {
     else if (prepared.type === 'invalid') this.#executeInvalid(words, prepared.reply);
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
-    else {
-      // While a command is blocked, no later one may start.
-      const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
-      const [bytes, copiedBytes] = [commandBytes(words), copiedBytesMax(readKeyCount(prepared))];
-      const mustWait = this.#environment.registry.unread.mustWait(copiedBytes);
-      const command = keepCommand(prepared, mustWait);
-      this.#reporter.prepared(prepared, mustWait);
-      this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
-    }
+    else this.#submitInOrder(prepared, commandBytes(words));
+  }
+
+  #submitInOrder(prepared: Command, bytes: number): void {
+    // While a command is blocked, no later one may start.
+    const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
+    const copiedBytes = copiedBytesMax(readKeyCount(prepared));
+    const mustWait = this.#environment.registry.unread.mustWait(copiedBytes);
+    this.#reporter.prepared(prepared, mustWait);
+    // Most commands start at once, which needs no closures.
+    if (!mustWait && this.#window.admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
+    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
+  }
+
+  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
+    this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
   }
 
   /** As in Redis, EXEC reports errors other than a wrong number of arguments for that command alone. */
@@ -347,7 +354,7 @@ export class ClientSession {
   ): (outcome: Outcome) => void {
     const slot = this.#replies.reserve(this.#protocol);
     const { registry } = this.#environment;
-    const report = this.#reporter.later();
+    const started = this.#reporter.current;
     this.#window.begun(phase, bytes);
     registry.unread.reserve(copiedBytes);
     const write = isWrite ? this.#waits.beginWrite() : 0;
@@ -356,7 +363,7 @@ export class ClientSession {
       registry.unread.release(copiedBytes);
       if (write > 0) this.#waits.endWrite(write, outcome);
       const answered = reply(outcome);
-      report(answered, outcome.type === 'refused');
+      this.#reporter.ended(started, answered, outcome.type === 'refused');
       if (this.#disconnected) return;
       // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
       if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) {

@@ -12,6 +12,8 @@ export class SocketOutput {
   readonly #long: Buffer[] = [];
   /** Bytes that have not been passed to the socket yet. */
   #waitingBytes = 0;
+  /** Nothing was sent since `unreadBytes` was 0. Each command asks several times, and the socket's state is rarely in the CPU cache. */
+  #isEmpty = true;
   readonly #onSent: () => void;
   #finish: () => void = () => undefined;
 
@@ -22,10 +24,14 @@ export class SocketOutput {
   }
 
   get unreadBytes(): number {
-    return this.#waitingBytes + this.#socket.writableLength;
+    if (this.#isEmpty) return 0;
+    const bytes = this.#waitingBytes + this.#socket.writableLength;
+    this.#isEmpty = bytes === 0;
+    return bytes;
   }
 
   send(output: Buffer): void {
+    this.#isEmpty = false;
     if (this.#waitingBytes === 0 && output.length <= PART_BYTES) {
       this.#socket.write(output);
       return;

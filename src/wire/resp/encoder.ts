@@ -66,6 +66,7 @@ export class ReplyEncoder {
 
   /** Returns everything written so far, and starts with a new buffer. */
   take(): Buffer {
+    if (this.#length === 0) return EMPTY;
     const taken = this.#buffer.subarray(0, this.#length);
     this.#buffer = EMPTY;
     this.#expectedBytes = Math.min(this.#length + NUMBER_BYTES_MAX, EXPECTED_BYTES_MAX);
