@@ -24,8 +24,9 @@ export class ByteWriter {
   #buffer: Buffer;
   #length = 0;
 
-  constructor(initialCapacity = 256) {
-    this.#buffer = Buffer.allocUnsafe(initialCapacity);
+  /** @param initial a capacity in bytes, or a buffer to overwrite from its start */
+  constructor(initial: number | Buffer = 256) {
+    this.#buffer = typeof initial === 'number' ? Buffer.allocUnsafe(initial) : initial;
   }
 
   get length(): number {
@@ -86,6 +87,18 @@ export class ByteWriter {
   raw(value: Uint8Array): this {
     const at = this.#reserve(value.length);
     this.#buffer.set(value, at);
+    return this;
+  }
+
+  zeros(count: number): this {
+    for (let at = this.#reserve(count); at < this.#length; at += 1) this.#buffer[at] = 0;
+    return this;
+  }
+
+  /** The bytes that pairs of hex digits stand for, without a length. */
+  hex(digits: string): this {
+    const at = this.#reserve(digits.length / 2);
+    this.#buffer.write(digits, at, 'hex');
     return this;
   }
 

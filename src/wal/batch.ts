@@ -10,7 +10,7 @@ import { crc32 } from 'node:zlib';
 import { readConfiguration, writeConfiguration } from '../consensus/configuration.ts';
 import type { Entry, EntryKind, HardState, LogBase } from '../consensus/core.ts';
 import { assertNever, present } from '../shared/assert.ts';
-import { ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
+import { asBuffer, ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
 import { parseMemberId } from '../shared/ids.ts';
 import type { MemberId } from '../shared/ids.ts';
 import type { PeerRecord } from './types.ts';
@@ -22,6 +22,8 @@ export const BATCH_ALIGNMENT = 8;
 const MARKER = Buffer.from('QRTB', 'latin1');
 /** Larger payloads are written from their own buffer, without a copy. */
 const COPY_BYTES_MAX = 4096;
+/** Enough for a batch with one short command. */
+const FIRST_CHUNK_BYTES = 1024;
 const ID_BYTES = 8;
 const KINDS: readonly EntryKind[] = ['noop', 'command', 'configuration'];
 
@@ -73,20 +75,28 @@ export function recordEntries(entries: readonly Entry[]): LogRecord[] {
 }
 
 export function encodeBatch(salt: Buffer, header: BatchHeader, records: readonly LogRecord[]): EncodedBatch {
+  // The header is written last, into the start of the first chunk. So a small batch is a single buffer.
   const body = new BodyWriter();
+  body.small.zeros(BATCH_HEADER_BYTES);
   for (const record of records) writeRecord(body, record);
+  const bodyLength = body.length - BATCH_HEADER_BYTES;
+  const padding = alignUp(bodyLength) - bodyLength;
+  body.small.zeros(padding);
   const chunks = body.finish();
-  const bodyLength = chunks.reduce((total, chunk) => total + chunk.length, 0);
-  const bodyChecksum = chunks.reduce((checksum, chunk) => crc32(chunk, checksum), crc32(salt));
-  const writer = new ByteWriter(BATCH_HEADER_BYTES);
-  writer.raw(MARKER).uint32(0).uint32(bodyChecksum).uint32(bodyLength);
-  writer.uint53(header.sequence).uint53(header.syncedThrough).uint53(header.hardState.term);
+  const saltChecksum = crc32(salt);
+  let bodyChecksum = saltChecksum;
+  chunks.forEach((chunk, at) => {
+    const part = chunk.subarray(at === 0 ? BATCH_HEADER_BYTES : 0, chunk.length - (at === chunks.length - 1 ? padding : 0));
+    // Node.js resets the checksum for some empty buffers.
+    if (part.length > 0) bodyChecksum = crc32(part, bodyChecksum);
+  });
+  const start = asBuffer(present(chunks[0], 'a batch has a header'));
+  const fields = new ByteWriter(start).raw(MARKER).uint32(0).uint32(bodyChecksum).uint32(bodyLength);
+  fields.uint53(header.sequence).uint53(header.syncedThrough).uint53(header.hardState.term);
   const { vote } = header.hardState;
-  writer.raw(vote === null ? Buffer.alloc(ID_BYTES) : Buffer.from(vote, 'hex'));
-  writer.boolean(vote !== null).raw(Buffer.alloc(BATCH_HEADER_BYTES - writer.length));
-  writer.patchUint32(4, crc32(writer.view().subarray(8), crc32(salt)));
-  const padding = Buffer.alloc(alignUp(bodyLength) - bodyLength);
-  return { chunks: [writer.toBuffer(), ...chunks, padding], bytes: BATCH_HEADER_BYTES + bodyLength + padding.length };
+  if (vote !== null) fields.hex(vote).boolean(true);
+  fields.patchUint32(4, crc32(start.subarray(8, BATCH_HEADER_BYTES), saltChecksum));
+  return { chunks, bytes: BATCH_HEADER_BYTES + bodyLength + padding };
 }
 
 /** Never throws, even on arbitrary bytes. */
@@ -138,7 +148,11 @@ function readId(reader: ByteReader): MemberId {
 /** Collects small values in one buffer; large payloads are passed on without a copy. */
 class BodyWriter {
   readonly #chunks: Uint8Array[] = [];
-  #writer = new ByteWriter();
+  #writer = new ByteWriter(FIRST_CHUNK_BYTES);
+
+  get length(): number {
+    return this.#chunks.reduce((total, chunk) => total + chunk.length, this.#writer.length);
+  }
 
   get small(): ByteWriter {
     return this.#writer;
@@ -178,7 +192,7 @@ function writeRecord(body: BodyWriter, record: LogRecord): void {
     case 'memory':
       body.small.uint8(RECORD_MEMORY).uint32(record.peers.length);
       for (const { id, term, position } of record.peers) {
-        body.small.raw(Buffer.from(id, 'hex')).uint53(term).uint53(position.term).uint53(position.index);
+        body.small.hex(id).uint53(term).uint53(position.term).uint53(position.index);
       }
       return;
     default:

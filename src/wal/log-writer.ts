@@ -70,6 +70,7 @@ export class LogWriter implements WriteAheadLog {
   #lastBatch: number;
   #lastContent: number;
   #storedSyncedThrough: number;
+  #writtenAtMs = 0;
   #waiting: Waiting[] = [];
   #pendingBytes = 0;
   #running: Promise<void> | null = null;
@@ -153,7 +154,6 @@ export class LogWriter implements WriteAheadLog {
   }
 
   #wake(): void {
-    this.#stopIdleTimer();
     if (!this.#failure) this.#running ??= this.#run(() => this.#writeWaiting());
   }
 
@@ -195,12 +195,19 @@ export class LogWriter implements WriteAheadLog {
     this.#parts.failed(error);
   }
 
+  /** A timer that is running stays, and starts again if it ends too early. A new timer for each batch would be expensive. */
   #startIdleTimer(): void {
-    if (this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;
-    this.#cancelIdle = this.#parts.clock.schedule(IDLE_SYNC_MS, () => {
+    if (this.#cancelIdle || this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;
+    this.#cancelIdle = this.#parts.clock.schedule(this.#msUntilIdle, () => {
       this.#cancelIdle = null;
-      this.#running ??= this.#run(() => this.#writeBatch([]));
+      if (this.#running) return;
+      if (this.#msUntilIdle > 0) this.#startIdleTimer();
+      else if (this.#storedSyncedThrough < this.#lastContent) this.#running = this.#run(() => this.#writeBatch([]));
     });
+  }
+
+  get #msUntilIdle(): number {
+    return Math.floor(this.#writtenAtMs + IDLE_SYNC_MS - this.#parts.clock.monotonicMs());
   }
 
   #stopIdleTimer(): void {
@@ -228,15 +235,18 @@ export class LogWriter implements WriteAheadLog {
     for (const { memory } of batch) rememberPeers(this.#memory, memory);
     for (const persist of persists) this.#writtenIndex = endAfter(this.#writtenIndex, persist, this.#isGapless);
     const header = { sequence: this.#lastBatch + 1, syncedThrough: this.#lastBatch, hardState: this.#hardState };
-    const records = persists.flatMap(recordsOf);
+    const records: LogRecord[] = [];
+    for (const persist of persists) records.push(...recordsOf(persist));
     if (newest?.commitIndex !== undefined) records.push({ type: 'committed', through: newest.commitIndex });
     const startedMs = this.#parts.clock.monotonicMs();
     const startsNewLog = newest !== undefined && persists[0]?.base !== null;
-    const changed = batch.flatMap(({ memory }) => memory);
+    const changed: PeerRecord[] = [];
+    for (const { memory } of batch) changed.push(...memory);
     const inPlace =
       !startsNewLog && this.#activeLevel === this.#featureLevel && (await this.#writeInPlace(header, records, changed));
     if (!inPlace) await this.#writeToNewSegment(header, records, originIndex);
-    this.syncs.add(this.#parts.clock.monotonicMs() - startedMs);
+    this.#writtenAtMs = this.#parts.clock.monotonicMs();
+    this.syncs.add(this.#writtenAtMs - startedMs);
     // A compaction may have failed in the meantime. After `failed`, nothing is acknowledged.
     if (this.#failure) return;
     this.#lastBatch = header.sequence;

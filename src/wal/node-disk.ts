@@ -148,35 +148,30 @@ class NodeDiskFile implements DiskFile {
     });
   }
 
-  async write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
-    await diskCall(`write ${this.#path}`, () => this.#write(this.#handle, offset, chunks));
+  write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    return this.#write(this.#handle, offset, chunks);
   }
 
   async writeDurably(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
     // One call in the thread pool instead of two.
     const durable = await (this.#durable ??= openSynced(this.#handle));
-    await diskCall(`write ${this.#path}`, () => this.#write(durable ?? this.#handle, offset, chunks));
+    await this.#write(durable ?? this.#handle, offset, chunks);
     if (!durable) await this.datasync();
   }
 
-  async #write(handle: FileHandle, offset: number, chunks: readonly Uint8Array[]): Promise<void> {
-    let at = offset;
-    for (let first = 0; first < chunks.length; first += BUFFERS_PER_WRITE_MAX) {
-      at += await this.#writeAll(handle, at, chunks.slice(first, first + BUFFERS_PER_WRITE_MAX));
-    }
-  }
-
   /** The kernel may write less than requested, so continue until everything is written. */
-  async #writeAll(handle: FileHandle, offset: number, chunks: readonly Uint8Array[]): Promise<number> {
-    let rest = chunks.filter((chunk) => chunk.length > 0);
-    let written = 0;
-    while (rest.length > 0) {
-      const { bytesWritten } = await handle.writev(rest, offset + written);
-      if (bytesWritten === 0) throw new DiskError('EIO', `write ${this.#path}: the kernel wrote 0 bytes`);
-      written += bytesWritten;
-      rest = withoutFirst(rest, bytesWritten);
+  async #write(handle: FileHandle, offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    try {
+      let rest = chunks.filter((chunk) => chunk.length > 0);
+      for (let at = offset; rest.length > 0;) {
+        const { bytesWritten } = await handle.writev(rest.slice(0, BUFFERS_PER_WRITE_MAX), at);
+        if (bytesWritten === 0) throw new DiskError('EIO', `write ${this.#path}: the kernel wrote 0 bytes`);
+        at += bytesWritten;
+        rest = withoutFirst(rest, bytesWritten);
+      }
+    } catch (error) {
+      throw diskErrorOf(`write ${this.#path}`, error);
     }
-    return written;
   }
 
   async datasync(): Promise<void> {
@@ -223,9 +218,11 @@ async function diskCall<Value>(what: string, call: () => Promise<Value>): Promis
   try {
     return await call();
   } catch (error) {
-    if (error instanceof DiskError) throw error;
-    throw new DiskError(errnoOf(error) ?? 'UNKNOWN', `${what}: ${errorMessage(error)}`, {
-      cause: error,
-    });
+    throw diskErrorOf(what, error);
   }
+}
+
+function diskErrorOf(what: string, error: unknown): DiskError {
+  if (error instanceof DiskError) return error;
+  return new DiskError(errnoOf(error) ?? 'UNKNOWN', `${what}: ${errorMessage(error)}`, { cause: error });
 }

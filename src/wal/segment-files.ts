@@ -12,7 +12,11 @@ import { pathIn, publish, TEMPORARY_SUFFIX } from './durable-file.ts';
 import { encodeSegmentHeader, SALT_BYTES, SEGMENT_HEADER_BYTES, segmentName } from './segment.ts';
 import type { SegmentOwner } from './segment.ts';
 
-const ZEROS = Buffer.alloc(1024 * 1024);
+/**
+ * Linux caches a file in units as large as the writes that filled them, and visits all blocks of a unit whenever one is synced.
+ * So larger writes make every later sync more expensive, while smaller ones need too many turns of a busy event loop.
+ */
+const ZEROS = Buffer.alloc(256 * 1024);
 
 export interface SegmentPlan {
   readonly sequence: number;
