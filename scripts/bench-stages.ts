@@ -10,7 +10,7 @@ import type { Command } from '../src/keyspace/command.ts';
 import { StateMachine } from '../src/keyspace/state-machine.ts';
 import { present } from '../src/shared/assert.ts';
 import { encodeBatch as encodeLogBatch, recordEntries } from '../src/wal/batch.ts';
-import { decodeFrame, encodeFrame } from '../src/wire/peer/frame.ts';
+import { decodeFrame, encodeFrameStart } from '../src/wire/peer/frame.ts';
 import { ReplyEncoder } from '../src/wire/resp/encoder.ts';
 import { RespParser } from '../src/wire/resp/parser.ts';
 
@@ -63,13 +63,15 @@ for (let index = 1; index <= ROUNDS; index += 1) {
   const input = requests(index);
   const words = stage('Leader: parse the requests', () => parse(parser, input));
   const operations = stage('Leader: check the commands, hash the keys', () => words.map(prepare));
-  const payload = stage('Leader: encode the entry', () => encodeBatch({ timeMs: index, operations }));
+  const batch = { timeMs: index, dataBytesMax: Number.MAX_SAFE_INTEGER, operations };
+  const payload = stage('Leader: encode the entry', () => encodeBatch(batch));
   const entry: Entry = { index, term: 1, kind: 'command', payload };
   const previous = { term: 1, index: index - 1 };
-  const frame = stage('Leader: encode the message to a follower', () => {
+  const parts = stage('Leader: encode the message to a follower', () => {
     const bytes = encodeRaftMessage({ type: 'append-request', term: 1, previous, commit: index - 1, entries: [entry] });
-    return encodeFrame({ type: 'protocol', since: 0, bytes }, 1, 0);
+    return [encodeFrameStart({ type: 'protocol', since: 0, bytes }, 1, 0), bytes];
   });
+  const frame = Buffer.concat(parts);
   const received = stage('Follower: decode it', () => {
     const message = decodeFrame(frame.subarray(4)).frame;
     const decoded = message.type === 'protocol' ? decodeRaftMessage(message.bytes) : null;
@@ -79,7 +81,7 @@ for (let index = 1; index <= ROUNDS; index += 1) {
     const header = { sequence: index, syncedThrough: index - 1, hardState: HARD_STATE };
     return encodeLogBatch(Buffer.alloc(8), header, recordEntries([entry]));
   });
-  const replies = stage('Leader: apply', () => leader.apply(index, payload, true));
+  const replies = stage('Leader: apply', () => leader.apply(index, payload, true, [], batch));
   stage('Follower: apply', () => follower.apply(index, received));
   stage('Leader: encode the replies', () => {
     const encoder = new ReplyEncoder();

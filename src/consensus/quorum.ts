@@ -8,8 +8,15 @@ export function quorumSize(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-export function voterIds(configuration: Configuration): MemberId[] {
-  return configuration.members.filter((member) => member.role === 'voter').map((member) => member.id);
+/** Configurations never change, and a leader counts votes after each event. */
+const votersOf = new WeakMap<Configuration, readonly MemberId[]>();
+
+export function voterIds(configuration: Configuration): readonly MemberId[] {
+  const known = votersOf.get(configuration);
+  if (known) return known;
+  const voters = configuration.members.filter((member) => member.role === 'voter').map((member) => member.id);
+  votersOf.set(configuration, voters);
+  return voters;
 }
 
 /** True if `has` returns true for a majority of the voters. An empty configuration has no quorum. */
@@ -22,6 +29,12 @@ export function isQuorum(configuration: Configuration, has: (id: MemberId) => bo
 /** The highest value that a majority has reached, such as the commit index from match indexes (Raft paper §5.3). */
 export function quorumValue(values: readonly number[]): number {
   assert(values.length > 0, 'a quorum value needs at least one voter');
-  const descending = [...values].sort((left, right) => right - left);
-  return descending[quorumSize(values.length) - 1] ?? 0;
+  // For a handful of values, counting is several times faster than sorting.
+  let highest = Number.NEGATIVE_INFINITY;
+  for (const value of values) {
+    let reached = 0;
+    for (const other of values) if (other >= value) reached += 1;
+    if (reached >= quorumSize(values.length) && value > highest) highest = value;
+  }
+  return highest;
 }

@@ -226,18 +226,20 @@ function readWaiter(cursor: Cursor): WaiterId {
 }
 
 function readCommand(cursor: Cursor, code: number): Command {
-  const [opcode, database] = [code & ((1 << DATABASE_SHIFT) - 1), code >>> DATABASE_SHIFT];
+  const opcode = code & ((1 << DATABASE_SHIFT) - 1);
+  const database = code >>> DATABASE_SHIFT;
   const definition = commandByOpcode(opcode);
   if (!definition) throw new MalformedBytesError(`unsupported opcode ${opcode}`);
   const length = cursor.count(4) + 1;
   if (!fitsArity(definition.arity, length))
     throw new MalformedBytesError(`'${definition.name}' does not have ${length - 1} arguments`);
-  const parts = [definition.nameBytes];
+  const parts = new Array<Buffer>(length);
+  parts[0] = definition.nameBytes;
   let keys: Key[] | null = null;
   for (let at = 1; at < length; at += 1) {
     const position = isKeyAt(definition, at, length, parts) ? cursor.position() : null;
     const part = cursor.bytes();
-    parts.push(part);
+    parts[at] = part;
     if (position !== null) keys = withKey(keys, new Key(part, database, position));
   }
   return new Command(definition, parts, keys ?? [], database);

@@ -159,11 +159,18 @@ export class StateMachine {
    * @param payload the result of `encodeBatch`; it is not kept
    * @param isAnswered whether a client gets the replies. If not, as on followers and during a replay, commands that only scan keys
    * don't run
+   * @param batch what `payload` encodes. The leader still has it, which saves decoding and parsing its commands again.
    * @returns one reply for each operation and for each read between them, in order
    * @throws MalformedBytesError if the payload is not a batch; the state is then unchanged
    */
-  apply(index: number, payload: Uint8Array, isAnswered = false, reads: InterleavedReads = []): Reply[] {
-    const { timeMs, dataBytesMax, operations } = decodeBatch(payload);
+  apply(
+    index: number,
+    payload: Uint8Array,
+    isAnswered = false,
+    reads: InterleavedReads = [],
+    batch = decodeBatch(payload),
+  ): Reply[] {
+    const { timeMs, dataBytesMax, operations } = batch;
     this.#keyspace.beginEntry(index, timeMs, dataBytesMax);
     this.#walk = isAnswered ? new ScanBudget(WALK_STEPS_PER_ENTRY_MAX) : null;
     this.#scriptWalk = new ScanBudget(WALK_STEPS_PER_ENTRY_MAX);
@@ -173,16 +180,22 @@ export class StateMachine {
     this.#keyspace.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
     for (const waiter of this.#keyspace.waiters.dueAt(this.timeMs)) this.#serve(waiter, NULL_ARRAY);
     const replies: Reply[] = [];
-    const answerReads = (): void => {
-      for (let read = reads[replies.length]; read; read = reads[replies.length]) replies.push(this.read(read, this.timeMs));
-    };
     for (const operation of operations) {
-      answerReads();
+      this.#answerReads(reads, replies);
       replies.push(this.#run(operation));
       this.#serveWaiters();
     }
-    answerReads();
+    this.#answerReads(reads, replies);
     return replies;
+  }
+
+  /** Answers the reads that follow the last reply. */
+  #answerReads(reads: InterleavedReads, replies: Reply[]): void {
+    while (replies.length < reads.length) {
+      const read = reads[replies.length];
+      if (!read) return;
+      replies.push(this.read(read, this.timeMs));
+    }
   }
 
   #run(operation: Operation): Reply {
@@ -228,13 +241,15 @@ export class StateMachine {
 
   /** Runs blocked commands whose keys have changed. They may change further keys, as BLMOVE does. */
   #serveWaiters(): void {
-    this.#keyspace.waiters.serveChanged((waiter) => {
-      this.#keyspace.beginOperation();
-      const reply = this.#runCommand(waiter.command, true);
-      if (reply !== BLOCKED) this.#serve(waiter, reply);
-      return reply !== BLOCKED;
-    });
+    this.#keyspace.waiters.serveChanged(this.#tryWaiter);
   }
+
+  readonly #tryWaiter = (waiter: Waiter): boolean => {
+    this.#keyspace.beginOperation();
+    const reply = this.#runCommand(waiter.command, true);
+    if (reply !== BLOCKED) this.#serve(waiter, reply);
+    return reply !== BLOCKED;
+  };
 
   #serve(waiter: Waiter, reply: Reply): void {
     this.#keyspace.waiters.remove(waiter);

@@ -49,6 +49,8 @@ const EARLY_FRAMES_MAX = 64;
 export class CoreHost {
   readonly #memories: PeerRecords;
   #inForce: CoreInForce;
+  /** Of the core since its last step. */
+  #status: CoreStatus | null = null;
   #log: WriteAheadLog | null = null;
   #network: PeerNetwork | null = null;
   #held: HeldMessages[] = [];
@@ -100,7 +102,7 @@ export class CoreHost {
   }
 
   status(): CoreStatus {
-    return this.#inForce.core.status();
+    return (this.#status ??= this.#inForce.core.status());
   }
 
   configurationAt(index: number): Configuration {
@@ -119,6 +121,7 @@ export class CoreHost {
   /** Passes an event to the core, writes and sends what it returns, and leaves the other effects to the caller. */
   step(event: Event): Effects {
     const effects = this.#inForce.core.step(event);
+    this.#status = null;
     const { persist } = effects;
     if (persist)
       this.#write(this.#earlierSequences === 0 ? persist : { ...persist, sequence: persist.sequence + this.#earlierSequences });
@@ -190,6 +193,7 @@ export class CoreHost {
     if (this.#isStopped) return false;
     await record();
     this.#inForce = create({ hardState, base: end, entries: [] });
+    this.#status = null;
     this.#log?.setGapless(this.protocol.isGapless);
     [this.#earlierSequences, this.#confirmedSequence] = [sequence, sequence];
     [this.#startedAtMs, this.#clockTicks] = [null, 0];

@@ -6,7 +6,6 @@
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
 import type {
-  Answer,
   Effects,
   Entry,
   Event,
@@ -17,7 +16,6 @@ import type {
   Protocol,
   SnapshotToSend,
 } from '../consensus/core.ts';
-import type { InterleavedReads } from '../keyspace/operation.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { findMember } from '../consensus/configuration.ts';
 import { assert } from '../shared/assert.ts';
@@ -34,6 +32,8 @@ import type { CoreInForce, ProtocolEnd } from './core-host.ts';
 import { APPLY_BYTES_PER_TURN, FRAME_BYTES_WAITING_MAX, FRAMES_WAITING_MAX, LENT_BYTES_PER_TURN } from './limits.ts';
 import { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
+import { phasesOf } from './replica-component.ts';
+import type { AwaitedEntry, ReplicaComponent } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 
 /** Events that the rest of the node must handle. Called during a turn; handlers must not throw. */
@@ -52,18 +52,7 @@ export interface ReplicaEvents {
   rolledBack(): void;
 }
 
-/** A component on top of the replica, such as reads or writes. Each takes part in the phases of a turn that it implements. */
-export interface ReplicaComponent {
-  /** Passes the requests since the last turn to the core. */
-  propose?(status: CoreStatus): void;
-  answered?(answer: Answer): void;
-  /** The reads to answer while this entry is applied; null if nobody waits for the entry's replies. */
-  awaits?(entry: Entry): InterleavedReads | null;
-  applied?(entry: Entry, replies: readonly Reply[] | null): void;
-  installed?(base: LogBase): void;
-  /** Called at the end of the turn. */
-  settle?(status: CoreStatus, appliedIndex: number): void;
-}
+export type { ReplicaComponent };
 
 export interface ReplicaParts {
   readonly inForce: CoreInForce;
@@ -82,6 +71,7 @@ export class Replica {
   readonly #time = new LogTime();
   readonly #memories: PeerRecords;
   readonly #parts: ReplicaComponent[] = [];
+  #phases = phasesOf([]);
   #state: StateMachine;
   #termAtStart: number;
   #appliedIndex: number;
@@ -121,6 +111,7 @@ export class Replica {
 
   register(...parts: readonly ReplicaComponent[]): void {
     this.#parts.push(...parts);
+    this.#phases = phasesOf(this.#parts);
   }
 
   stop(): void {
@@ -335,7 +326,8 @@ export class Replica {
     this.#inTurn = true;
     const before = this.#status;
     const nowMs = this.#clock.monotonicMs();
-    for (const effects of [this.#host.reportClock(nowMs), this.#host.confirmPersisted()]) if (effects) this.#perform(effects);
+    this.#perform(this.#host.reportClock(nowMs));
+    this.#perform(this.#host.confirmPersisted());
     const noted = this.#noted;
     this.#noted = [];
     for (const event of noted) this.#perform(this.#host.step(event));
@@ -344,16 +336,17 @@ export class Replica {
     this.#frameBytes = 0;
     for (const { from, message } of frames) this.#perform(this.#host.step({ type: 'receive', from, message }));
     this.#status = this.#host.status();
-    for (const part of this.#parts) part.propose?.(this.#status);
+    for (const propose of this.#phases.propose) propose(this.#status);
     this.#applyCommitted();
     this.#status = this.#host.status();
-    for (const part of this.#parts) part.settle?.(this.#status, this.#appliedIndex);
+    for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);
     this.#announce(before);
     this.#inTurn = false;
   }
 
-  #perform(effects: Effects): void {
-    for (const answer of effects.answers) for (const part of this.#parts) part.answered?.(answer);
+  #perform(effects: Effects | null): void {
+    if (effects === null) return;
+    for (const answer of effects.answers) for (const answered of this.#phases.answered) answered(answer);
     for (const entry of effects.committed) {
       this.#committed.push(entry);
       this.#unappliedBytes += entry.payload.length;
@@ -393,8 +386,8 @@ export class Replica {
     if (entry.kind === 'command') {
       const levelBefore = this.#state.featureLevel;
       try {
-        const reads = this.#awaitedReads(entry);
-        replies = this.#state.apply(entry.index, entry.payload, reads !== null, reads ?? []);
+        const awaited = this.#awaited(entry);
+        replies = this.#state.apply(entry.index, entry.payload, awaited !== null, awaited?.reads, awaited?.batch);
         this.#checkFeatureLevel();
       } catch (error) {
         this.stop();
@@ -406,13 +399,13 @@ export class Replica {
     }
     this.#appliedIndex = entry.index;
     if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
-    for (const part of this.#parts) part.applied?.(entry, replies);
+    for (const applied of this.#phases.applied) applied(entry, replies);
   }
 
-  #awaitedReads(entry: Entry): InterleavedReads | null {
-    for (const part of this.#parts) {
-      const reads = part.awaits?.(entry) ?? null;
-      if (reads) return reads;
+  #awaited(entry: Entry): AwaitedEntry | null {
+    for (const awaits of this.#phases.awaits) {
+      const awaited = awaits(entry);
+      if (awaited) return awaited;
     }
     return null;
   }

@@ -38,7 +38,9 @@ export function readMany(reader: ByteReader, read: (position: number) => Entry):
   const count = reader.uint32();
   // Check the count before allocating memory for the entries: it may be wrong or hostile.
   if (count * ENTRY_BYTES_MIN > reader.remaining) throw new MalformedBytesError(`${count} entries do not fit into the message`);
-  return Array.from({ length: count }, (_, position) => read(position));
+  const entries: Entry[] = [];
+  while (entries.length < count) entries.push(read(entries.length));
+  return entries;
 }
 
 export function writePosition(writer: ByteWriter, { term, index }: LogPosition): void {

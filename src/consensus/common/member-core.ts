@@ -54,12 +54,19 @@ export class MemberCore<Message, State extends MemberState<Message>> implements 
 }
 
 function progress(state: MemberState): Progress[] {
-  const peers = [...(state.leadership?.peers.values() ?? [])].filter((peer) => peer.removalIndex === null);
-  return peers.map((peer) => ({
-    id: peer.member.id,
-    matchIndex: peer.matchIndex,
-    active: peer.answeredWithin(state.options.electionTicks, state.now),
-    caughtUp: isCaughtUp(state, peer),
-    ...state.progressOf(peer),
-  }));
+  const all: Progress[] = [];
+  for (const peer of state.leadership?.peers.values() ?? []) {
+    if (peer.removalIndex !== null) continue;
+    const { position, state: replication } = state.progressOf(peer);
+    const active = peer.answeredWithin(state.options.electionTicks, state.now);
+    all.push({
+      id: peer.member.id,
+      matchIndex: peer.matchIndex,
+      active,
+      caughtUp: isCaughtUp(state, peer),
+      position,
+      state: replication,
+    });
+  }
+  return all;
 }

@@ -369,7 +369,8 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   takeEffects(): Effects<Message> {
     const persist = this.#takePersist();
     this.#emit();
-    const [immediate, afterPersist] = [this.#messages, this.#messagesAfterPersist];
+    const immediate = this.#messages;
+    const afterPersist = this.#messagesAfterPersist;
     // Send nothing before the term is on disk. Otherwise, after a crash, peers would remember a newer term than our disk has (S10, S12).
     const termIsDurable = this.disk.durableHardState.term === this.term;
     const effects: Effects<Message> = {
@@ -393,7 +394,9 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
 
   #takePersist(): Persist | null {
     const { hardState } = this;
-    const [entries, base, truncateFrom] = [this.#written, this.#install, this.#truncateFrom];
+    const entries = this.#written;
+    const base = this.#install;
+    const truncateFrom = this.#truncateFrom;
     const { term, vote } = this.disk.newestHardState;
     const isNew = term !== hardState.term || vote !== hardState.vote;
     if (!isNew && entries.length === 0 && truncateFrom === null && base === null) return null;

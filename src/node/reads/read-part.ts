@@ -146,6 +146,7 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   propose(status: CoreStatus): void {
+    if (this.#arrived.length + this.#queue.length + this.#askers.length === 0) return;
     const isLeader = status.role === 'leader';
     const arrived = this.#arrived;
     this.#arrived = [];
@@ -202,7 +203,7 @@ export class ReadHandler implements ReplicaComponent {
     const stepsMax = state.scanSteps + WALK_STEPS_PER_TURN;
     this.#isExhausted = false;
     for (;;) {
-      const [head] = this.#queue;
+      const head = this.#queue[0];
       if (!head?.confirmation || head.confirmation.index > appliedIndex) return;
       const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), stepsMax);
       head.reads = left;
@@ -294,7 +295,9 @@ export class ReadHandler implements ReplicaComponent {
   /** Answers in order. Returns the remaining reads: the first one needs a later log time, or the turn has used up its steps. */
   #answer(reads: readonly Read[], nowMs: number, stepsMax: number): Read[] {
     const { state } = this.#replica;
-    for (const [position, { call, done }] of reads.entries()) {
+    let position = -1;
+    for (const { call, done } of reads) {
+      position += 1;
       if (state.scanSteps >= stepsMax) return reads.slice(position);
       if (call.type === 'last-touches') {
         if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);

@@ -10,7 +10,7 @@
 import type { Answer, CoreStatus, Entry, LogBase, Member } from '../../consensus/core.ts';
 import { encodeBatch, originsIn } from '../../keyspace/batch-codec.ts';
 import type { Origin } from '../../keyspace/batch-codec.ts';
-import type { Operation, InterleavedReads } from '../../keyspace/operation.ts';
+import type { Operation } from '../../keyspace/operation.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -28,6 +28,7 @@ import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
 import { Proposals } from './proposals.ts';
 import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { AwaitedEntry } from '../replica-component.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { WriteThrottler } from './write-pace.ts';
 
@@ -177,7 +178,7 @@ export class CommandHandler implements ReplicaComponent {
     if (status.role === 'leader') {
       // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
       if (status.transferTarget !== null || this.#replica.isSwitchingProtocol) return;
-      if (this.#throttle.isSpent || this.#isGathering()) return;
+      if (!this.hasUnsentWrites || this.#throttle.isSpent || this.#isGathering()) return;
       for (const write of this.#arrived) this.#writes.push(write);
       this.#arrived = [];
       this.#proposeWrites();
@@ -193,7 +194,7 @@ export class CommandHandler implements ReplicaComponent {
     if (!this.#replica.isWriting) return false;
     const leftMs = this.#proposedAtMs + GATHER_MS_MAX - this.#clock.monotonicMs();
     if (leftMs <= 0) return false;
-    if (!this.#willWake && this.hasUnsentWrites) {
+    if (!this.#willWake) {
       this.#willWake = true;
       this.#clock.schedule(leftMs, () => {
         this.#willWake = false;
@@ -212,8 +213,8 @@ export class CommandHandler implements ReplicaComponent {
     }
   }
 
-  awaits(entry: Entry): InterleavedReads | null {
-    return this.#proposals.awaits(entry.index, entry.term) ?? (this.#forwardedIn(entry).length > 0 ? [] : null);
+  awaits(entry: Entry): AwaitedEntry | null {
+    return this.#proposals.awaits(entry.index, entry.term) ?? (this.#forwardedIn(entry).length > 0 ? { reads: [] } : null);
   }
 
   applied(entry: Entry, replies: readonly Reply[] | null): void {
@@ -242,6 +243,7 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   #forward(leader: Member, { term, configuration }: CoreStatus): void {
+    if (this.#arrived.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
     const shareBytes = this.#limits.requestBytesMax / Math.max(1, configuration.members.length);
     let requests: ForwardedRequest[] = [];
@@ -311,9 +313,11 @@ export class CommandHandler implements ReplicaComponent {
       if (origin) origins.push({ ...origin, position: operations.length });
       operations.push(operation);
     }
-    const payload = encodeBatch({ timeMs, dataBytesMax: this.#limits.dataBytesMax, operations }, origins);
+    const content = { timeMs, dataBytesMax: this.#limits.dataBytesMax, operations };
+    const payload = encodeBatch(content, origins);
     const request = this.#numbers.next();
     this.#proposals.request(request, {
+      batch: content,
       waiters: batch.map(({ done }) => done),
       reads: batch.map(({ operation }) => (operation.type === 'read-after-write' ? operation.command : null)),
     });

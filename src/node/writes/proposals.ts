@@ -8,16 +8,15 @@
  * members may still have the older entry, and either of them can be committed (Raft paper, figure 8).
  */
 import type { Protocol } from '../../consensus/core.ts';
-import type { InterleavedReads } from '../../keyspace/operation.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { OutcomeCallback } from '../clients/command-service.ts';
 import { ORPHAN_WAIT_MS } from '../limits.ts';
+import type { AwaitedEntry } from '../replica-component.ts';
 
-export interface ProposedBatch {
+export interface ProposedBatch extends AwaitedEntry {
   /** One for each operation and read of the batch, in order; null if nobody waits. */
   readonly waiters: readonly (OutcomeCallback | null)[];
-  readonly reads: InterleavedReads;
 }
 
 interface Proposed extends ProposedBatch {
@@ -71,13 +70,14 @@ export class Proposals {
     return batch;
   }
 
-  /** Returns the reads to answer while this entry is applied; null if nobody waits for its replies. */
-  awaits(index: number, term: number): InterleavedReads | null {
-    return this.#open.get(positionOf(index, term))?.reads ?? null;
+  /** Null if nobody waits for the replies of this entry. */
+  awaits(index: number, term: number): AwaitedEntry | null {
+    return this.#open.size === 0 ? null : (this.#open.get(positionOf(index, term)) ?? null);
   }
 
   /** An entry was applied; `replies` is null if it contained no commands. */
   applied(index: number, term: number, replies: readonly Reply[] | null): void {
+    if (this.#open.size === 0) return;
     const position = positionOf(index, term);
     const own = this.#open.get(position);
     this.#open.delete(position);

@@ -61,7 +61,7 @@ describe('S14: the outcome of a proposal', () => {
       return { proposals, told };
     };
     const older = again();
-    expect(older.proposals.awaits(7, 3)).toEqual([null]);
+    expect(older.proposals.awaits(7, 3)?.reads).toEqual([null]);
     older.proposals.applied(7, 3, [OK]);
     expect(older.told).toEqual(['term 5 refused', 'term 3 replied']);
     const newer = again();

@@ -1,0 +1,37 @@
+/** How the parts of a member, such as reads and writes, take part in the turns of its replica (replica.ts). */
+import type { Answer, CoreStatus, Entry, LogBase } from '../consensus/core.ts';
+import type { Batch, InterleavedReads } from '../keyspace/operation.ts';
+import type { Reply } from '../shared/reply.ts';
+
+/** Each component takes part in the phases of a turn that it implements. */
+export interface ReplicaComponent {
+  /** Passes the requests since the last turn to the core. */
+  propose?(status: CoreStatus): void;
+  answered?(answer: Answer): void;
+  /** Null if nobody waits for the entry's replies. */
+  awaits?(entry: Entry): AwaitedEntry | null;
+  applied?(entry: Entry, replies: readonly Reply[] | null): void;
+  installed?(base: LogBase): void;
+  /** Called at the end of the turn. */
+  settle?(status: CoreStatus, appliedIndex: number): void;
+}
+
+export interface AwaitedEntry {
+  /** The reads to answer while the entry is applied. */
+  readonly reads: InterleavedReads;
+  /** The entry's content, if this member proposed it. */
+  readonly batch?: Required<Batch>;
+}
+
+type Phases = { readonly [Phase in Exclude<keyof ReplicaComponent, 'installed'>]: readonly Required<ReplicaComponent>[Phase][] };
+
+/** The methods for each phase, in the order of `components`. This saves each turn dozens of lookups in objects of different classes. */
+export function phasesOf(components: readonly ReplicaComponent[]): Phases {
+  return {
+    propose: components.flatMap((each) => each.propose?.bind(each) ?? []),
+    answered: components.flatMap((each) => each.answered?.bind(each) ?? []),
+    awaits: components.flatMap((each) => each.awaits?.bind(each) ?? []),
+    applied: components.flatMap((each) => each.applied?.bind(each) ?? []),
+    settle: components.flatMap((each) => each.settle?.bind(each) ?? []),
+  };
+}
