@@ -16,7 +16,7 @@ const { cases, systems } = choose(ONLY, QUICK !== '', [
   new Quorate(programs),
   new Redis(programs),
   new Etcd(programs),
-  new Quorate(programs, undefined, false),
+  ...(QUICK === '' ? [new Quorate(programs, undefined, false)] : []),
 ]);
 const [rounds, seconds] = QUICK === '' ? [Number(ROUNDS || 3), 3] : [1, 1];
 if (!Number.isSafeInteger(rounds) || rounds < 1) throw new Error('ROUNDS must be a whole number above 0');

@@ -9,7 +9,7 @@ export interface Case {
   /** Operations per second; as many as possible if left out. */
   readonly rate?: number;
   readonly from?: 'followers';
-  /** A command of Redis other than SET and GET, with the placeholders {key} and {value}. etcd has no equivalent. */
+  /** A command of Redis other than SET and GET, with the placeholders {key}, {value} and {number}. etcd has no equivalent. */
   readonly command?: string;
   /** Happens in the middle of the run. */
   readonly event?: 'backup' | 'catch-up';
@@ -27,16 +27,19 @@ const sizes = [
   // With more connections, this would mostly measure the time that operations wait in the queue.
   ['1 MiB', KIB * KIB, 5],
 ] as const;
-/** One command for each data type, scripts and messages. The second item: part of `make bench QUICK=yes`. */
+/**
+ * One command for each data type, scripts and messages. The second item: part of `make bench QUICK=yes`. Every write changes
+ * something, because Redis would otherwise skip its log. Growing collections get short elements, so that they fit into memory.
+ */
 const types = [
   ['HSET hash:{key} field {value}', true],
   ['HGETALL hash:{key}', false],
-  ['LPUSH list:{key} {value}', true],
+  ['LPUSH list:{key} {number}', false],
   ['LRANGE list:{key} 0 9', false],
-  ['SADD set:{key} {value}', false],
-  ['ZADD scores 1 {key}', true],
+  ['SADD set:{key} {number}', false],
+  ['ZADD scores {number} {key}', false],
   ['ZRANGE scores 0 9', false],
-  ['XADD stream:{key} MAXLEN ~ 100 * field {value}', false],
+  ['XADD stream:{key} MAXLEN ~ 100 * field {number}', false],
   // Words are separated by spaces, so the script has none.
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}", true],
   ['PUBLISH channel {value}', false],

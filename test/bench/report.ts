@@ -114,11 +114,11 @@ export function describeBenchmarks({ machine, rounds, seconds, results }: Report
 
 \`make bench\` wrote this page. It compares Quorate with Redis and etcd on one machine, where all members, the clients and
 the disk are shared. Run it on yours: it takes about half an hour, \`make bench ROUNDS=1\` ten minutes, and
-\`make bench QUICK=yes\` two minutes. [Performance](../how-it-works/performance.md) explains why Quorate is slower than Redis.
+\`make bench QUICK=yes\` one minute. [Performance](../how-it-works/performance.md) explains why Quorate is slower than Redis.
 
 | System | Setup | An acknowledged write | A read |
 |---|---|---|---|
-| Quorate | Three members with TLS between them, the default. No other system, and no client, uses TLS. | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
+| Quorate | Three members with the defaults of a StorageCluster: 512Mi of memory, and TLS between them. No other system, and no client, uses TLS. | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
 | Quorate without TLS | The same in plain text | The same | The same |
 | Redis | A primary with \`appendfsync always\`, and a replica | Is on the primary's disk. A failover can lose it, because the replica receives it later. | Is up to date from the primary. The replica can return old values. |
 | etcd | Three members | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
@@ -156,6 +156,8 @@ ${Object.entries(machine)
 - "50 × 16 pipelined" means 50 connections with 16 commands in flight each. For etcd, these are concurrent calls on one
   connection, because its protocol has no pipelines.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
+- \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
+- Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured.
 - The member that catches up is stopped until the middle of the run.
 - A proxy delays the traffic between members by half of the round-trip time in each direction.

@@ -60,11 +60,15 @@ export async function measureAll(plan: Plan): Promise<readonly CaseResult[]> {
   return results;
 }
 
+/** Starts and fills the systems, and runs some load on each: a server that runs for months doesn't spend its time on compiling. */
 async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[]): Promise<void> {
   plan.say(
     `starting ${plan.systems.map(({ name }) => name).join(', ')}${linkMs > 0 ? ` with ${linkMs} ms between members` : ''}`,
   );
-  const sizes = new Set(group.map((result) => (result.case as Case).valueBytes ?? VALUE_BYTES));
+  const sizes = new Set([
+    VALUE_BYTES,
+    ...group.map((result) => result.case as Case).flatMap(({ valueBytes }) => valueBytes ?? []),
+  ]);
   for (const system of plan.systems) {
     plan.signal.throwIfAborted();
     await system.start(linkMs);
@@ -82,6 +86,8 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
         ),
       );
     }
+    const warmUp = { name: 'warm-up', operation: 'mixed', connections: 4 } as const;
+    await load({ ...plan, seconds: 3 * plan.seconds }, system, warmUp, (await system.members()).slice(0, 1));
   }
 }
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
+import { DEFAULT_MEMORY_LIMIT } from '../../src/api/pod-template.ts';
 import { present } from '../../src/shared/assert.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { LocalCluster, PASSWORD, TOKEN, freePorts } from '../support/local-cluster.ts';
@@ -106,6 +107,7 @@ export class Quorate extends LocalSystem implements System {
       program: this.programs.quorate,
       protocol: this.#replication,
       tls: this.#hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
+      memoryLimit: DEFAULT_MEMORY_LIMIT,
       limits: { segmentBytes: 16 * 1024 * 1024 },
       link: (ports) => this.link(ports, linkMs),
     });

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand"
 	"net"
 	"strconv"
 	"strings"
@@ -28,7 +29,7 @@ type Client interface {
 }
 
 type respClient struct {
-	// Words of a command other than GET and SET, with the placeholders {key} and {value}.
+	// Words of a command other than GET and SET, with the placeholders {key}, {value} and {number}, which is random.
 	template   []string
 	connection net.Conn
 	reader     *bufio.Reader
@@ -68,6 +69,8 @@ func (client *respClient) Do(commands []Command) ([]error, error) {
 			for _, word := range client.template[1:] {
 				if word == "{value}" {
 					arguments = append(arguments, client.value)
+				} else if word == "{number}" {
+					arguments = append(arguments, strconv.AppendUint(nil, uint64(rand.Uint32()), 10))
 				} else {
 					arguments = append(arguments, []byte(strings.ReplaceAll(word, "{key}", command.Key)))
 				}
