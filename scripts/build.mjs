@@ -1,8 +1,8 @@
 // Bundles the product (src/main.ts) as dist/quorate.cjs, and the development cluster (src/devcluster/main.ts) as
 // dist/quorate-dev.cjs. Both run without node_modules. The environment variables VERSION and FEATURE_LEVEL set the values in
 // src/shared/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
-import { chmodSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import { consoleFiles } from './console-files.mjs';
 
@@ -23,6 +23,14 @@ const BANNER = [
   // As globals, these two are getters, which would run at each use.
   'const { Buffer, performance } = globalThis;',
 ].join('\n');
+
+/**
+ * V8 keeps the whole source in memory, with two bytes per character unless all of them fit into one. esbuild escapes strings, but
+ * not comments and regular expressions.
+ */
+function asciiOf(source) {
+  return source.replaceAll(/[\u0080-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
 
 const started = performance.now();
 const { outputFiles } = await build({
@@ -64,6 +72,10 @@ const { outputs } = (
   })
 ).metafile;
 const bundles = Object.entries(outputs).filter(([file]) => file.endsWith('.cjs'));
-for (const [file] of bundles) chmodSync(join(root, file), 0o755);
+for (const [file] of bundles) {
+  const path = resolve(root, file);
+  writeFileSync(path, asciiOf(readFileSync(path, 'utf8')));
+  chmodSync(path, 0o755);
+}
 const sizes = bundles.map(([file, { bytes }]) => `${file} ${Math.round(bytes / 1024)} KiB`).join(', ');
 console.log(`${version}: ${sizes} in ${Math.round(performance.now() - started)} ms`);

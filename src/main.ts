@@ -1,6 +1,6 @@
 /** The entry point of `quorate`. Only this file reads the process's arguments and environment. */
-import { quorateProgram } from './cli/commands.ts';
 import { invocationOf } from './cli/invocation.ts';
+import { programFor } from './cli/program-for.ts';
 import { runCommandLine } from './cli/run.ts';
 
 // An unhandled rejection or exception is a bug. Exit rather than continue in an unknown state.
@@ -9,8 +9,10 @@ process.on('unhandledRejection', (error) => {
 });
 
 const [, file = 'quorate', ...given] = process.argv;
-const { program, words } = invocationOf(file, given);
+const invocation = invocationOf(file, given);
 const { env, stdin, stdout, stderr } = process;
 const context = { env, stdin, stdout, stderr };
 // Exit explicitly: a stopped server may still have an open socket that keeps the process alive.
-void runCommandLine(quorateProgram(program, context), words, context).then((code) => process.exit(code));
+void programFor(invocation, context)
+  .then((program) => runCommandLine(program, invocation.words, context))
+  .then((code) => process.exit(code));

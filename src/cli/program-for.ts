@@ -1,0 +1,14 @@
+/** Loads the commands that an invocation needs. */
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import type { CommandContext } from './command.ts';
+import type { Invocation } from './invocation.ts';
+import { addNodeCommand } from './node-command.ts';
+import { createProgram } from './run.ts';
+
+/** A member loads no other command. That saves the memory of their code, their schemas and their libraries. */
+export async function programFor({ program: name, words }: Invocation, context: CommandContext): Promise<CommandUnknownOpts> {
+  if (words[0] !== 'node') return (await import('./commands.ts')).quorateProgram(name, context);
+  const program = createProgram(name, context);
+  addNodeCommand(program, context);
+  return program;
+}
