@@ -4,16 +4,24 @@
  * name.
  */
 import { constants } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
+import { lstat, mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { errorMessage } from '../shared/error-message.ts';
 import { DiskError } from './disk.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { errnoOf } from './errno.ts';
+import { OpenFiles } from './open-files.ts';
+import type { OpenFile } from './open-files.ts';
 
 /** writev accepts at most IOV_MAX buffers (1024 on Linux). */
 const BUFFERS_PER_WRITE_MAX = 1024;
+
+/** The space of a larger file is freed in parts. A segment of the default size is small enough. */
+export const REMOVED_AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Of the whole process, because several disks may refer to one folder. */
+const openFiles = new OpenFiles();
 
 const OPEN_EXISTING = constants.O_RDWR;
 const OPEN_READ_ONLY = constants.O_RDONLY;
@@ -58,7 +66,11 @@ class NodeDisk implements Disk {
   }
 
   protected async openWith(path: string, flags: number): Promise<DiskFile> {
-    return diskCall(`open ${path}`, async () => new NodeDiskFile(path, await open(this.#at(path), flags, 0o600)));
+    return diskCall(`open ${path}`, async () => new NodeDiskFile(path, await this.#open(path, flags)));
+  }
+
+  #open(path: string, flags: number): Promise<OpenFile> {
+    return openFiles.open(() => open(this.#at(path), flags, 0o600));
   }
 
   async makeFolder(path: string): Promise<void> {
@@ -70,7 +82,23 @@ class NodeDisk implements Disk {
   }
 
   async remove(path: string): Promise<void> {
-    await diskCall(`remove ${path}`, () => rm(this.#at(path), { recursive: true, force: true }));
+    await diskCall(`remove ${path}`, async () => {
+      // If this fails, the file is removed at once.
+      const large = await this.#openIfLarge(path).catch(() => null);
+      try {
+        await rm(this.#at(path), { recursive: true, force: true });
+        if (!large) return;
+        await this.syncFolder(dirname(path));
+        openFiles.markDeleted(large);
+      } finally {
+        if (large) await openFiles.close(large);
+      }
+    });
+  }
+
+  async #openIfLarge(path: string): Promise<OpenFile | null> {
+    const found = await lstat(this.#at(path));
+    return found.isFile() && found.size > REMOVED_AT_ONCE_BYTES_MAX ? this.#open(path, OPEN_EXISTING) : null;
   }
 
   async syncFolder(path: string): Promise<void> {
@@ -122,13 +150,15 @@ function refuseChange(what: string): never {
 
 class NodeDiskFile implements DiskFile {
   readonly #path: string;
+  readonly #file: OpenFile;
   readonly #handle: FileHandle;
   /** The same file, opened so that each write is durable; null if this is not possible. */
   #durable: Promise<FileHandle | null> | null = null;
 
-  constructor(path: string, handle: FileHandle) {
+  constructor(path: string, file: OpenFile) {
     this.#path = path;
-    this.#handle = handle;
+    this.#file = file;
+    this.#handle = file.handle;
   }
 
   async size(): Promise<number> {
@@ -181,7 +211,7 @@ class NodeDiskFile implements DiskFile {
   async close(): Promise<void> {
     await diskCall(`close ${this.#path}`, async () => {
       await (await this.#durable)?.close();
-      await this.#handle.close();
+      await openFiles.close(this.#file);
     });
   }
 }

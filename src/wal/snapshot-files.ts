@@ -8,7 +8,14 @@ import { MalformedBytesError } from '../shared/bytes.ts';
 import { DiskError } from './disk.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { pathIn, publish, removeTemporaries, TEMPORARY_SUFFIX } from './durable-file.ts';
-import { ChecksummedReader, encodeSnapshot, readChunks, readHeader, UnknownSnapshotFormatError } from './snapshot-codec.ts';
+import {
+  CHUNK_PREFIX_BYTES,
+  ChecksummedReader,
+  encodeSnapshot,
+  readChunks,
+  readHeader,
+  UnknownSnapshotFormatError,
+} from './snapshot-codec.ts';
 import type { Throttle } from './scrub.ts';
 import type { SnapshotHeader } from './types.ts';
 
@@ -16,7 +23,7 @@ const SUFFIX = '.snapshot';
 /** Small chunks are combined into writes of about this size. */
 const WRITE_BYTES = 256 * 1024;
 /** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
-const SYNC_BYTES = 8 * 1024 * 1024;
+const SYNC_BYTES = 1024 * 1024;
 
 export interface StoredSnapshot {
   readonly header: SnapshotHeader;
@@ -238,9 +245,13 @@ const unthrottled: Throttle = async () => undefined;
 
 async function openChecksummedReader(file: DiskFile, throttle: Throttle = unthrottled): Promise<ChecksummedReader> {
   let offset = 0;
+  let ahead: Buffer = Buffer.alloc(0);
   const read = async (length: number): Promise<Buffer> => {
     await throttle(length);
-    const bytes = await file.read(offset, length);
+    // The prefix of the next chunk is read with this one, which saves two of three calls to the disk.
+    if (ahead.length < length) ahead = await file.read(offset, length + CHUNK_PREFIX_BYTES);
+    const bytes = ahead.subarray(0, length);
+    ahead = ahead.subarray(length);
     offset += bytes.length;
     return bytes;
   };

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { link, mkdtemp, open, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { createHash } from 'node:crypto';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { findLockHolder, lockFolder, LOCK_FILE } from '../../../src/wal/folder-lock.ts';
-import { openNodeDisk, openReadOnlyDisk } from '../../../src/wal/node-disk.ts';
+import { openNodeDisk, openReadOnlyDisk, REMOVED_AT_ONCE_BYTES_MAX } from '../../../src/wal/node-disk.ts';
+import { FREED_BYTES_MAX } from '../../../src/wal/open-files.ts';
 import { entry, memberId, memoryOf, TestMember } from './member.ts';
 
 let folder = '';
@@ -16,6 +17,40 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
+});
+
+describe('a large file that is removed', () => {
+  const FILE_BYTES = REMOVED_AT_ONCE_BYTES_MAX + 1000;
+
+  beforeEach(async () => {
+    await writeFile(join(folder, 'large'), '');
+    await truncate(join(folder, 'large'), FILE_BYTES);
+  });
+
+  test('is freed in parts', async () => {
+    const observer = await open(join(folder, 'large'));
+    await openNodeDisk(folder).remove('large');
+    expect(await openNodeDisk(folder).exists('large')).toBe(false);
+    expect((await observer.stat()).size).toBeLessThanOrEqual(FREED_BYTES_MAX);
+    await observer.close();
+  });
+
+  test('stays complete until its last reader closes it', async () => {
+    const observer = await open(join(folder, 'large'));
+    const [first, second] = [await openNodeDisk(folder).open('large'), await openNodeDisk(folder).open('large')];
+    await openNodeDisk(folder).remove('large');
+    await first.close();
+    expect(await second.size()).toBe(FILE_BYTES);
+    await second.close();
+    expect((await observer.stat()).size).toBeLessThanOrEqual(FREED_BYTES_MAX);
+    await observer.close();
+  });
+
+  test('stays complete under another name', async () => {
+    await link(join(folder, 'large'), join(folder, 'kept'));
+    await openNodeDisk(folder).remove('large');
+    expect((await stat(join(folder, 'kept'))).size).toBe(FILE_BYTES);
+  });
 });
 
 describe('the disk of a machine', () => {

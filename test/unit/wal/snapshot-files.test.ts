@@ -304,5 +304,5 @@ test('a long file is synced in parts, so that syncs of the log do not wait for a
     Array.from({ length: 40 }, () => chunk),
   );
   const syncs = operations.filter(({ kind }) => kind === 'datasync');
-  expect(syncs.length).toBeGreaterThanOrEqual(5);
+  expect(syncs.length).toBeGreaterThanOrEqual(40);
 });
