@@ -434,6 +434,11 @@ export class Keyspace implements KeyspaceWriter {
     assert(this.#held(key) === undefined, 'a snapshot has each key once');
     this.#store(key, undefined, value, deadlineMs, revision);
   }
+
+  /** Like `restoreEntry`, for a valid record that contains its value. */
+  restoreRecord(key: Key, bytes: Buffer, start: number, length: number): void {
+    this.#dataBytes += this.databaseAt(key.database).restoreRecord(key, bytes, start, length);
+  }
 }
 
 export interface KeyspacePoint {

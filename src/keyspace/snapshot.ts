@@ -4,7 +4,7 @@
  * Checksums are part of the file or frame around it.
  */
 import { present } from '../shared/assert.ts';
-import { ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
+import { BufferView, ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
 import { decodeBatch, encodeBatch } from './batch-codec.ts';
 import { Collection } from './collection.ts';
 import type { CollectionType } from './collection.ts';
@@ -18,8 +18,8 @@ import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, SNAPSHOT_CHUNK_BYTES, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import { SORT_KEYS } from './page.ts';
+import type { Page } from './page.ts';
 import { copyBytes, partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
-import type { RecordLocation } from './record-tree.ts';
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
 import type { Tombstone } from './tombstones.ts';
@@ -55,7 +55,7 @@ class Chunks {
   }
 
   /** The record at this place, and its value if that is stored outside. */
-  addRecord({ page, at }: RecordLocation): void {
+  addRecord(page: Page, at: number): void {
     this.add(page.bytes, page.startAt(at), page.lengthAt(at));
     const outside = page.externalAt(at);
     if (outside instanceof LargeValue) this.addWithLength(valueBytes(outside));
@@ -64,6 +64,10 @@ class Chunks {
   addWithLength(bytes: Buffer): void {
     this.add(new ByteWriter(LENGTH_BYTES).uint32(bytes.length).view());
     this.add(bytes);
+  }
+
+  get hasFull(): boolean {
+    return this.#full.length > 0;
   }
 
   /** The chunks that are complete. */
@@ -108,11 +112,14 @@ function* databaseChunks({ number, tombstones, records }: Database, chunks: Chun
       yield* chunks.takeFull();
     }
   }
-  for (const place of records.recordsFrom(0)) {
-    chunks.addRecord(place);
-    const outside = place.page.externalAt(place.at);
-    if (outside instanceof Collection) yield* collectionChunks(outside, chunks);
-    yield* chunks.takeFull();
+  for (const { page } of records.pagesFrom(0)) {
+    for (let at = 0; at < page.count; at += 1) {
+      chunks.addRecord(page, at);
+      const outside = page.externalAt(at);
+      if (outside instanceof Collection) yield* collectionChunks(outside, chunks);
+      // Checked first, because `yield*` would create an iterator for each record.
+      if (chunks.hasFull) yield* chunks.takeFull();
+    }
   }
 }
 
@@ -124,8 +131,8 @@ function* collectionChunks({ header, trees }: Collection, chunks: Chunks): Gener
     chunks.add(new ByteWriter(LENGTH_BYTES).uint32(tree.size).view());
     for (const place of tree.places()) {
       chunks.add(new ByteWriter(ORDER_BYTES).uint53(place.page.sortKeyAt(place.at)).view());
-      chunks.addRecord(place);
-      yield* chunks.takeFull();
+      chunks.addRecord(place.page, place.at);
+      if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
 }
@@ -201,6 +208,8 @@ export class KeyspaceReader {
   #waitingBytes = 0;
   /** Nothing can be decoded before this many bytes have arrived. */
   #neededBytes = 1;
+  /** Where the bytes that are being decoded are, for views of them. */
+  #memory: { readonly buffer: ArrayBufferLike; readonly at: number } = { buffer: new ArrayBuffer(0), at: 0 };
   #keyspace: Keyspace | null = null;
   #featureLevel = 0;
   #databasesLeft = 0;
@@ -211,11 +220,14 @@ export class KeyspaceReader {
   /** @throws MalformedBytesError */
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
-    // The caller may reuse its buffer.
-    this.#waiting.push(Buffer.from(chunk));
     this.#waitingBytes += chunk.length;
-    if (this.#waitingBytes < this.#neededBytes) return;
-    const bytes = Buffer.concat(this.#waiting);
+    if (this.#waitingBytes < this.#neededBytes) {
+      // The caller may reuse its buffer.
+      this.#waiting.push(Buffer.from(chunk));
+      return;
+    }
+    const bytes = Buffer.concat([...this.#waiting, chunk]);
+    this.#memory = { buffer: bytes.buffer, at: bytes.byteOffset };
     const reader = new ByteReader(bytes);
     while (reader.remaining > 0 && this.#readItem(reader, bytes));
     this.#waiting = reader.remaining > 0 ? [bytes.subarray(reader.offset)] : [];
@@ -316,9 +328,22 @@ export class KeyspaceReader {
     if (!isEntry(bytes, start)) throw new MalformedBytesError('the data contains an unsupported record');
     const outside = trailingDataOf(bytes, start);
     if (outside === 'trees') return this.#beginCollection(reader, bytes, length);
-    if (outside === 'bytes' && !this.#hasWithLength(reader, bytes, length, VALUE_BYTES_MAX)) return false;
+    if (outside === 'nothing') {
+      // Copies the record as it is, which saves decoding and encoding it, and copies of its key and value.
+      const { keyStart, payloadStart } = partsOf(bytes, start);
+      const key = new Key(
+        new BufferView(this.#memory.buffer, this.#memory.at + keyStart, payloadStart - keyStart),
+        database.number,
+      );
+      this.#countKey(key, database);
+      keyspace.restoreRecord(key, bytes, start, length);
+      reader.skip(length);
+      this.#continue(keyspace, database);
+      return true;
+    }
+    if (!this.#hasWithLength(reader, bytes, length, VALUE_BYTES_MAX)) return false;
     reader.raw(length);
-    const large = outside === 'bytes' ? valueOf(reader.bytes(), keyspace.owner) : null;
+    const large = valueOf(reader.bytes(), keyspace.owner);
     if (Buffer.isBuffer(large)) throw new MalformedBytesError('the data contains a short value outside its record');
     const entry = new Entry(bytes, start, 0, large);
     this.#restore(entry, entry.value, keyspace, database);
@@ -383,13 +408,18 @@ export class KeyspaceReader {
 
   #restore(entry: Entry, value: Entry['value'], keyspace: Keyspace, database: OpenDatabase): void {
     const key = new Key(entry.key, database.number);
+    this.#countKey(key, database);
+    keyspace.restoreEntry(key, value, entry.deadlineMs, entry.revision);
+    this.#continue(keyspace, database);
+  }
+
+  /** Keys must be in ascending order, so none can occur twice. */
+  #countKey(key: Key, database: OpenDatabase): void {
     const last = database.lastKey;
     const follows = !last || key.position > last.position;
     if (!follows && (key.position < last.position || Buffer.compare(key.bytes, last.bytes) <= 0))
       throw new MalformedBytesError('the keys in the data are out of order');
     database.lastKey = key;
-    keyspace.restoreEntry(key, value, entry.deadlineMs, entry.revision);
     database.keysRead += 1;
-    this.#continue(keyspace, database);
   }
 }

@@ -189,6 +189,10 @@ export class ByteReader {
     return value === 1;
   }
 
+  skip(length: number): void {
+    this.#take(length);
+  }
+
   /** A view into the input: copy it before keeping it longer than the input. */
   raw(length: number): Buffer {
     const at = this.#take(length);
