@@ -3,17 +3,22 @@
  * the file is durable, the log up to it is deleted from disk. The newest entries stay in memory, so that members that are
  * slightly behind do not need the snapshot.
  */
+import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
 import type { SnapshotFiles, StoredSnapshot } from '../../wal/snapshot-files.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Log } from '../log.ts';
 import type { Replica, ReplicaComponent } from '../replica.ts';
+import { LogWindow } from './log-window.ts';
 import { TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
+
+/** A snapshot has about this share of the accounted size of the data. */
+const SNAPSHOT_SHARE_OF_DATA = 1 / 2;
 
 export interface SnapshotTakerParts {
   readonly replica: Replica;
@@ -32,6 +37,7 @@ export class SnapshotTaker implements ReplicaComponent {
   /** Called with true once this index is committed, or with false when the member stops. */
   #awaited: { readonly index: number; readonly resolve: (isCommitted: boolean) => void } | null = null;
   readonly #trailing: TrailingLog;
+  readonly #window = new LogWindow();
 
   constructor(parts: SnapshotTakerParts) {
     this.#parts = parts;
@@ -55,6 +61,18 @@ export class SnapshotTaker implements ReplicaComponent {
 
   applied({ index, payload }: Entry): void {
     this.#trailing.add(index, payload.length);
+    const { replica, limits } = this.#parts;
+    // A member that lacks more than this catches up faster with a snapshot.
+    const windowBytes = Math.max(limits.trailingBytesMax, replica.state.dataBytes * SNAPSHOT_SHARE_OF_DATA);
+    const through = this.#window.add(index, payload.length + ENTRY_MEMORY_BYTES, windowBytes);
+    if (through !== null) this.#dropUnneeded(through);
+  }
+
+  /** Saves the memory of old entries between two snapshots. A leader keeps those that any member lacks, even if it is down. */
+  #dropUnneeded(through: number): void {
+    const { replica } = this.#parts;
+    const matched = replica.status.progress.map(({ matchIndex }) => matchIndex);
+    replica.enqueue({ type: 'compact', through: Math.min(through, this.#lastIndexOnAllMembers(), ...matched) });
   }
 
   settle({ commitIndex }: CoreStatus): void {

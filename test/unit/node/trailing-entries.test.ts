@@ -85,3 +85,38 @@ test('a new snapshot keeps entries that a member still lacks, so that its transf
   expect(offers).toBe(1);
   expect(await group.run(behind, 'GET', 'key')).toBe('10');
 });
+
+async function overwrite(group: NodeGroup, times: number): Promise<void> {
+  const leader = present(group.leader(), 'a leader');
+  for (let count = 0; count < times; count += 1) expect(await group.run(leader, 'SET', 'key', 'v'.repeat(10_000))).toBe('OK');
+}
+
+test('between snapshots, members keep only the newest entries in memory', async () => {
+  const group = await NodeGroup.create(3, { trailingBytesMax: 50_000 });
+  await overwrite(group, 20);
+  await group.time.advance(500);
+  for (const member of [present(group.leader(), 'a leader'), ...group.followers()]) {
+    const { firstIndex, lastIndex } = group.servingOf(member).replica.status;
+    expect(lastIndex - firstIndex + 1).toBe(5);
+    expect(member.logged.includes('snapshot-taken')).toBe(false);
+  }
+});
+
+test('between snapshots, a leader keeps the entries that an unreachable member lacks', async () => {
+  const group = await NodeGroup.create(3, { trailingBytesMax: 50_000 });
+  const { replica } = group.servingOf(present(group.leader(), 'a leader'));
+  const behind = present(group.followers()[0], 'a follower');
+  group.isolate(behind);
+  await group.time.advance(3000);
+  await overwrite(group, 20);
+  expect(replica.status.firstIndex).toBeLessThanOrEqual(group.servingOf(behind).replica.status.lastIndex + 1);
+});
+
+test('between snapshots, a member with much data keeps more entries than the trailing ones', async () => {
+  const group = await NodeGroup.create(1, { trailingBytesMax: 50_000 });
+  const leader = present(group.leader(), 'a leader');
+  expect(await group.run(leader, 'SET', 'large', 'v'.repeat(300_000))).toBe('OK');
+  await overwrite(group, 20);
+  const { firstIndex, lastIndex } = group.servingOf(leader).replica.status;
+  expect(lastIndex - firstIndex + 1).toBeGreaterThanOrEqual(15);
+});
