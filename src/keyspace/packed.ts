@@ -66,6 +66,19 @@ export class Packed {
     return -1;
   }
 
+  /** For pairs that are sorted by their first element: the number of pairs before `first`. Creates no view for each element. */
+  pairsBefore(first: Buffer): number {
+    const { bytes, count } = this;
+    let offset = COUNT_BYTES;
+    for (let at = 0; at < count; at += 2) {
+      const length = readLength(bytes, offset);
+      const start = offset + lengthBytes(length);
+      if (!isLess(bytes, start, length, first)) return at / 2;
+      offset = endOf(bytes, start + length);
+    }
+    return count / 2;
+  }
+
   /** Returns a copy in which `deleted` elements from `index` on are replaced by others. */
   splice(index: number, deleted: number, inserted: readonly Buffer[] = []): Packed {
     const start = this.#offsetOf(index);
@@ -107,6 +120,14 @@ function viewAt(bytes: Buffer, offset: number): Buffer {
   const length = readLength(bytes, offset);
   const start = offset + lengthBytes(length);
   return bytes.subarray(start, start + length);
+}
+
+function isLess(bytes: Buffer, start: number, length: number, element: Buffer): boolean {
+  for (let at = 0; at < length && at < element.length; at += 1) {
+    const difference = (bytes[start + at] ?? 0) - (element[at] ?? 0);
+    if (difference !== 0) return difference < 0;
+  }
+  return length < element.length;
 }
 
 function isEqual(bytes: Buffer, start: number, element: Buffer): boolean {

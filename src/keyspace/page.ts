@@ -73,30 +73,35 @@ export class Page {
     return Buffer.from(this.bytes.subarray(keyStart, payloadStart));
   }
 
-  /** The index of the first record at or after (order, key). */
-  lowerBound(order: number, key: Buffer): number {
+  /** The index of the record at (order, key). If there is none, the bitwise complement of the index where it belongs. */
+  search(order: number, key: Buffer): number {
     const high = Math.floor(order / TWO_TO_16);
-    const low = order % TWO_TO_16;
+    // The same as `% TWO_TO_16`, which would be a call into the C library for such a large number.
+    const low = order & 0xffff;
     let from = 0;
     let to = this.#count;
     while (from < to) {
       const middle = (from + to) >>> 1;
-      if (this.#isLess(middle, high, low, key)) from = middle + 1;
+      const comparison = this.#compare(middle, high, low, key);
+      if (comparison === 0) return middle;
+      if (comparison < 0) from = middle + 1;
       else to = middle;
     }
-    return from;
+    return ~from;
   }
 
-  #isLess(at: number, high: number, low: number, key: Buffer): boolean {
+  /** The index of the first record at or after (order, key). */
+  lowerBound(order: number, key: Buffer): number {
+    const found = this.search(order, key);
+    return found < 0 ? ~found : found;
+  }
+
+  #compare(at: number, high: number, low: number, key: Buffer): number {
     const word = this.#wordOf(at);
     const ownHigh = this.#words[word] ?? 0;
-    if (ownHigh !== high) return ownHigh < high;
+    if (ownHigh !== high) return ownHigh < high ? -1 : 1;
     const ownLow = (this.#words[word + 1] ?? 0) >>> 16;
-    return ownLow === low ? this.#compareKey(at, key) < 0 : ownLow < low;
-  }
-
-  holds(at: number, order: number, key: Buffer): boolean {
-    return at < this.#count && this.sortKeyAt(at) === order && this.#compareKey(at, key) === 0;
+    return ownLow === low ? this.#compareKey(at, key) : ownLow - low;
   }
 
   #compareKey(at: number, key: Buffer): number {
@@ -131,7 +136,7 @@ export class Page {
   insert(at: number, order: number, record: Buffer, length: number, outside: ExternalValue | null): void {
     this.#assertFits(length, this.#count + 1);
     const first = this.#wordOf(this.#count - 1);
-    this.#words.copyWithin(first - INDEX_WORDS, first, this.#wordOf(at - 1));
+    if (at < this.#count) this.#words.copyWithin(first - INDEX_WORDS, first, this.#wordOf(at - 1));
     this.#count += 1;
     this.#write(at, order, record, length);
     if (outside && !this.#outside) this.#outside = new Array<ExternalValue | null>(this.#count - 1).fill(null);
@@ -160,7 +165,7 @@ export class Page {
   #write(at: number, order: number, record: Buffer, length: number): void {
     const word = this.#wordOf(at);
     this.#words[word] = Math.floor(order / TWO_TO_16);
-    this.#words[word + 1] = ((order % TWO_TO_16) << 16) | this.#end;
+    this.#words[word + 1] = (order << 16) | this.#end;
     copyBytes(record, 0, this.bytes, this.#end, length);
     this.#end += length;
   }

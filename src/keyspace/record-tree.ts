@@ -4,6 +4,8 @@
  * trees copy a node and the path to it before they change it. This allows commands to run while a snapshot is written.
  */
 import { present } from '../shared/assert.ts';
+import { childAt, NO_KEY, sizeOf } from './branch.ts';
+import type { Branch, Node } from './branch.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
 import { scratchRecord } from './record.ts';
 import type { ExternalValue } from './value.ts';
@@ -15,27 +17,10 @@ const CHILDREN_MIN = CHILDREN_MAX / 4;
 const SMALL_PAGE_BYTES = PAGE_BYTES / 2;
 const MERGED_BYTES_MAX = (PAGE_BYTES * 3) / 4;
 
-const NO_KEY = Buffer.alloc(0);
 const INSIDE = 'the search path is valid';
 
 /** Owned by no tree, so every tree copies it before adding its first record. */
 const EMPTY_PAGE = new Page({});
-
-/**
- * `orders[i]` and `keys[i]` are a lower bound for the records of child i, and greater than all records of child i-1. Those of
- * child 0 are never read.
- */
-interface Branch {
-  readonly isPage: false;
-  readonly owner: object;
-  /** Number of records below this branch. */
-  size: number;
-  orders: number[];
-  keys: Buffer[];
-  children: Node[];
-}
-
-type Node = Page | Branch;
 
 /** The location of a record. Invalid after the next change of the tree. */
 export interface RecordLocation {
@@ -52,6 +37,7 @@ export class RecordTree {
   #steps: number[] = [];
   #page: Page | null = null;
   #at = 0;
+  #isFound = false;
   /** NaN after a search by rank. */
   #order = 0;
   #key: Buffer = NO_KEY;
@@ -86,12 +72,14 @@ export class RecordTree {
         node = present(node.children[step], INSIDE);
       }
       if (this.#branches.length !== depth) this.#branches.length = depth;
+      const found = node.search(order, key);
       this.#page = node;
-      this.#at = node.lowerBound(order, key);
+      this.#isFound = found >= 0;
+      this.#at = found < 0 ? ~found : found;
       this.#order = order;
       this.#key = key;
     }
-    return this.#page.holds(this.#at, order, key);
+    return this.#isFound;
   }
 
   /** Finds the record with `rank` records before it, or the end of the tree. True if there is a record. */
@@ -138,9 +126,11 @@ export class RecordTree {
   #put(exists: boolean, order: number, length: number, outside: ExternalValue | null): void {
     const page = this.#ownPage();
     const at = this.#at;
-    if (exists && (page.lengthAt(at) === length || page.hasRoom(length))) {
+    const lengthBefore = exists ? page.lengthAt(at) : 0;
+    this.#isFound = true;
+    if (exists && (lengthBefore === length || page.hasRoom(length))) {
       page.replace(at, scratchRecord, length, outside);
-      if (page.liveBytes < SMALL_PAGE_BYTES) this.#mergePage(page);
+      if (length < lengthBefore && page.liveBytes < SMALL_PAGE_BYTES) this.#mergePage(page);
       return;
     }
     if (exists) page.remove(at);
@@ -426,22 +416,4 @@ export class RecordTree {
       return;
     }
   }
-}
-
-function sizeOf(node: Node): number {
-  return node.isPage ? node.count : node.size;
-}
-
-/** The index of the only child that can contain (order, key): the last one whose lower bound is not greater. */
-function childAt({ orders, keys }: Branch, order: number, key: Buffer): number {
-  let low = 1;
-  let high = orders.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const middleOrder = orders[middle] ?? 0;
-    const isAbove = middleOrder === order ? Buffer.compare(keys[middle] ?? NO_KEY, key) > 0 : middleOrder > order;
-    if (isAbove) high = middle;
-    else low = middle + 1;
-  }
-  return low - 1;
 }

@@ -23,8 +23,15 @@ interface StoredScript {
   readonly isLoaded: boolean;
 }
 
+const REMEMBERED_SOURCE_BYTES_MAX = 64 * 1024;
+/** Clients send the same script again and again, and comparing it is much faster than hashing it. */
+let lastHashed: { readonly source: Buffer; readonly sha: string } | null = null;
+
 export function sha1(source: Buffer): string {
-  return createHash('sha1').update(source).digest('hex');
+  if (lastHashed?.source.equals(source)) return lastHashed.sha;
+  const sha = createHash('sha1').update(source).digest('hex');
+  if (source.length <= REMEMBERED_SOURCE_BYTES_MAX) lastHashed = { source: Buffer.from(source), sha };
+  return sha;
 }
 
 export class Scripts {

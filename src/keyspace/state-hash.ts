@@ -27,7 +27,7 @@ export class StateHash {
 
   /** @param value an integer from 0 to 2^53 - 1 */
   add(value: number): void {
-    const low = (value % TWO_TO_32) | 0;
+    const low = value | 0;
     const high = (value / TWO_TO_32) | 0;
     const mixed = finalMix(imul(low ^ this.#first, 0x9e3779b1) ^ high);
     this.#first = (imul(this.#first, 0x01000193) ^ mixed) >>> 0;

@@ -6,6 +6,7 @@ import { Collection } from '../collection.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { Element } from '../element-tree.ts';
 import type { Packed } from '../packed.ts';
+import { copyBytes } from '../record.ts';
 import { present } from '../../shared/assert.ts';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
@@ -41,7 +42,7 @@ export abstract class SortedRecords extends Collection {
     }
     const place = placeOf(order, key);
     const at = this.packed.indexOf(place, 2);
-    if (at < 0) this.repack(this.packed.splice(2 * rankIn(this.packed, place), 0, [place, value]));
+    if (at < 0) this.repack(this.packed.splice(2 * this.packed.pairsBefore(place), 0, [place, value]));
     else this.repack(this.packed.splice(at + 1, 1, [value]));
   }
 
@@ -55,7 +56,7 @@ export abstract class SortedRecords extends Collection {
 
   /** The number of records before (order, key), whether or not it exists. */
   rankOf(order: number, key = NO_BYTES): number {
-    return this.packed ? rankIn(this.packed, placeOf(order, key)) : this.#tree.rankOf(order, key);
+    return this.packed ? this.packed.pairsBefore(placeOf(order, key)) : this.#tree.rankOf(order, key);
   }
 
   /** The record with `rank` records before it. */
@@ -100,17 +101,8 @@ export abstract class SortedRecords extends Collection {
 function placeOf(order: number, key: Buffer): Buffer {
   const place = Buffer.allocUnsafe(ORDER_BYTES + key.length);
   place.writeUIntBE(order, 0, ORDER_BYTES);
-  key.copy(place, ORDER_BYTES);
+  copyBytes(key, 0, place, ORDER_BYTES, key.length);
   return place;
-}
-
-function rankIn(packed: Packed, place: Buffer): number {
-  let at = 0;
-  for (const element of packed.from()) {
-    if (at % 2 === 0 && Buffer.compare(element, place) >= 0) break;
-    at += 1;
-  }
-  return at / 2;
 }
 
 function* recordsIn(packed: Packed, rank: number): Generator<Element, void, undefined> {
