@@ -33,7 +33,7 @@ async function filesOn(disk: SimulatedDisk): Promise<SnapshotFiles> {
 
 class Stream {
   readonly time = new VirtualTime();
-  /** While set, the receiver's syncs wait for this promise. */
+  /** While set, the receiver waits for this promise before it gives the file its name. */
   held: Promise<void> | null = null;
   readonly chunks: SnapshotChunk[] = [];
   readonly outcomes: { readonly index: number; readonly delivered: boolean }[] = [];
@@ -81,7 +81,7 @@ class Stream {
     const late: { stream: Stream | null } = { stream: null };
     const hop = async ({ kind }: Operation): Promise<void> => {
       await new Promise<void>((resolve) => setImmediate(resolve));
-      if (kind === 'datasync') await late.stream?.held;
+      if (kind === 'rename') await late.stream?.held;
     };
     const receiving = await filesOn(new SimulatedDisk({ hop }));
     const stream = new Stream(await filesOn(new SimulatedDisk()), receiving, bytesPerSecond);
