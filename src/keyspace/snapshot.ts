@@ -39,9 +39,17 @@ const END_BYTES = RECORD_HEADER_BYTES_MAX;
 
 /** Collects small pieces into chunks. Long ones become chunks of their own, without being copied. */
 class Chunks {
-  #chunk = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
+  #chunk: Buffer = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
   #end = 0;
-  #full: Buffer[] = [];
+  readonly #full: Buffer[] = [];
+  readonly #isReusing: boolean;
+  /** The memory of the full chunks, and memory that may be used again. */
+  readonly #lent: Buffer[] = [];
+  readonly #free: Buffer[] = [];
+
+  constructor(isReusing: boolean) {
+    this.#isReusing = isReusing;
+  }
 
   add(bytes: Buffer, from = 0, length = bytes.length): void {
     if (this.#end + length > this.#chunk.length) this.#finishChunk();
@@ -71,13 +79,12 @@ class Chunks {
   }
 
   /** The chunks that are complete. */
-  takeFull(): Buffer[] {
-    const full = this.#full;
-    if (full.length > 0) this.#full = [];
-    return full;
+  *takeFull(): Generator<Buffer, void, undefined> {
+    yield* this.#full.splice(0);
+    this.#free.push(...this.#lent.splice(0));
   }
 
-  takeAll(): Buffer[] {
+  takeAll(): Iterable<Buffer> {
     this.#finishChunk();
     return this.takeFull();
   }
@@ -85,15 +92,20 @@ class Chunks {
   #finishChunk(): void {
     if (this.#end === 0) return;
     this.#full.push(this.#chunk.subarray(0, this.#end));
-    this.#chunk = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
+    if (this.#isReusing) this.#lent.push(this.#chunk);
+    this.#chunk = this.#free.pop() ?? Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
     this.#end = 0;
   }
 }
 
-export function* keyspaceChunks(keyspace: Keyspace, featureLevel: number): Generator<Buffer, void, undefined> {
+export function* keyspaceChunks(
+  keyspace: Keyspace,
+  featureLevel: number,
+  isReusing: boolean,
+): Generator<Buffer, void, undefined> {
   const { hash } = keyspace;
   const { databases } = keyspace;
-  const chunks = new Chunks();
+  const chunks = new Chunks(isReusing);
   const writer = new ByteWriter(HEADER_BYTES).uint8(STATE_FORMAT_VERSION);
   writer.uint53(keyspace.nowMs).uint53(keyspace.index).uint53(keyspace.revision).uint32(featureLevel);
   chunks.add(writer.uint32(hash.first).uint32(hash.second).uint8(databases.length).view());
@@ -109,7 +121,7 @@ function* databaseChunks({ number, tombstones, records }: Database, chunks: Chun
   for (const generation of [tombstones.young(), tombstones.old()]) {
     for (const { position, revision } of generation) {
       chunks.add(new ByteWriter(TOMBSTONE_BYTES).uint53(position).uint53(revision).view());
-      yield* chunks.takeFull();
+      if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
   for (const { page } of records.pagesFrom(0)) {

@@ -417,9 +417,11 @@ export class StateMachine {
 
   /**
    * Encodes the current state in chunks of about SNAPSHOT_CHUNK_BYTES. Entries that are applied in the meantime don't affect it.
+   *
+   * @param isReusing if true, a chunk is only valid until the next one is requested. This saves garbage of the size of the data
    */
-  chunks(): Generator<Buffer, void, undefined> {
-    return keyspaceChunks(this.#keyspace.clone(), this.#featureLevel);
+  chunks({ isReusing = false } = {}): Generator<Buffer, void, undefined> {
+    return keyspaceChunks(this.#keyspace.clone(), this.#featureLevel, isReusing);
   }
 
   /** For StateMachineRestorer. */

@@ -20,7 +20,7 @@ import type { Throttle } from './scrub.ts';
 import type { SnapshotHeader } from './types.ts';
 
 const SUFFIX = '.snapshot';
-/** Small chunks are combined into writes of about this size. */
+/** Small chunks are combined into writes of this size. */
 const WRITE_BYTES = 256 * 1024;
 /** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
 const SYNC_BYTES = 1024 * 1024;
@@ -95,7 +95,7 @@ export class SnapshotFiles {
     return this.#unfinishedBytes;
   }
 
-  /** Empty chunks are omitted. @throws DiskError */
+  /** Empty chunks are omitted. A chunk may be overwritten once the next one is requested. @throws DiskError */
   async write(header: SnapshotHeader, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredSnapshot> {
     const temporaryName = this.#temporaryName();
     const file = await this.#create(temporaryName);
@@ -273,28 +273,31 @@ async function writeAll(
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   progress: (bytes: number) => void,
 ): Promise<number> {
-  let gathered: Uint8Array[] = [];
+  const gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
   let gatheredBytes = 0;
   let offset = 0;
   const flush = async (): Promise<void> => {
-    await writePart(file, offset, gathered, gatheredBytes);
+    await writePart(file, offset, gathered.subarray(0, gatheredBytes));
     offset += gatheredBytes;
     progress(offset);
-    gathered = [];
     gatheredBytes = 0;
   };
   for await (const piece of encodeSnapshot(header, chunks)) {
-    gathered.push(piece);
-    gatheredBytes += piece.length;
-    if (gatheredBytes >= WRITE_BYTES) await flush();
+    for (let at = 0; at < piece.length;) {
+      if (gatheredBytes === WRITE_BYTES) await flush();
+      const part = piece.subarray(at, at + WRITE_BYTES - gatheredBytes);
+      gathered.set(part, gatheredBytes);
+      gatheredBytes += part.length;
+      at += part.length;
+    }
   }
   await flush();
   return offset;
 }
 
-async function writePart(file: DiskFile, offset: number, chunks: readonly Uint8Array[], bytes: number): Promise<void> {
-  await file.write(offset, chunks);
-  if (Math.floor((offset + bytes) / SYNC_BYTES) > Math.floor(offset / SYNC_BYTES)) await file.datasync();
+async function writePart(file: DiskFile, offset: number, bytes: Uint8Array): Promise<void> {
+  await file.write(offset, [bytes]);
+  if (Math.floor((offset + bytes.length) / SYNC_BYTES) > Math.floor(offset / SYNC_BYTES)) await file.datasync();
 }
 
 interface ReceiveActions {
@@ -326,7 +329,7 @@ class ReceivingFile implements SnapshotSink {
     }
     if (offset + bytes.length > this.#totalBytes) throw new SnapshotDamagedError('received more bytes than announced');
     this.#receivedBytes += bytes.length;
-    await writePart(this.#file, offset, [bytes], bytes.length);
+    await writePart(this.#file, offset, bytes);
   }
 
   async complete(): Promise<StoredSnapshot> {

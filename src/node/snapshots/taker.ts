@@ -143,8 +143,10 @@ export class SnapshotTaker implements ReplicaComponent {
     const base = { index, term, configuration: replica.configurationAt(index) };
     const clone = replica.state.clone();
     if (replica.status.commitIndex < index && !(await this.#isCommitted(index))) return;
+    // Pages are copied while the snapshot is written. They can use the memory of these entries.
+    this.#dropUnneeded(this.#trailing.through(index));
     try {
-      const stored = await files.write({ base, featureLevel: clone.featureLevel }, clone.chunks());
+      const stored = await files.write({ base, featureLevel: clone.featureLevel }, clone.chunks({ isReusing: true }));
       await files.retainNewest();
       this.#lastIndex = index;
       this.#lastStateHash = clone.stateHash;

@@ -20,6 +20,17 @@ describe('snapshots', () => {
     for (const chunk of chunks) expect(chunk.length).toBeLessThanOrEqual(2 * SNAPSHOT_CHUNK_BYTES);
   });
 
+  test('chunks whose memory is reused have the same bytes', () => {
+    const { state } = filled();
+    const memories = new Set<ArrayBufferLike>();
+    const copies = Array.from(state.chunks({ isReusing: true }), (chunk) => {
+      memories.add(chunk.buffer);
+      return Buffer.from(chunk);
+    });
+    expect(Buffer.concat(copies).equals(snapshotOf(state))).toBe(true);
+    expect(memories.size).toBeLessThanOrEqual(4);
+  });
+
   test.each([1, 13, 4096, 1_000_000])('chunks of %d bytes restore the same state', (pieceBytes) => {
     const small = new Driver();
     small.line('MSET a 1 b 2 c 3');

@@ -294,6 +294,17 @@ describe('receiving a snapshot', () => {
   });
 });
 
+test('the memory of a chunk may be reused for the next one', async () => {
+  const { files } = await openOn(new SimulatedDisk(HOP));
+  const memory = Buffer.alloc(100_000);
+  const fills = [1, 2, 3, 4, 5, 6];
+  function* chunks(): Generator<Buffer> {
+    for (const fill of fills) yield memory.fill(fill);
+  }
+  const body = await bodyOf(files, await files.write(header(1), chunks()));
+  expect(Buffer.concat(body).equals(Buffer.concat(fills.map((fill) => Buffer.alloc(memory.length, fill))))).toBe(true);
+});
+
 test('a long file is synced in parts, so that syncs of the log do not wait for all of it', async () => {
   const operations: Operation[] = [];
   const disk = new SimulatedDisk({ ...HOP, beforeOperation: (operation) => void operations.push(operation) });
