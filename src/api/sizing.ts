@@ -62,14 +62,15 @@ const SEMI_SPACE_MIB_MAX = 16;
 
 /**
  * Environment variables for a member with this memory limit (S17). Node.js would limit old objects to about half of it, which is
- * less than the data may need. The C library would keep large buffers that were freed.
+ * less than the data may need. The C library would keep large buffers that were freed. By default, the garbage
+ * collector has four threads, which would take the cores of the main thread and delay replies.
  */
 export function environmentOfMemory(memoryLimit: string): Readonly<Record<string, string>> {
   const memoryMib = bytesOf(memoryLimit) / MIB;
   const heapMib = Math.floor(memoryMib * HEAP_MEMORY_FRACTION);
   const semiSpaceMib = Math.min(SEMI_SPACE_MIB_MAX, Math.ceil(memoryMib * SEMI_SPACE_SHARE_OF_MEMORY));
   return {
-    NODE_OPTIONS: `--max-old-space-size=${heapMib} --max-semi-space-size=${semiSpaceMib}`,
+    NODE_OPTIONS: `--max-old-space-size=${heapMib} --max-semi-space-size=${semiSpaceMib} --v8-pool-size=1`,
     MALLOC_ARENA_MAX: '1',
     MALLOC_TRIM_THRESHOLD_: '131072',
   };
