@@ -28,7 +28,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-protocols bench-scale bench-stages juicefs: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-stages juicefs: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -225,8 +225,13 @@ bench-keyspace: install node ## measure what a key costs in memory and time, and
 
 .PHONY: bench-scale
 bench-scale: build node ## measure a backup, a new member and a restart with much data: KEYS=10000000
-	@npx esbuild scripts/bench-scale.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-scale.mjs
+	@npx esbuild scripts/bench-scale.ts scripts/bench-scale-writer.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outdir=node_modules/.cache --out-extension:.js=.mjs
 	@TMPDIR='$(or $(DISK),/var/tmp)' KEYS='$(KEYS)' exec node node_modules/.cache/bench-scale.mjs
+
+.PHONY: bench-memory
+bench-memory: build node redis ## measure the memory of members that are empty, and after a million writes
+	@npx esbuild scripts/bench-memory.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-memory.mjs
+	@TMPDIR='$(or $(DISK),/var/tmp)' exec node node_modules/.cache/bench-memory.mjs
 
 # The data needs a real disk, which /tmp often isn't.
 .PHONY: bench

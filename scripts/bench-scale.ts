@@ -2,7 +2,12 @@
  * `make bench-scale`: loads KEYS small keys into one member, and measures how long a backup, a new member and a restart take. A client
  * writes all the time, and the longest wait for a reply is reported.
  */
+import { execFile, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../src/api/admin-calls.ts';
 import { assert, present } from '../src/shared/assert.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../test/support/local-cluster.ts';
@@ -14,9 +19,10 @@ const keys = Number(process.env['KEYS'] || 10_000_000);
 const KEYS_PER_COMMAND = 500;
 const COMMANDS_IN_FLIGHT = 20;
 const WAIT_MS = 600_000;
+const AFTERMATH_MS = 1000;
 
 const cluster = await LocalCluster.prepare({
-  program: 'dist/quorate.cjs',
+  program: process.env['PROGRAM'] || 'dist/quorate.cjs',
   members: 2,
   memoryLimit: '8Gi',
   limits: { segmentBytes: 16 * 1024 * 1024 },
@@ -46,25 +52,26 @@ async function load(): Promise<void> {
   client.close();
 }
 
-/** Prints how long `act` takes, and the longest wait of a client that writes meanwhile. */
-async function measure(name: string, act: () => Promise<void>): Promise<void> {
-  const client = await connect(first);
-  const end = new AbortController();
-  let longestMs = 0;
-  const writing = (async () => {
-    while (!end.signal.aborted) {
-      const sentAtMs = performance.now();
-      await client.call('SET', `key:${String(Math.floor(Math.random() * keys)).padStart(12, '0')}`, 'w'.repeat(16));
-      longestMs = Math.max(longestMs, performance.now() - sentAtMs);
-    }
-  })();
+/** Prints how long `act` takes, and how long the writer had to wait for replies meanwhile. */
+async function measure(name: string, writer: ChildProcess, act: () => Promise<void>): Promise<void> {
   const startedAtMs = performance.now();
   await act();
   const seconds = (performance.now() - startedAtMs) / 1000;
-  end.abort();
-  await writing;
-  client.close();
-  console.log(`${name}: ${seconds.toFixed(1)} s; longest wait for a reply ${longestMs.toFixed(0)} ms`);
+  // Replaced files are freed afterwards.
+  await setTimeout(AFTERMATH_MS);
+  writer.send('report');
+  const [waitsMs] = (await once(writer, 'message')) as [number[]];
+  waitsMs.sort((left, right) => left - right);
+  const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
+  console.log(
+    `${name}: ${seconds.toFixed(1)} s; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
+  );
+}
+
+/** In another process, like a real client. */
+async function downloadBackup(): Promise<void> {
+  const url = `http://127.0.0.1:${first.httpPort}${ADMIN_PATHS.snapshot}`;
+  await promisify(execFile)('curl', ['-fsS', '-o', '/dev/null', '-H', `authorization: Bearer ${TOKEN}`, url]);
 }
 
 function memoryMb(member: LocalMember): number {
@@ -83,13 +90,13 @@ try {
   await load();
   console.log(`loaded ${keys.toLocaleString('en')} keys in ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
   console.log(`memory of the process: ${memoryMb(first).toFixed(0)} MB`);
-  await measure('writes only', () => new Promise((resolve) => setTimeout(resolve, 10_000)));
-  await measure('backup', async () => {
-    const headers = { authorization: `Bearer ${TOKEN}` };
-    const answer = await fetch(`http://127.0.0.1:${first.httpPort}${ADMIN_PATHS.snapshot}`, { headers });
-    for await (const _ of present(answer.body, 'a backup')) continue;
-  });
-  await measure('a second member copies the data', async () => cluster.join(first, second));
+  const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
+  await once(writer, 'message');
+  await measure('writes only', writer, () => setTimeout(10_000));
+  await measure('backup', writer, downloadBackup);
+  await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
+  await measure('a second member copies the data', writer, () => cluster.join(first, second));
+  writer.kill();
   await cluster.kill(second);
   const killedAtMs = performance.now();
   await cluster.kill(first);
