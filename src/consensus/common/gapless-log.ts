@@ -87,11 +87,12 @@ export class GaplessLog implements Log {
   }
 
   /** The entries from `from` on that fit into `bytesMax`. With `atLeastOne`, an entry that is too large is returned alone. */
-  sliceBytes(from: number, bytesMax: number, atLeastOne: boolean): Entry[] {
+  sliceBytes(from: number, bytesMax: number, atLeastOne: boolean, countMax = Number.POSITIVE_INFINITY): Entry[] {
     assert(from > this.#base.index, 'only entries in the log can be read');
     const taken: Entry[] = [];
     let bytes = 0;
     for (let position = from - this.#base.index - 1; position < this.#entries.length; position += 1) {
+      if (taken.length === countMax) break;
       const entry = present(this.#entries[position], 'a log has no gaps');
       bytes += entryBytes(entry);
       if (bytes > bytesMax && !(atLeastOne && taken.length === 0)) break;

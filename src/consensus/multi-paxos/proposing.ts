@@ -2,7 +2,7 @@
  * The leader's part of phase 2. It sends values to each member up to a window, without waiting for earlier ones. Each slot needs its own
  * majority, so a member that lacks one slot still counts for all others.
  */
-import { entryBytes } from '../common/log.ts';
+import { ENTRIES_PER_APPEND_MAX, entryBytes } from '../common/log.ts';
 import type { Entry, Member } from '../core.ts';
 import { quorumSize, voterIds } from '../quorum.ts';
 import type { Accepted, HeartbeatAnswer } from './messages.ts';
@@ -102,7 +102,7 @@ function sendAccept(state: PaxosState, peer: PaxosPeer): boolean {
   }
   const entries: Entry[] = [];
   let bytes = 0;
-  for (const entry of log.slice(range.from, Math.min(range.through, range.from + ENTRIES_PER_MESSAGE_MAX - 1))) {
+  for (const entry of log.slice(range.from, Math.min(range.through, range.from + ENTRIES_PER_APPEND_MAX - 1))) {
     bytes += entryBytes(entry);
     if (bytes > options.appendBytesMax && entries.length > 0) break;
     entries.push(withBallot(entry, term));
@@ -113,8 +113,6 @@ function sendAccept(state: PaxosState, peer: PaxosPeer): boolean {
   state.send(peer.member, { type: 'accept', term, commit: commitIndex, entries });
   return true;
 }
-
-const ENTRIES_PER_MESSAGE_MAX = 4096;
 
 /** The next values are no longer in memory. Unresponsive and removed members get no snapshot. */
 function startSnapshot(state: PaxosState, peer: PaxosPeer): boolean {

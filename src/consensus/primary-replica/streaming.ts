@@ -1,4 +1,5 @@
 /** The primary's part of replication: it streams its log to every replica, and decides when an entry is acknowledged. */
+import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { findMember } from '../configuration.ts';
 import { hasCommittedInTerm } from '../common/reads.ts';
@@ -108,7 +109,7 @@ function sendEntries(state: ReplicationState, peer: ReplicaPeer): boolean {
     return false;
   }
   const previous = { term: previousTerm, index: peer.nextIndex - 1 };
-  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true);
+  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true, ENTRIES_PER_APPEND_MAX);
   peer.sentCommitIndex = acknowledged;
   peer.recordSent(previous.index + entries.length, state.now);
   state.send(peer.member, { type: 'stream', term, previous, commit, acknowledged, entries });

@@ -2,6 +2,7 @@
  * The leader's part of replication (Raft paper §5.3, §5.4.2): a window of appends to each member, the commit rule, and
  * heartbeats.
  */
+import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { findMember } from '../configuration.ts';
 import { quorumValue, voterIds } from '../quorum.ts';
@@ -116,7 +117,7 @@ function sendAppend(state: RaftState, peer: RaftPeer): boolean {
   if (!isProbe && (peer.nextIndex > log.lastIndex || peer.inflightCount >= options.inflightAppendsMax)) return false;
   const bytesMax = isProbe ? Math.min(PROBE_BYTES_MAX, options.appendBytesMax) : options.appendBytesMax;
   const previous = { term: previousTerm, index: peer.nextIndex - 1 };
-  const entries = log.sliceBytes(peer.nextIndex, bytesMax, !isProbe);
+  const entries = log.sliceBytes(peer.nextIndex, bytesMax, !isProbe, ENTRIES_PER_APPEND_MAX);
   const lastIndex = previous.index + entries.length;
   const message: AppendRequest = { type: 'append-request', term: state.term, previous, commit: state.commitIndex, entries };
   peer.sentCommitIndex = Math.max(peer.sentCommitIndex, Math.min(state.commitIndex, lastIndex));

@@ -2,6 +2,7 @@
  * Phase 3, broadcast: the leader proposes, members acknowledge, and the leader tells them what is committed. It sends proposals
  * in order, up to a window, without waiting for earlier ones.
  */
+import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { quorumValue, voterIds } from '../quorum.ts';
 import type { Ping, Pong, Proposal } from './messages.ts';
@@ -67,7 +68,7 @@ function sendProposal(state: ZabState, peer: ZabPeer): boolean {
     startSnapshot(state, peer);
     return false;
   }
-  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true);
+  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true, ENTRIES_PER_APPEND_MAX);
   peer.recordSent(peer.nextIndex + entries.length - 1, state.now);
   peer.sentCommitIndex = commit;
   state.send(peer.member, { type: 'proposal', term, commit, entries });

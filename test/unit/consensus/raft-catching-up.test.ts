@@ -1,5 +1,6 @@
 /** If writes outpace a member that is catching up, the leader slows writers down, but only as long as that helps. */
 import { describe, expect, test } from '@jest/globals';
+import { ENTRIES_PER_APPEND_MAX } from '../../../src/consensus/common/log.ts';
 import { idOf, OPTIONS, RaftMember } from '../../support/raft-member.ts';
 
 const TRANSFER_TICKS = 40;
@@ -93,4 +94,12 @@ describe('writers that outpace a member', () => {
     race.transfer();
     expect(race.pace).toBeNull();
   });
+});
+
+test('a backlog of small entries is sent in parts, so that no step of the leader takes long', () => {
+  const one = new RaftMember(1, { options: { appendBytesMax: 1_000_000, uncommittedBytesMax: 1_000_000 } }).lead(2);
+  for (let count = 0; count < 1000; count += 1) one.propose();
+  const sent = one.acknowledge(3, 1).messages.filter(({ to }) => to.id === idOf(3));
+  const lengths = sent.flatMap(({ message }) => (message.type === 'append-request' ? [message.entries.length] : []));
+  expect(lengths).toEqual(Array.from({ length: OPTIONS.inflightAppendsMax }, () => ENTRIES_PER_APPEND_MAX));
 });
