@@ -19,9 +19,8 @@ import { VALUE_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, idOf, isAfter, LAST_ID, millisecondsOf, nextId, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { encodeFields, StreamValue } from '../values/stream.ts';
-import type { StreamEntry } from '../values/stream.ts';
-import { NODE_ENTRIES_MAX, wholeNodes } from '../values/stream-nodes.ts';
-import type { TrimmedNodes } from '../values/stream-nodes.ts';
+import { NODE_ENTRIES_MAX, place, wholeNodes } from '../values/stream-nodes.ts';
+import type { Placement, TrimmedNodes } from '../values/stream-nodes.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
 
@@ -91,7 +90,7 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOption
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-function excessOf(stream: StreamValue, { trimming, limit }: TrimOptions, added: StreamEntry | null): TrimmedNodes {
+function excessOf(stream: StreamValue, { trimming, limit }: TrimOptions, added: Placement | null): TrimmedNodes {
   const { firstNodeEntries } = stream.summary;
   if (!trimming) return { count: 0, firstNodeEntries };
   const { keep, isApproximate } = trimming;
@@ -137,17 +136,19 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
   if (fields.length === 0 || fields.length % 2 !== 0) return invalid(wrongNumberOfArguments('xadd'));
   if (typeof newId !== 'function') return invalid(newId);
   const encoded = encodeFields(fields);
-  if (encoded.length > VALUE_BYTES_MAX) return invalid(VALUE_TOO_LONG);
+  // The entry that starts a node is one byte longer.
+  if (encoded.length >= VALUE_BYTES_MAX) return invalid(VALUE_TOO_LONG);
   return growingWrite((writer) => {
     const { value: stream, entry, deadlineMs } = editable(writer, key, StreamValue);
     if (!entry && !createsKey) return NULL;
-    const { lastId } = stream.summary;
+    const { lastId, lastNode } = stream.summary;
     if (lastId.equals(LAST_ID)) return NO_IDS_LEFT;
     const id = newId(lastId, writer.nowMs);
     if (!id) return ID_TOO_LOW;
-    const trimmed = excessOf(stream, options, { id, fields });
+    const placement = place({ id, fields }, lastNode);
+    const trimmed = excessOf(stream, options, placement);
     if (!spendTrim(writer, stream, trimmed.count)) return ELEMENTS_EXCEEDED;
-    stream.add(id, encoded);
+    stream.add(placement, encoded);
     if (options.trimming) stream.trim(trimmed);
     writer.put(key, stream, deadlineMs);
     writer.notify('t', 'xadd', key);
@@ -256,10 +257,10 @@ function parseXsetid(command: CommandArguments, keys: readonly Key[]): Action {
     if (last && isAfter(last.id, id)) return BELOW_LAST;
     if (entriesAdded !== null && entriesAdded < size) return ADDED_TOO_FEW;
     stream.summary = {
+      ...summary,
       lastId: id,
       maxDeletedId: maxDeletedId.equals(FIRST_ID) ? summary.maxDeletedId : maxDeletedId,
       entriesAdded: entriesAdded ?? summary.entriesAdded,
-      firstNodeEntries: summary.firstNodeEntries,
     };
     writer.put(key, stream, deadlineMs);
     writer.notify('t', 'xsetid', key);

@@ -1,9 +1,10 @@
 /**
  * Redis stores the entries of a stream in nodes, and `XADD MAXLEN ~` and `XTRIM MINID ~` only remove whole ones. Our streams have no
- * nodes, so this computes from the entries where Redis 7 would start a new one (`streamAppendItem` in t_stream.c). XDEL and exact
- * trimming can shift later nodes.
+ * nodes, but mark each entry with which Redis 7 would start one (`streamAppendItem` in t_stream.c).
  */
-import { millisecondsOf, sequenceOf } from '../stream-id.ts';
+import { finalMix, hashOf } from '../key.ts';
+import { millisecondsOf, sequenceOf, STREAM_ID_BYTES } from '../stream-id.ts';
+import type { StreamId } from '../stream-id.ts';
 import type { StreamEntry, StreamValue } from './stream.ts';
 
 /** The defaults of Redis. */
@@ -25,12 +26,14 @@ export interface TrimmedNodes {
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-export function wholeNodes(stream: StreamValue, entriesMax: number, added: StreamEntry | null): TrimmedNodes {
-  const size = stream.size + (added ? 1 : 0);
+export function wholeNodes(stream: StreamValue, entriesMax: number, added: Placement | null): TrimmedNodes {
+  const stored = stream.size;
+  const size = stored + (added ? 1 : 0);
   let known = stream.summary.firstNodeEntries;
   let count = 0;
   while (count < size) {
-    const length = known > 0 ? known : nodeLength(stream, count, added);
+    let length = known > 0 ? known : stream.nodeLength(count);
+    if (added && count + length === stored && (length === 0 || !added.startsNode)) length += 1;
     // Later entries may still join the last node.
     if (count + length > entriesMax) return { count, firstNodeEntries: count + length < size ? length : 0 };
     count += length;
@@ -39,46 +42,52 @@ export function wholeNodes(stream: StreamValue, entriesMax: number, added: Strea
   return { count, firstNodeEntries: 0 };
 }
 
-/** The number of entries in the node that begins with the entry at this rank. */
-function nodeLength(stream: StreamValue, rank: number, added: StreamEntry | null): number {
-  let length = 0;
-  const node = new Node();
-  for (const entry of stream.entriesFrom(rank)) {
-    if (!node.add(entry)) return length;
-    length += 1;
-  }
-  return added && node.add(added) ? length + 1 : length;
+/**
+ * The node that new entries join: the id of its first entry, a hash of that entry's field names, its bytes and its number of entries.
+ * Removed entries still count.
+ */
+export type LastNode = Buffer;
+
+/** The next entry starts a node. */
+export const NO_NODE: LastNode = Buffer.alloc(0);
+
+const NAMES_AT = STREAM_ID_BYTES;
+const BYTES_AT = NAMES_AT + 4;
+const ENTRIES_AT = BYTES_AT + 2;
+
+/** Where a new entry goes. */
+export interface Placement {
+  readonly id: StreamId;
+  readonly startsNode: boolean;
+  /** With the entry. */
+  readonly lastNode: LastNode;
 }
 
-class Node {
-  #bytes = EMPTY_NODE_BYTES;
-  #entries = 0;
-  #first: StreamEntry | null = null;
-
-  /** False if the entry begins the next node. */
-  add(entry: StreamEntry): boolean {
-    const { id, fields } = entry;
-    const first = this.#first ?? entry;
-    const names = fields.length / 2;
-    if (this.#first === null) {
-      this.#first = entry;
-      this.#bytes += integerBytes(names);
-      for (let at = 0; at < fields.length; at += 2) this.#bytes += elementBytes(fields[at]);
-    } else {
-      const length = fields.reduce((sum, field) => sum + field.length, 0);
-      if (this.#bytes + length >= NODE_BYTES_MAX || this.#entries >= NODE_ENTRIES_MAX) return false;
+export function place({ id, fields }: StreamEntry, node: LastNode): Placement {
+  let [length, namesHash, nameBytes, valueBytes] = [0, 0, 0, 0];
+  for (const [at, field] of fields.entries()) {
+    length += field.length;
+    if (at % 2 !== 0) valueBytes += elementBytes(field);
+    else {
+      nameBytes += elementBytes(field);
+      namesHash = finalMix(namesHash + 1) ^ hashOf(field.subarray(0, NODE_BYTES_MAX));
     }
-    const hasSameNames =
-      fields.length === first.fields.length && fields.every((field, at) => at % 2 !== 0 || first.fields[at]?.equals(field));
-    this.#entries += 1;
-    // Flags, the difference to the first id, the fields, and the number of elements.
-    this.#bytes += 2 + integerBytes(Number(millisecondsOf(id) - millisecondsOf(first.id)));
-    this.#bytes += integerBytes(Number(sequenceOf(id) - sequenceOf(first.id)));
-    if (!hasSameNames) this.#bytes += integerBytes(names);
-    for (const [at, field] of fields.entries()) if (at % 2 !== 0 || !hasSameNames) this.#bytes += elementBytes(field);
-    this.#bytes += integerBytes(hasSameNames ? names + 3 : 2 * names + 4);
-    return true;
   }
+  const names = fields.length / 2;
+  const startsNode =
+    node.length === 0 || node.readUInt16BE(BYTES_AT) + length >= NODE_BYTES_MAX || node.readUInt8(ENTRIES_AT) >= NODE_ENTRIES_MAX;
+  const lastNode = Buffer.allocUnsafe(ENTRIES_AT + 1);
+  (startsNode ? id : node).copy(lastNode);
+  if (startsNode) lastNode.writeInt32BE(namesHash, NAMES_AT);
+  let bytes = startsNode ? EMPTY_NODE_BYTES + integerBytes(names) + nameBytes : node.readUInt16BE(BYTES_AT);
+  // Flags, the difference to the first id, the values, the names unless they are those of the first entry, and the number of elements.
+  bytes += 2 + integerBytes(Number(millisecondsOf(id) - millisecondsOf(lastNode)));
+  bytes += integerBytes(Number(BigInt.asIntN(64, sequenceOf(id) - sequenceOf(lastNode)))) + valueBytes;
+  if (lastNode.readInt32BE(NAMES_AT) === namesHash) bytes += integerBytes(names + 3);
+  else bytes += integerBytes(names) + nameBytes + integerBytes(2 * names + 4);
+  lastNode.writeUInt16BE(Math.min(bytes, NODE_BYTES_MAX), BYTES_AT);
+  lastNode.writeUInt8(startsNode ? 1 : node.readUInt8(ENTRIES_AT) + 1, ENTRIES_AT);
+  return { id, startsNode, lastNode };
 }
 
 /** An integer in a listpack, with the length at its end. */
@@ -99,13 +108,14 @@ const DIGITS_MAX = 20;
 const INTEGER = /^(0|-?[1-9][0-9]*)$/;
 
 /** A string in a listpack, which stores integers in less space. */
-function elementBytes(element: Buffer = Buffer.alloc(0)): number {
+function elementBytes(element: Buffer): number {
   const { length } = element;
   const first = element[0] ?? 0;
   // Most strings don't begin with a digit or a minus sign.
   if (length <= DIGITS_MAX && length > 0 && (first === 0x2d || (first >= 0x30 && first <= 0x39))) {
     const text = element.toString('latin1');
-    if (INTEGER.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)) return integerBytes(Number(text));
+    const isInteger = INTEGER.test(text) && (length < DIGITS_MAX - 1 || BigInt.asIntN(64, BigInt(text)) === BigInt(text));
+    if (isInteger) return integerBytes(Number(text));
   }
   const bytes = length + (length < 2 ** 6 ? 1 : length < 2 ** 12 ? 2 : 5);
   return bytes + (bytes < 2 ** 7 ? 1 : bytes < 2 ** 14 - 1 ? 2 : bytes < 2 ** 21 - 1 ? 3 : bytes < 2 ** 28 - 1 ? 4 : 5);

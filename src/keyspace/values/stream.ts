@@ -6,11 +6,14 @@ import { FIRST_ID, idText, isAfter, millisecondsOf, STREAM_ID_BYTES } from '../s
 import type { StreamId } from '../stream-id.ts';
 import { ConsumerGroups, KIND_ORDERS, recreateGroup } from './consumer-groups.ts';
 import { SortedRecords } from './sorted-records.ts';
-import type { TrimmedNodes } from './stream-nodes.ts';
+import { NO_NODE } from './stream-nodes.ts';
+import type { LastNode, Placement, TrimmedNodes } from './stream-nodes.ts';
 
 /** The first order of the entries, which come after all other records. Their order also contains the milliseconds of the id. */
 const ENTRIES = SORT_KEYS - KIND_ORDERS;
 const NO_KEY = Buffer.alloc(0);
+/** An empty element after the fields of an entry that starts a node (stream-nodes.ts). */
+const NODE_MARK = encodeFields([NO_KEY]);
 
 export interface StreamEntry {
   readonly id: StreamId;
@@ -28,9 +31,10 @@ export interface StreamSummary {
   readonly entriesAdded: bigint;
   /** The length of the first node (stream-nodes.ts); 0 if it isn't known. */
   readonly firstNodeEntries: number;
+  readonly lastNode: LastNode;
 }
 
-const NEW: StreamSummary = { lastId: FIRST_ID, maxDeletedId: FIRST_ID, entriesAdded: 0n, firstNodeEntries: 0 };
+const NEW: StreamSummary = { lastId: FIRST_ID, maxDeletedId: FIRST_ID, entriesAdded: 0n, firstNodeEntries: 0, lastNode: NO_NODE };
 
 export class StreamValue extends SortedRecords {
   readonly type = 'stream';
@@ -60,21 +64,22 @@ export class StreamValue extends SortedRecords {
       maxDeletedId: bytes.subarray(maxDeletedAt, entriesAddedAt),
       entriesAdded: bytes.readBigInt64BE(entriesAddedAt),
       firstNodeEntries: bytes.readUInt8(entriesAddedAt + 8),
+      lastNode: bytes.subarray(entriesAddedAt + 8 + 1),
     };
   }
 
-  set summary({ lastId, maxDeletedId, entriesAdded, firstNodeEntries }: StreamSummary) {
+  set summary({ lastId, maxDeletedId, entriesAdded, firstNodeEntries, lastNode }: StreamSummary) {
     const count = Buffer.allocUnsafe(8 + 1);
     count.writeBigInt64BE(BigInt.asIntN(64, entriesAdded));
     count.writeUInt8(firstNodeEntries, 8);
-    this.set(0, NO_KEY, Buffer.concat([lastId, maxDeletedId, count]));
+    this.set(0, NO_KEY, Buffer.concat([lastId, maxDeletedId, count, lastNode]));
   }
 
   /** Adds an entry, whose id must be greater than the last one. */
-  add(id: StreamId, fields: Buffer): void {
+  add({ id, startsNode, lastNode }: Placement, fields: Buffer): void {
     const { summary } = this;
-    this.summary = { ...summary, lastId: id, entriesAdded: countAfter(summary.entriesAdded) };
-    this.set(orderOf(id), id, fields);
+    this.summary = { ...summary, lastId: id, entriesAdded: countAfter(summary.entriesAdded), lastNode };
+    this.set(orderOf(id), id, startsNode ? Buffer.concat([fields, NODE_MARK]) : fields);
   }
 
   has(id: StreamId): boolean {
@@ -87,13 +92,32 @@ export class StreamValue extends SortedRecords {
   }
 
   remove(id: StreamId): boolean {
+    const fields = this.get(orderOf(id), id);
+    if (!fields) return false;
     const { summary } = this;
-    const isInFirstNode = summary.firstNodeEntries > 0 && this.countBefore(id) < summary.firstNodeEntries;
-    if (!this.delete(orderOf(id), id)) return false;
+    const rank = this.countBefore(id);
+    let { lastNode } = summary;
+    if (rank === 0 || hasNodeMark(fields)) {
+      const next = this.at(this.rankOf(ENTRIES) + rank + 1);
+      if (!next) lastNode = NO_NODE;
+      else if (rank > 0 && !hasNodeMark(next.value))
+        this.set(next.order, Buffer.from(next.key), Buffer.concat([next.value, NODE_MARK]));
+    }
+    this.delete(orderOf(id), id);
     const maxDeletedId = isAfter(id, summary.maxDeletedId) ? id : summary.maxDeletedId;
-    const firstNodeEntries = summary.firstNodeEntries - (isInFirstNode ? 1 : 0);
-    if (isInFirstNode || maxDeletedId === id) this.summary = { ...summary, maxDeletedId, firstNodeEntries };
+    const firstNodeEntries = summary.firstNodeEntries - (rank < summary.firstNodeEntries ? 1 : 0);
+    this.summary = { ...summary, maxDeletedId, firstNodeEntries, lastNode };
     return true;
+  }
+
+  /** The number of entries from this rank to the end of its node. */
+  nodeLength(rank: number): number {
+    let length = 0;
+    for (const { value } of this.from(this.rankOf(ENTRIES) + rank)) {
+      if (length > 0 && hasNodeMark(value)) break;
+      length += 1;
+    }
+    return length;
   }
 
   /** The number of entries before this id. */
@@ -105,7 +129,8 @@ export class StreamValue extends SortedRecords {
   trim({ count, firstNodeEntries }: TrimmedNodes): void {
     if (count > 0) this.deleteFrom(this.rankOf(ENTRIES), count);
     const { summary } = this;
-    if (firstNodeEntries !== summary.firstNodeEntries) this.summary = { ...summary, firstNodeEntries };
+    if (count > 0 && this.size === 0) this.summary = { ...summary, firstNodeEntries, lastNode: NO_NODE };
+    else if (firstNodeEntries !== summary.firstNodeEntries) this.summary = { ...summary, firstNodeEntries };
   }
 
   get first(): StreamEntry | undefined {
@@ -170,5 +195,16 @@ function decodeFields(bytes: Buffer): readonly Buffer[] {
     at = start + length;
     fields.push(bytes.subarray(start, at));
   }
+  if (fields.length % 2 !== 0) fields.pop();
   return fields;
+}
+
+/** Fields and values come in pairs, so the mark makes the number of elements odd. */
+function hasNodeMark(bytes: Buffer): boolean {
+  let isOdd = false;
+  for (let at = 0; at < bytes.length; isOdd = !isOdd) {
+    const length = readLength(bytes, at);
+    at += lengthBytes(length) + length;
+  }
+  return isOdd;
 }

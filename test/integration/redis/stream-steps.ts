@@ -9,7 +9,17 @@ const nodes = [10, 100, 1500].flatMap((bytes) =>
   ).concat(`XLEN nodes${bytes}`, `XTRIM nodes${bytes} MAXLEN ~ 5`, `DEL nodes${bytes}`),
 );
 
+/** Exact trimming and XDEL don't move the boundaries of nodes. */
+const shortenedNodes = Array.from({ length: 300 }, (_, at) => [
+  `XADD shortened ${at + 1}-0 ${at % 7 === 0 ? 'other' : 'event'} ${'v'.repeat(1 + ((at * 37) % 500))}`,
+  ...(at % 5 === 4 ? [`XDEL shortened ${at - (at % 3)}-0`] : []),
+  ...(at % 41 === 40 ? ['XTRIM shortened MAXLEN 45'] : []),
+  ...(at % 23 === 22 ? ['XTRIM shortened MAXLEN ~ 30'] : []),
+]).flat();
+
 export const streamSteps = calls(`
+  ${shortenedNodes.join('\n')}
+  DEL shortened
   ${nodes.join('\n')}
   XADD s 1-1 a 1
   XADD s 1-1 a 2

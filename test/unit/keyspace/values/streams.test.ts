@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { recreate } from '../../../../src/keyspace/recreate.ts';
+import { VALUE_BYTES_MAX } from '../../../../src/keyspace/limits.ts';
 import { Driver, restore, snapshotOf } from '../driver.ts';
 import type { Shown } from '../driver.ts';
 
@@ -99,6 +100,35 @@ describe('a stream', () => {
     for (let at = 1; at <= 250; at += 1)
       driver.run('XADD', 's', 'MAXLEN', '~', '10', `${at}-0`, 'event', 'v'.repeat(bytes), 'jobId', `${at}`);
     expect(driver.line('XLEN s')).toBe(`:${expected}`);
+  });
+
+  test.each([
+    ['XTRIM s MAXLEN 555', 'MAXLEN ~ 444', 500],
+    ['XTRIM s MINID 446', 'MINID ~ 560', 500],
+    ['XDEL s 1 101 102', 'MAXLEN ~ 750', 800],
+    ['XDEL s 200 201', 'MAXLEN ~ 700', 700],
+  ])('keeps the boundaries of its nodes after %s, as Redis does', (change, trim, expected) => {
+    const driver = new Driver();
+    for (let at = 1; at <= 1000; at += 1) driver.line(`XADD s ${at} item ${at}`);
+    driver.line(change);
+    for (const each of [restored(driver), driver]) {
+      each.line(`XTRIM s ${trim}`);
+      expect(each.line('XLEN s')).toBe(`:${expected}`);
+    }
+  });
+
+  test('counts removed entries towards the node that it is filling, as Redis does', () => {
+    const driver = new Driver();
+    for (let at = 1; at <= 120; at += 1) driver.line(`XADD s MAXLEN 30 ${at} item ${at}`);
+    expect(driver.line('XTRIM s MAXLEN ~ 15')).toBe(':10');
+  });
+
+  test('restores its largest possible entry from a snapshot', () => {
+    const driver = new Driver();
+    // The name and the two lengths take six bytes.
+    expect(driver.run('XADD', 's', '1', 'f', 'v'.repeat(VALUE_BYTES_MAX - 6))).toMatch(/^-ERR/);
+    expect(driver.run('XADD', 's', '1', 'f', 'v'.repeat(VALUE_BYTES_MAX - 7))).toBe('1-0');
+    expect(restored(driver).line('XLEN s')).toBe(':1');
   });
 
   test('keeps its last id and its groups when it has no entries', () => {
