@@ -11,7 +11,7 @@ export const MISSING_BYTES = new MissingBytes('the input ends here for now');
 
 /** The longest string that Redis accepts by default, with some room for packed collections. */
 export const STRING_BYTES_MAX = 1024 * 1024 * 1024;
-const LENGTH_32 = 0x80;
+export const LENGTH_32 = 0x80;
 const LENGTH_64 = 0x81;
 /** Marks a specially encoded string, in place of its length. */
 const ENCODED = -1;
@@ -136,10 +136,10 @@ export class RdbInput {
     }
   }
 
-  string(): Buffer {
+  string(bytesMax = STRING_BYTES_MAX): Buffer {
     const first = this.byte();
     const length = this.#lengthAfter(first);
-    if (length !== ENCODED) return this.raw(checked(length));
+    if (length !== ENCODED) return this.raw(checked(length, bytesMax));
     switch (first & 0x3f) {
       case 0:
         return Buffer.from(String(this.raw(1).readInt8()));
@@ -148,8 +148,8 @@ export class RdbInput {
       case 2:
         return Buffer.from(String(this.raw(4).readInt32LE()));
       case 3: {
-        const compressedBytes = checked(this.length());
-        const bytes = checked(this.length());
+        const compressedBytes = checked(this.length(), bytesMax);
+        const bytes = checked(this.length(), bytesMax);
         return decompressLzf(this.raw(compressedBytes), bytes);
       }
       default:
@@ -158,7 +158,7 @@ export class RdbInput {
   }
 }
 
-function checked(length: number): number {
-  if (length > STRING_BYTES_MAX) throw new MalformedBytesError(`a string has ${length} bytes (at most ${STRING_BYTES_MAX})`);
+function checked(length: number, bytesMax: number): number {
+  if (length > bytesMax) throw new MalformedBytesError(`a string has ${length} bytes (at most ${bytesMax})`);
   return length;
 }

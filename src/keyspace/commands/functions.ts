@@ -1,4 +1,5 @@
 /** FUNCTION and FCALL: libraries of functions that are stored in the cluster. */
+import { dumpLibraries, librariesOfDump } from '../../rdb/functions.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Library } from '../../scripting/engine.ts';
@@ -7,9 +8,10 @@ import { countedKeys, NO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
-import { NOT_AN_INTEGER, PATTERN_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
-import { PATTERN_BYTES_MAX } from '../limits.ts';
+import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
+import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../limits.ts';
 import { SCRIPT_LIMITS, scriptEngine } from '../scripts.ts';
+import type { Scripts } from '../scripts.ts';
 import { globOf } from './scan-options.ts';
 import { NOT_BUSY, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
 
@@ -18,6 +20,11 @@ const NO_NAME = errorReply('ERR library name argument was not given');
 const NO_LIBRARY = errorReply('ERR Library not found');
 const NO_ROOM = errorReply('ERR no room for further libraries; delete some with FUNCTION DELETE');
 const WRONG_KEY_COUNT = errorReply('ERR Bad number of keys provided');
+const WRONG_POLICY = errorReply('ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.');
+const WRONG_PAYLOAD = errorReply('ERR DUMP payload version or checksum are wrong');
+const TOO_MANY_LIBRARIES = errorReply(
+  `ERR the payload has more than ${RESTORED_LIBRARIES_MAX} libraries; load them with FUNCTION LOAD`,
+);
 const WRITES = errorReply('ERR Can not execute a script with write flag using *_ro command.');
 
 /** FCALL and FCALL_RO. */
@@ -54,6 +61,10 @@ const FUNCTION_HELP = [
   '    Always an error: functions end by themselves when they exceed their limit of steps.',
   'FLUSH [ASYNC|SYNC]',
   '    Delete all the libraries.',
+  'DUMP',
+  '    Return a payload with all the libraries, for FUNCTION RESTORE.',
+  'RESTORE <PAYLOAD> [FLUSH|APPEND|REPLACE]',
+  '    Restore the libraries of the payload. The default is APPEND, which fails if one of them exists.',
   'HELP',
   '    Prints this help.',
 ];
@@ -65,6 +76,8 @@ const subcommands: Readonly<Record<string, readonly [min: number, max: number]>>
   STATS: [2, 2],
   KILL: [2, 2],
   FLUSH: [2, Infinity],
+  DUMP: [2, 2],
+  RESTORE: [3, Infinity],
   HELP: [2, 2],
 };
 
@@ -87,13 +100,17 @@ function parseFunction(command: CommandArguments): Action {
     case 'STATS':
       return read(({ scripts }) => statistics(scripts.libraries));
     case 'FLUSH':
-      if (command.length > 3) return invalid(wrongFlush(command));
+      if (command.length > 3) return invalid(wrongArguments(command));
       if (command.length === 3 && !['ASYNC', 'SYNC'].includes(optionAt(command, 2)))
         return invalid(errorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option'));
       return write(({ scripts }) => {
         for (const { name } of scripts.libraries) scripts.deleteLibrary(name);
         return OK;
       });
+    case 'DUMP':
+      return read(dump);
+    case 'RESTORE':
+      return parseRestore(command);
     case 'KILL':
       return read(() => NOT_BUSY);
     default:
@@ -101,7 +118,7 @@ function parseFunction(command: CommandArguments): Action {
   }
 }
 
-function wrongFlush(command: CommandArguments): Reply {
+function wrongArguments(command: CommandArguments): Reply {
   const given = textOf(argumentAt(command, 1));
   return errorReply(`ERR unknown subcommand or wrong number of arguments for '${given}'. Try FUNCTION HELP.`);
 }
@@ -114,6 +131,43 @@ function load({ scripts }: KeyspaceWriter, source: Buffer, replaces: boolean): R
   const taken = library.functions.find(({ name }) => (scripts.libraryOf(name)?.name ?? library.name) !== library.name);
   if (taken) return errorReply(`ERR Function ${taken.name} already exists`);
   return scripts.addLibrary(library) ? bulkReply(library.name) : NO_ROOM;
+}
+
+function dump(view: KeyspaceView): Reply {
+  const payload = dumpLibraries(view.scripts.libraries.map(({ source }) => source));
+  return view.spendReplyBytes(payload.length) ? bulkReply(payload) : REPLY_TOO_LONG;
+}
+
+function parseRestore(command: CommandArguments): Action {
+  if (command.length > 4) return invalid(wrongArguments(command));
+  const policy = command.length === 4 ? optionAt(command, 3) : 'APPEND';
+  if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') return invalid(WRONG_POLICY);
+  return write(({ scripts }) => {
+    const sources = librariesOfDump(argumentAt(command, 2), SCRIPT_BYTES_MAX);
+    if (!sources) return WRONG_PAYLOAD;
+    if (sources.length > RESTORED_LIBRARIES_MAX) return TOO_MANY_LIBRARIES;
+    const libraries: Library[] = [];
+    for (const source of sources) {
+      const loaded = scriptEngine().loadLibrary(Buffer.from(source), SCRIPT_LIMITS);
+      if (!loaded.ok) return loaded.reason;
+      libraries.push(loaded.value);
+    }
+    const replaced = { APPEND: [], REPLACE: libraries, FLUSH: scripts.libraries }[policy];
+    // Try it on a copy first, so that an error changes nothing.
+    const reply = restore(scripts.clone(), replaced, libraries);
+    return reply === OK ? restore(scripts, replaced, libraries) : reply;
+  });
+}
+
+function restore(scripts: Scripts, replaced: readonly Library[], libraries: readonly Library[]): Reply {
+  for (const { name } of replaced) scripts.deleteLibrary(name);
+  for (const library of libraries) {
+    if (scripts.library(library.name)) return errorReply(`ERR Library ${library.name} already exists`);
+    const taken = library.functions.find(({ name }) => scripts.libraryOf(name));
+    if (taken) return errorReply(`ERR Function ${taken.name} already exists`);
+    if (!scripts.addLibrary(library)) return NO_ROOM;
+  }
+  return OK;
 }
 
 function lowerCase(text: string): Buffer {

@@ -6,11 +6,13 @@ const KEY = [2, 2, 1] as const;
 
 const subcommands = [
   information('function|delete', 3, ['write', 'noscript'], ['scripting']),
+  information('function|dump', 2, ['noscript'], ['scripting']),
   information('function|flush', -2, ['write', 'noscript'], ['scripting']),
   information('function|help', 2, ['loading', 'stale'], ['scripting']),
   information('function|kill', 2, ['noscript', 'allow_busy'], ['scripting']),
   information('function|list', -2, ['noscript'], ['scripting']),
   information('function|load', -3, ['write', 'denyoom', 'noscript'], ['scripting']),
+  information('function|restore', -3, ['write', 'denyoom', 'noscript'], ['scripting']),
   information('function|stats', 2, ['noscript', 'allow_busy'], ['scripting']),
   information('object|encoding', 3, ['readonly'], ['keyspace'], KEY),
   information('object|freq', 3, ['readonly'], ['keyspace'], KEY),

@@ -1,0 +1,45 @@
+/** FUNCTION DUMP and FUNCTION RESTORE. */
+import { expect, test } from '@jest/globals';
+import { Crc64 } from '../../../src/rdb/crc64.ts';
+import { Driver } from './driver.ts';
+
+function withLibraries(...libraries: readonly (readonly [library: string, name: string, result: string])[]): Driver {
+  const driver = new Driver();
+  for (const [library, name, result] of libraries)
+    driver.run(
+      'FUNCTION',
+      'LOAD',
+      `#!lua name=${library}\nredis.register_function('${name}', function() return '${result}' end)`,
+    );
+  return driver;
+}
+
+const dumpOf = (driver: Driver): Buffer => Buffer.from(String(driver.line('FUNCTION DUMP')), 'latin1');
+const results = (driver: Driver): unknown => ['f', 'g', 'h'].map((name) => driver.line(`FCALL ${name} 0`));
+const MISSING = '-ERR Function not found';
+const dump = dumpOf(withLibraries(['first', 'f', 'new'], ['second', 'g', 'new']));
+
+test.each([
+  ['APPEND', ['other', 'h'], '+OK', ['new', 'new', 'old']],
+  ['APPEND', ['second', 'h'], '-ERR Library second already exists', [MISSING, MISSING, 'old']],
+  ['REPLACE', ['second', 'h'], '+OK', ['new', 'new', MISSING]],
+  ['REPLACE', ['second', 'f'], '+OK', ['new', 'new', MISSING]],
+  ['REPLACE', ['other', 'g'], '-ERR Function g already exists', [MISSING, 'old', MISSING]],
+  ['FLUSH', ['other', 'h'], '+OK', ['new', 'new', MISSING]],
+] as const)('RESTORE %s beside the library and function %j restores all or nothing', (policy, [library, name], reply, after) => {
+  const driver = withLibraries([library, name, 'old']);
+  expect(driver.run('FUNCTION', 'RESTORE', dump, policy)).toBe(reply);
+  expect(results(driver)).toEqual(after);
+});
+
+test('a damaged payload changes nothing, even if its checksum is right', () => {
+  const driver = withLibraries(['other', 'h', 'old']);
+  for (let at = 0; at < dump.length - 10; at += 1) {
+    const cutOff = Buffer.concat([dump.subarray(0, at), Buffer.from([0xf5, 0xc3]), dump.subarray(-10, -8)]);
+    const checksum = new Crc64();
+    checksum.update(cutOff);
+    expect(driver.run('FUNCTION', 'RESTORE', Buffer.concat([cutOff, checksum.digest()]), 'FLUSH')).toMatch(/^-ERR/);
+    expect(driver.run('FUNCTION', 'RESTORE', dump.subarray(0, at), 'FLUSH')).toMatch(/^-ERR DUMP payload/);
+  }
+  expect(results(driver)).toEqual([MISSING, MISSING, 'old']);
+});
