@@ -46,6 +46,8 @@ export interface WholeKeyspaceView extends KeyspaceView {
 export interface KeyspaceWriter extends KeyspaceView {
   /** The owner of the values that this writer may change in place. */
   readonly owner: object;
+  /** The current command is a blocked one that runs again because its key has changed. */
+  readonly isServingWaiter: boolean;
   /** Stores a value. A collection from `find` must go through `changeable` before it is changed. */
   put(key: Key, value: Value, deadlineMs: number | null): void;
   /** Stores a collection, or removes the key if no element is left. */

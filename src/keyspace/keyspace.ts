@@ -45,6 +45,7 @@ export class Keyspace implements KeyspaceWriter {
   #waiters = new Waiters();
   notifiedEvents = NotifiedEvents.none;
   #scripts = new Scripts();
+  isServingWaiter = false;
   /** Set by the state machine, which knows the commands. */
   runForScript: KeyspaceWriter['callFromScript'] | null = null;
   #announcements: Announcement[] = [];
@@ -188,7 +189,8 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   /** Begins an operation of the entry. Each has its own revision and its own limit for the reply. */
-  beginOperation(): void {
+  beginOperation(isServingWaiter = false): void {
+    this.isServingWaiter = isServingWaiter;
     this.#revision += 1;
     this.#draws = 0;
     this.#reply.reset();

@@ -245,7 +245,7 @@ export class StateMachine {
   }
 
   readonly #tryWaiter = (waiter: Waiter): boolean => {
-    this.#keyspace.beginOperation();
+    this.#keyspace.beginOperation(true);
     const reply = this.#runCommand(waiter.command, true);
     if (reply !== BLOCKED) this.#serve(waiter, reply);
     return reply !== BLOCKED;

@@ -1,7 +1,7 @@
 /** Commands on lists. */
-import { arrayReply, bulkReply, integerReply, NULL, NULL_ARRAY, OK } from '../../shared/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { argumentAt, integerAt, optionAt } from '../arguments.ts';
+import { argumentAt, clampToSafe, INT64_MAX, INT64_MIN, integerAt, optionAt } from '../arguments.ts';
 import { countedKeys, FAST_GROW, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../command.ts';
@@ -169,15 +169,19 @@ const NOT_A_RANK = {
     "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
 } as const;
 
+const RANK_OUT_OF_RANGE = errorReply(`ERR value is out of range, value must between ${-INT64_MAX} and ${INT64_MAX}`);
+
 function parseLpos(command: CommandArguments, keys: readonly Key[]): Action {
   let [rank, count, lengthMax] = [1, 1, Infinity];
   let isCounted = false;
   for (let at = 3; at < command.length; at += 2) {
     const option = choiceAt(command, at, ['RANK', 'COUNT', 'MAXLEN']);
     if (!option || at + 1 >= command.length) return invalid(SYNTAX_ERROR);
-    const number = integerAt(command, at + 1);
-    if (typeof number !== 'number') return invalid(NOT_AN_INTEGER);
+    const given = integerAt(command, at + 1);
+    if (given === null) return invalid(NOT_AN_INTEGER);
+    const number = clampToSafe(given);
     if (option === 'RANK') {
+      if (given === INT64_MIN) return invalid(RANK_OUT_OF_RANGE);
       if (number === 0) return invalid(NOT_A_RANK);
       rank = number;
     } else if (number < 0) {
@@ -321,8 +325,8 @@ export function parseMpopOptions<Choice extends string>(
 const LIST = ['list'];
 const BLOCKING_LIST = ['list', 'blocking'];
 const BLOCKING = ['write', 'blocking'];
-const BLOCKING_POP = ['write', 'noscript', 'blocking'];
-const BLOCKING_GROW = ['write', 'denyoom', 'noscript', 'blocking'];
+const BLOCKING_POP = ['write', 'blocking'];
+const BLOCKING_GROW = ['write', 'denyoom', 'blocking'];
 const BLOCKING_KEYS = [1, -2, 1] as const;
 
 export const listCommands: readonly Row[] = [

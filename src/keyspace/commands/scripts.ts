@@ -35,12 +35,12 @@ export function parseScriptArguments(
 
 /** Commands that members answer without the log, so the result would differ between them. */
 const SESSION_COMMANDS = new Set(
-  'acl auth client command config discard exec function hello info monitor multi psubscribe pubsub punsubscribe quit reset script slowlog subscribe unsubscribe unwatch wait watch'.split(
+  'acl auth client command config discard exec function hello info monitor multi psubscribe pubsub punsubscribe quit reset script slowlog subscribe unsubscribe unwatch watch'.split(
     ' ',
   ),
 );
 
-const HOST_COMMANDS = new Set(['ping', 'echo', 'time', 'select']);
+const HOST_COMMANDS = new Set(['ping', 'echo', 'time', 'select', 'wait']);
 
 const DENIED = {
   command: "can't run this command or subcommand",
@@ -103,6 +103,9 @@ class Host implements ScriptHost {
         this.#database = database;
         return OK;
       }
+      case 'wait':
+        // While the script runs, no other member is known to have its writes.
+        return words.length === 3 ? integerReply(0) : WRONG_COUNT;
       default:
         return this.#view.callFromScript(words, this.#database, this.#isReadOnly);
     }

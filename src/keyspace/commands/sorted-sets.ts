@@ -249,7 +249,7 @@ function* scannable(members: Iterable<Scored>): Generator<Scannable, void, undef
 const SORTED_SET = ['sortedset'];
 const BLOCKING_SET = ['sortedset', 'blocking'];
 const BLOCKING = ['write', 'blocking'];
-const FAST_BLOCKING = ['write', 'noscript', 'fast', 'blocking'];
+const FAST_BLOCKING = ['write', 'fast', 'blocking'];
 const KEYS_BEFORE_TIMEOUT = [1, -2, 1] as const;
 
 export const sortedSetCommands: readonly Row[] = [

@@ -26,7 +26,8 @@ import type { StreamEntry } from '../values/stream.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { entriesReply, entryReply, idReply, INVALID_ID } from './stream-ids.ts';
 
-const UNBALANCED = errorReply("ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+const unbalanced = (name: string, sign: string): Reply =>
+  errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
 const GROUP_OF_XREAD = errorReply('ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.');
 const NOACK_OF_XREAD = errorReply('ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.');
 const NO_GROUP = errorReply('ERR Missing GROUP option for XREADGROUP');
@@ -101,7 +102,7 @@ function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOpti
     at += words;
   }
   if (at >= STREAMS_AT_MAX || at + 1 === command.length) return SYNTAX_ERROR;
-  if ((command.length - at) % 2 === 0) return UNBALANCED;
+  if ((command.length - at) % 2 === 0) return isGroup ? unbalanced('xreadgroup', '>') : unbalanced('xread', '$');
   if (isGroup && !group) return NO_GROUP;
   if (Math.max(group?.length ?? 0, consumer.length) > KEY_BYTES_MAX) return NAME_TOO_LONG;
   return { count, timeoutMs, group, consumer, isAcknowledged, idsAt: at + 1 + (command.length - at - 1) / 2 };
@@ -207,6 +208,10 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
       if (delivery && 'type' in delivery) return delivery;
       if (delivery) deliveries.push(delivery);
     }
+    // A command that is already waiting must not change the stream, because every change makes it run again.
+    const served = new Set(deliveries.map(({ key }) => key));
+    for (const key of writer.isServingWaiter ? [] : keys)
+      if (!served.has(key)) deliver(writer, { key, reply: NULL_ARRAY, fresh: [], repeated: [] }, groupName, options);
     if (deliveries.length === 0) return options.timeoutMs === null ? NULL_ARRAY : BLOCKED;
     for (const delivery of deliveries) deliver(writer, delivery, groupName, options);
     return { type: 'keyed', entries: deliveries.map(({ key, reply }) => [bulkReply(key.bytes), reply]) };

@@ -7,13 +7,6 @@ import { isAdministrative } from './local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
 import { summaryOf } from './slow-log.ts';
 
-export interface StartedCommand {
-  /** With its subcommand, once that is known. */
-  readonly name: string;
-  readonly words: CommandArguments;
-  readonly arrivedAtMs: number;
-}
-
 export class CommandReporter {
   readonly #client: ClientState;
   readonly #registry: ClientRegistry;
@@ -52,17 +45,20 @@ export class CommandReporter {
     this.#registry.commands.rejected(name, reply);
   }
 
-  /** The current command, for `ended`. */
-  get current(): StartedCommand {
-    return { name: this.#client.lastCommand, words: this.#words, arrivedAtMs: this.#client.lastCommandAtMs };
+  /** Returns a function that reports the current command later. */
+  later(): (reply: Reply, isRefused: boolean) => void {
+    const { lastCommand, lastCommandAtMs } = this.#client;
+    const words = this.#words;
+    // A command that waits may never end, so MONITOR shows it now.
+    const isShown = this.#registry.monitors.size > 0 && isPatient(lastCommand);
+    if (isShown) this.#show(words);
+    return (reply, isRefused) => {
+      if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
+      else this.#report(lastCommand, words, reply, this.#registry.nowMs() - lastCommandAtMs, isShown);
+    };
   }
 
-  ended({ name, words, arrivedAtMs }: StartedCommand, reply: Reply, isRefused: boolean): void {
-    if (isRefused) this.#registry.commands.rejected(name, reply);
-    else this.#report(name, words, reply, this.#registry.nowMs() - arrivedAtMs);
-  }
-
-  #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number): void {
+  #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number, isShown = false): void {
     const { commands, slowLog, monitors } = this.#registry;
     commands.ran(name, reply, milliseconds);
     if (slowLog.isSlow(milliseconds) && !isPatient(name)) {
@@ -74,10 +70,13 @@ export class CommandReporter {
         clientName: this.#client.name,
       });
     }
-    if (monitors.size === 0 || isAdministrative(name)) return;
+    if (monitors.size > 0 && !isShown && !isAdministrative(name)) this.#show(words);
+  }
+
+  #show(words: CommandArguments): void {
     const seconds = (this.#registry.wallMs() / 1000).toFixed(6);
     const line = `${seconds} [${this.#client.database} ${this.#client.address}] ${quotedCommand(words)}`;
-    for (const show of monitors.values()) show(line);
+    for (const show of this.#registry.monitors.values()) show(line);
   }
 }
 

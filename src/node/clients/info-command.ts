@@ -4,6 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { totalmem } from 'node:os';
+import type { Command } from '../../keyspace/command.ts';
+import { keyId } from '../../keyspace/waiters.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { SubscriptionKind } from '../channels/subscriptions.ts';
 import type { ClientRegistry } from './client-state.ts';
@@ -32,13 +34,21 @@ function serverFields({ registry }: SessionEnvironment, facts: NodeFacts | null)
   ];
 }
 
+function countKeys(commands: readonly Command[]): number {
+  return new Set(commands.flatMap(({ keys }) => keys.map(keyId))).size;
+}
+
 function clientsFields({ registry, limits }: SessionEnvironment): readonly Field[] {
+  const blocked = registry.all().flatMap(({ blockedCommand }) => blockedCommand ?? []);
   return [
     ['connected_clients', registry.count],
     ['cluster_connections', 0],
     ['maxclients', limits.clientsMax],
     ['blocked_clients', registry.all().filter(({ isBlocked }) => isBlocked).length],
     ['tracking_clients', 0],
+    ['total_blocking_keys', countKeys(blocked)],
+    // XREADGROUP also stops waiting if its key is deleted.
+    ['total_blocking_keys_on_nokey', countKeys(blocked.filter(({ definition }) => definition.name === 'xreadgroup'))],
   ];
 }
 

@@ -124,7 +124,7 @@ const commands: readonly SessionCommand[] = [
   control('watch', -2, inTransactions, TRANSACTION, [1, -1, 1]),
   control('unwatch', 1, inTransactions, TRANSACTION),
   control('reset', 1, beforeAuthentication, CONNECTION),
-  control('wait', 3, ['noscript'], CONNECTION),
+  control('wait', 3, [], CONNECTION),
   control('monitor', 1, ADMIN_FLAGS, []),
   control('quit', -1, beforeAuthentication, CONNECTION),
 ];

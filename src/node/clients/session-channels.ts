@@ -50,12 +50,24 @@ export class SessionChannels {
 
   /** As in Redis, there is one reply for each channel. */
   changeSubscriptions(words: readonly Buffer[]): void {
-    const { kind, ends } = present(subscriptionCommands.get(this.#client.lastCommand), 'the session found this command');
+    const change = this.#changeOf(words);
     this.#calls.inOrder('alone', 0, 0, () => {
-      const names = words.slice(1);
-      const replies = ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names);
-      for (const reply of replies) this.#calls.answer(reply);
+      for (const reply of change()) this.#calls.answer(reply);
     });
+  }
+
+  /** The change for a transaction. There, each command has one reply, so those for several channels are in an array. */
+  queuedChange(words: readonly Buffer[]): () => Reply {
+    const change = this.#changeOf(words.map((word) => Buffer.from(word)));
+    return () => {
+      const replies = change();
+      return replies.length === 1 ? present(replies[0], 'just counted') : arrayReply(replies);
+    };
+  }
+
+  #changeOf([, ...names]: readonly Buffer[]): () => readonly Reply[] {
+    const { kind, ends } = present(subscriptionCommands.get(this.#client.lastCommand), 'the session found this command');
+    return () => (ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names));
   }
 
   /** PUBLISH and SPUBLISH outside of transactions. */

@@ -8,6 +8,7 @@ import { QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
 export const UNAUTHENTICATED_COMMANDS_MAX = 32;
 
 export const QUEUED: Reply = { type: 'simple', text: 'QUEUED' };
+export const NO_PUBSUB = errorReply('ERR PUBSUB asks all members, which a transaction cannot wait for; run it outside MULTI');
 export const NO_MONITOR = errorReply("ERR MONITOR isn't allowed for DENY BLOCKING client");
 export const WRONG_EXEC = errorReply("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
 export const RESET_DONE: Reply = { type: 'simple', text: 'RESET' };

@@ -30,7 +30,7 @@ import { prepareFor } from './prepare-for.ts';
 import { ReplyQueue } from './reply-queue.ts';
 import { notRedis } from './session-carrier.ts';
 import type { DisconnectReason, SessionTransport } from './session-carrier.ts';
-import { NO_MONITOR, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED, WRONG_EXEC } from './session-replies.ts';
+import { NO_MONITOR, NO_PUBSUB, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED, WRONG_EXEC } from './session-replies.ts';
 import { refusalWhileSubscribed, SessionChannels } from './session-channels.ts';
 import { SessionReads } from './session-reads.ts';
 import { SessionTransactions } from './session-transactions.ts';
@@ -354,7 +354,7 @@ export class ClientSession {
   ): (outcome: Outcome) => void {
     const slot = this.#replies.reserve(this.#protocol);
     const { registry } = this.#environment;
-    const started = this.#reporter.current;
+    const report = this.#reporter.later();
     this.#window.begun(phase, bytes);
     registry.unread.reserve(copiedBytes);
     const write = isWrite ? this.#waits.beginWrite() : 0;
@@ -363,7 +363,7 @@ export class ClientSession {
       registry.unread.release(copiedBytes);
       if (write > 0) this.#waits.endWrite(write, outcome);
       const answered = reply(outcome);
-      this.#reporter.ended(started, answered, outcome.type === 'refused');
+      report(answered, outcome.type === 'refused');
       if (this.#disconnected) return;
       // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
       if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) {
@@ -388,10 +388,12 @@ export class ClientSession {
   #control(control: Control, words: Words): void {
     switch (control) {
       case 'subscription':
-        this.#channels.changeSubscriptions(words);
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(this.#channels.queuedChange(words), words);
+        else this.#channels.changeSubscriptions(words);
         return;
       case 'pubsub':
-        this.#channels.inspect(words);
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(() => NO_PUBSUB, words);
+        else this.#channels.inspect(words);
         return;
       case 'multi':
       case 'exec':

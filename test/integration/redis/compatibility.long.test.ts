@@ -1,4 +1,5 @@
 /** Our replies match those of Redis 7 as closely as command-table.ts requires for each command. */
+import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import { catalogue } from '../../../src/node/clients/local-commands.ts';
@@ -12,7 +13,7 @@ import type { LocalClientServer } from './local-client-server.ts';
 import { RespConnection } from './resp-connection.ts';
 import { runScript } from './script.ts';
 import type { TranscriptLine } from './script.ts';
-import type { Value } from './resp-connection.ts';
+import type { RawReply, Value } from './resp-connection.ts';
 
 let redis: RedisServer;
 let ours: LocalClientServer;
@@ -40,6 +41,18 @@ afterAll(async () => {
   await ours.stop();
 });
 
+/** The tests run Redis 7.0. Replaces the replies that Redis 7.2 has changed. */
+function asIn72(reply: RawReply, protocol: 2 | 3): RawReply {
+  const text = reply.raw.toString('latin1');
+  const script = createHash('sha1').update("return redis.call('blpop', 'nothing', 0)").digest('hex');
+  const changed = text.includes(script)
+    ? protocol === 2
+      ? '$-1\r\n'
+      : '_\r\n'
+    : text.replace('Unbalanced XREAD', "Unbalanced 'xread'");
+  return { ...reply, raw: Buffer.from(changed, 'latin1') };
+}
+
 describe.each([2, 3] as const)('the script with RESP%i', (protocol) => {
   let theirs: readonly TranscriptLine[];
   let answered: readonly TranscriptLine[];
@@ -57,7 +70,7 @@ describe.each([2, 3] as const)('the script with RESP%i', (protocol) => {
   test('gets the same replies as from Redis', () => {
     const differences = answered.flatMap((line, position) => {
       const comparison = commandComparisons.get(line.command)?.comparison ?? 'same bytes';
-      const found = difference(comparison, line.reply, theirs[position]!.reply);
+      const found = difference(comparison, line.reply, asIn72(theirs[position]!.reply, protocol));
       return found === null ? [] : [`${position}: ${line.label} (${comparison}): ${found}`];
     });
     expect(differences).toEqual([]);
@@ -109,6 +122,9 @@ describe('information about the server', () => {
         if (['object', 'xgroup', 'xinfo'].includes(name)) expect(withoutKeys(ours)).toBe(withoutKeys(theirs));
         // Redis 7.2 added WITHSCORE.
         else if (name === 'zrank' || name === 'zrevrank') expect(ours.replace('-3', '3')).toBe(theirs);
+        // Redis 7.2 allows these in scripts.
+        else if (/^(b[lr]pop|brpoplpush|blmove|bzpopm..|wait)$/.test(name))
+          expect(ours).toBe(theirs.replace(/ noscript(?= write)|noscript/, ''));
         else expect(ours).toBe(theirs);
       }
     }
@@ -125,7 +141,8 @@ describe('information about the server', () => {
     const known = new Set(textOf(expected).match(/^[a-z_]+(?=:)/gm));
     const [shared = ''] = textOf(told).split('# Quorate');
     const others = (shared.match(/^[a-z_]+(?=:)/gm) ?? []).filter((name) => !known.has(name));
-    expect(others).toEqual(['quorate_version', 'client_output_buffer_limit_disconnections']);
+    const since72 = ['total_blocking_keys', 'total_blocking_keys_on_nokey', 'client_output_buffer_limit_disconnections'];
+    expect(others).toEqual(['quorate_version', ...since72]);
   });
 });
 

@@ -42,6 +42,29 @@ test('MONITOR shows the commands of other clients of this member, but no adminis
   expect(monitor.heard()).toEqual([]);
 });
 
+test('MONITOR shows a blocked command once, when it begins to wait', () => {
+  const monitor = new Conversation();
+  const other = new Conversation({ registry: monitor.registry });
+  monitor.say('MONITOR').heard();
+  other.say('BLPOP queue 0');
+  expect(monitor.heard()).toEqual([expect.stringMatching(/ "BLPOP" "queue" "0"$/)]);
+  for (const { text } of [...other.service.open]) other.service.end(text);
+  expect(monitor.heard()).toEqual([]);
+});
+
+test('commands about channels wait for EXEC, so that it has one reply for each queued command', () => {
+  const client = new Conversation();
+  expect(client.say('MULTI', 'SUBSCRIBE a', 'PUBSUB NUMPAT').heard()).toEqual(['+OK', '+QUEUED', '+QUEUED']);
+  expect(client.say('EXEC').heard().join()).toMatch(/^\*2,\*3,\$9,subscribe,\$1,a,:1,-ERR /);
+});
+
+test('INFO counts the keys that clients wait for', () => {
+  const client = new Conversation();
+  for (const line of ['BLPOP a b 0', 'BLPOP a 0', 'XREADGROUP GROUP g c BLOCK 0 STREAMS s >'])
+    new Conversation({ registry: client.registry }).say(line);
+  expect(client.say('INFO clients').heard().join()).toMatch(/total_blocking_keys:3,total_blocking_keys_on_nokey:1,/);
+});
+
 test('INFO counts commands and transactions whose keys are in several hash slots', () => {
   const client = new Conversation();
   client.say('GET a', 'MGET a b', 'MGET {a}1 {a}2', 'MULTI', 'SET a 1', 'SET b 1', 'EXEC');
