@@ -192,7 +192,7 @@ class ImportRun {
     progress.show(() => copyText(this.#copied, totalBytes(), clock.monotonicMs() - startedMs));
     const { selection } = this.#plan;
     const parts: CopyParts = {
-      ...{ clock, signal, selection, existing },
+      ...{ clock, signal, selection, existing, existingLibraries: this.#plan.existing ?? 'none' },
       writers: new WriterPool(this.#writers),
       problems: this.#problems,
       totals: this.#copied,

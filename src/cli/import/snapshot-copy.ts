@@ -15,6 +15,8 @@ export interface CopyParts {
   readonly writers: WriterPool;
   readonly selection: Selection;
   readonly existing: ExistingKeys;
+  /** A target without keys can still have libraries, because FLUSHALL keeps them. */
+  readonly existingLibraries: ExistingKeys;
   readonly problems: Problems;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -115,12 +117,12 @@ class SnapshotCopy {
 
   async #library(code: Buffer): Promise<void> {
     const writer = await this.#parts.writers.writerFor(this.#database);
-    if (this.#parts.existing === 'skip') {
+    if (this.#parts.existingLibraries === 'skip') {
       const name = /^#!\S+ +name=(\S+)/.exec(code.toString('latin1'))?.[1] ?? '';
       const found = await writer.ask(['FUNCTION', 'LIST', 'LIBRARYNAME', name]);
       if (found.type === 'array' && found.items.length > 0) return;
     }
-    writer.add(['FUNCTION', 'LOAD', ...(this.#parts.existing === 'replace' ? ['REPLACE'] : []), code], null);
+    writer.add(['FUNCTION', 'LOAD', ...(this.#parts.existingLibraries === 'replace' ? ['REPLACE'] : []), code], null);
   }
 
   async #begin(key: Buffer, deadlineMs: number | null, isKept: boolean): Promise<CurrentKey | null> {

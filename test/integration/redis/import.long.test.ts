@@ -103,6 +103,9 @@ test('all types and encodings arrive from a running server, and from its RDB fil
   const folder = /"([^"]*quorate-redis[^"]*)"/.exec(await configured(source, 'dir'))?.[1] ?? '';
   const file = join(folder, 'dump.rdb');
   await text(target, 'FLUSHALL');
+  // FLUSHALL has left the library of the first import.
+  expect(await runQuorate(['import', file, '--to', target.address, '--replace'])).toMatchObject({ code: 0 });
+  await text(target, 'FLUSHALL');
   await text(target, 'SET', 'key:1', 'mine');
   const kept = await runQuorate(['import', file, '--to', target.address, '--skip-existing', '--verify']);
   expect(kept.out).toContain('Kept 1 keys');
