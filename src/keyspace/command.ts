@@ -114,7 +114,7 @@ export interface WriteAction {
   readonly grows: boolean;
   /** For commands that can block. */
   readonly wait: Wait | null;
-  /** Returns BLOCKED if the command has to wait. In that case, it must not have changed anything. */
+  /** Returns BLOCKED if the command has to wait. If it then changes something while `isServingWaiter`, it runs forever. */
   readonly run: (writer: KeyspaceWriter) => Reply;
 }
 

@@ -100,7 +100,7 @@ export const SCRIPT_MEMORY_BYTES_MAX = 32 * MIB;
 
 /** Size of all stored scripts and libraries. Beyond this, the oldest scripts from EVAL are evicted, and others are rejected. */
 export const SCRIPT_BYTES_MAX = 16 * MIB;
-
-/** Libraries in one FUNCTION RESTORE, each of which runs Lua while it loads. */
-export const RESTORED_LIBRARIES_MAX = 256;
 export const EVALUATED_SCRIPTS_MAX = 500;
+
+/** Libraries in one FUNCTION RESTORE. Each may use an equal share of SCRIPT_STEPS_MAX while it loads. */
+export const RESTORED_LIBRARIES_MAX = 256;

@@ -6,7 +6,7 @@ import type { Library } from '../../scripting/engine.ts';
 import { argumentAt, optionAt, textOf } from '../arguments.ts';
 import { countedKeys, NO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
-import { invalid, read, write } from '../command.ts';
+import { growingWrite, invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../limits.ts';
@@ -91,7 +91,7 @@ function parseFunction(command: CommandArguments): Action {
     case 'LOAD': {
       const unknown = command.slice(2, -1).find((_word, at) => optionAt(command, 2 + at) !== 'REPLACE');
       if (unknown) return invalid(errorReply(`ERR Unknown option given: ${textOf(unknown)}`));
-      return write((writer) => load(writer, argumentAt(command, command.length - 1), command.length > 3));
+      return growingWrite((writer) => load(writer, argumentAt(command, command.length - 1), command.length > 3));
     }
     case 'DELETE':
       return write((writer) => (writer.scripts.deleteLibrary(textOf(argumentAt(command, 2))) ? OK : NO_LIBRARY));
@@ -142,13 +142,14 @@ function parseRestore(command: CommandArguments): Action {
   if (command.length > 4) return invalid(wrongArguments(command));
   const policy = command.length === 4 ? optionAt(command, 3) : 'APPEND';
   if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') return invalid(WRONG_POLICY);
-  return write(({ scripts }) => {
+  return growingWrite(({ scripts }) => {
     const sources = librariesOfDump(argumentAt(command, 2), SCRIPT_BYTES_MAX);
     if (!sources) return WRONG_PAYLOAD;
     if (sources.length > RESTORED_LIBRARIES_MAX) return TOO_MANY_LIBRARIES;
     const libraries: Library[] = [];
+    const limits = { ...SCRIPT_LIMITS, stepsMax: Math.floor(SCRIPT_LIMITS.stepsMax / sources.length) };
     for (const source of sources) {
-      const loaded = scriptEngine().loadLibrary(Buffer.from(source), SCRIPT_LIMITS);
+      const loaded = scriptEngine().loadLibrary(Buffer.from(source), limits);
       if (!loaded.ok) return loaded.reason;
       libraries.push(loaded.value);
     }

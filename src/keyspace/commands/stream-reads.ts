@@ -15,6 +15,7 @@ import {
   SYNTAX_ERROR,
   GENERATED_BYTES_EXCEEDED,
 } from '../errors.ts';
+import { entryBytes } from '../entry.ts';
 import type { Key } from '../key.ts';
 import { KEY_BYTES_MAX } from '../limits.ts';
 import { idText, LAST_ID, nextId, parseId } from '../stream-id.ts';
@@ -268,10 +269,14 @@ function deliver(
   groupName: Buffer,
   { consumer: name, isAcknowledged }: ReadOptions,
 ): void {
+  const { groups: before } = collectionAt(writer, key, StreamValue);
+  const group = before.find(groupName);
+  if (!group) return;
+  // While the memory is full, polls with ever new names must not add to it (rule S17).
+  const isIdle = fresh.length + repeated.length === 0;
+  if (isIdle && !before.consumer(group, name) && !writer.hasRoom(entryBytes(name.length, name.length, false))) return;
   const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
   const { groups } = stream;
-  const group = groups.find(groupName);
-  if (!group) return;
   const consumer = seenConsumer(writer, key, stream, group, name);
   const deliveredMs = writer.nowMs;
   const progress = new GroupProgress(stream);

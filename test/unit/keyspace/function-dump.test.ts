@@ -1,6 +1,8 @@
 /** FUNCTION DUMP and FUNCTION RESTORE. */
 import { expect, test } from '@jest/globals';
+import { SCRIPT_STEPS_MAX } from '../../../src/keyspace/limits.ts';
 import { Crc64 } from '../../../src/rdb/crc64.ts';
+import { dumpLibraries } from '../../../src/rdb/functions.ts';
 import { Driver } from './driver.ts';
 
 function withLibraries(...libraries: readonly (readonly [library: string, name: string, result: string])[]): Driver {
@@ -42,4 +44,21 @@ test('a damaged payload changes nothing, even if its checksum is right', () => {
     expect(driver.run('FUNCTION', 'RESTORE', dump.subarray(0, at), 'FLUSH')).toMatch(/^-ERR DUMP payload/);
   }
   expect(results(driver)).toEqual([MISSING, MISSING, 'old']);
+});
+
+test('the libraries of one RESTORE share the steps of one script, so that it cannot stall all members', () => {
+  const library = (name: string): Buffer =>
+    Buffer.from(`#!lua name=${name}\nfor i = 1, ${SCRIPT_STEPS_MAX / 8} do end\nredis.register_function('${name}', function() end)`);
+  const names = Array.from({ length: 16 }, (_, at) => `f${at}`);
+  const driver = new Driver();
+  expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries(names.map(library)))).toMatch(/^-ERR .*steps/);
+  expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries([library('f')]))).toBe('+OK');
+});
+
+test('S17: LOAD and RESTORE fail while the memory is full', () => {
+  const driver = withLibraries();
+  driver.line('SET key value');
+  driver.dataBytesMax = driver.state.dataBytes;
+  expect(driver.run('FUNCTION', 'RESTORE', dump)).toMatch(/^-OOM/);
+  expect(driver.run('FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() end)")).toMatch(/^-OOM/);
 });
