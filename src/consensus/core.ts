@@ -309,6 +309,7 @@ export interface ReplicationCore<Message = unknown> {
 
 /** Encodes and decodes messages. Decoded messages are always well-formed. */
 export interface MessageCodec<Message = unknown> {
+  /** Returns a new buffer each time, because the network frees it. */
   encode(message: Message): Buffer;
   /** The message has its own copy of the bytes, so `bytes` may be reused. @throws MalformedBytesError */
   decode(bytes: Uint8Array): Message;

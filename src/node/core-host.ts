@@ -49,7 +49,7 @@ const EARLY_FRAMES_MAX = 64;
 export class CoreHost {
   readonly #memories: PeerRecords;
   #inForce: CoreInForce;
-  /** Of the core since its last step. */
+  /** The cached status of the core; null after a step. */
   #status: CoreStatus | null = null;
   #log: WriteAheadLog | null = null;
   #network: PeerNetwork | null = null;

@@ -52,8 +52,6 @@ export interface ReplicaEvents {
   rolledBack(): void;
 }
 
-export type { ReplicaComponent };
-
 export interface ReplicaParts {
   readonly inForce: CoreInForce;
   readonly state: StateMachine;
@@ -219,11 +217,11 @@ export class Replica {
   }
 
   onUnreachable(id: MemberId): void {
-    this.#note({ type: 'peer-unreachable', id });
+    this.enqueue({ type: 'peer-unreachable', id });
   }
 
   onTick(): void {
-    this.#note({ type: 'tick' });
+    this.enqueue({ type: 'tick' });
   }
 
   onPersisted(sequence: number): void {
@@ -233,7 +231,9 @@ export class Replica {
 
   /** Queues an event for the next turn. */
   enqueue(event: Event): void {
-    this.#note(event);
+    if (this.#stopped) return;
+    this.#noted.push(event);
+    this.wake();
   }
 
   /** Passes an event to the core immediately. Only allowed in `propose`. */
@@ -307,12 +307,6 @@ export class Replica {
     this.#unappliedBytes = 0;
     this.#time.advanceTo(state.timeMs, this.#clock.monotonicMs());
     for (const part of this.#parts) part.installed?.(base);
-  }
-
-  #note(event: Event): void {
-    if (this.#stopped) return;
-    this.#noted.push(event);
-    this.wake();
   }
 
   #memberOf(address: PeerAddress): Member {

@@ -1,9 +1,5 @@
-const OWN_MEMORY_BYTES_MIN = 72 * 1024;
-
-/** False for the short buffers that `Buffer.allocUnsafe` takes from its pool, which has up to 64 KiB. */
-export function hasOwnMemory({ buffer }: Uint8Array): boolean {
-  return buffer.byteLength >= OWN_MEMORY_BYTES_MIN;
-}
+/** Shorter buffers may come from the pool of Node.js, which has up to 64 KiB. */
+export const OWN_MEMORY_BYTES_MIN = 72 * 1024;
 
 /**
  * Frees the memory of a long buffer from `Buffer.allocUnsafe`. The garbage collector may take so long to do this that several such
@@ -12,5 +8,5 @@ export function hasOwnMemory({ buffer }: Uint8Array): boolean {
 export function freeMemory(bytes: Uint8Array): void {
   // Node.js 20 lacks this method, so there the garbage collector frees the memory.
   const { transfer } = bytes.buffer as { transfer?: (length: number) => ArrayBuffer };
-  if (hasOwnMemory(bytes)) transfer?.call(bytes.buffer, 0);
+  if (bytes.buffer.byteLength >= OWN_MEMORY_BYTES_MIN) transfer?.call(bytes.buffer, 0);
 }

@@ -87,7 +87,7 @@ export function encodeBatch(salt: Buffer, header: BatchHeader, records: readonly
   let bodyChecksum = saltChecksum;
   chunks.forEach((chunk, at) => {
     const part = chunk.subarray(at === 0 ? BATCH_HEADER_BYTES : 0, chunk.length - (at === chunks.length - 1 ? padding : 0));
-    // Node.js resets the checksum for some empty buffers.
+    // zlib restarts the checksum if it gets a null pointer, which an empty buffer can have.
     if (part.length > 0) bodyChecksum = crc32(part, bodyChecksum);
   });
   const start = asBuffer(present(chunks[0], 'a batch has a header'));

@@ -195,7 +195,7 @@ export class LogWriter implements WriteAheadLog {
     this.#parts.failed(error);
   }
 
-  /** A timer that is running stays, and starts again if it ends too early. A new timer for each batch would be expensive. */
+  /** Later batches don't cancel the timer, because that is expensive. When it fires, it checks how long the log has been idle. */
   #startIdleTimer(): void {
     if (this.#cancelIdle || this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;
     this.#cancelIdle = this.#parts.clock.schedule(this.#msUntilIdle, () => {

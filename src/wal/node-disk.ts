@@ -20,7 +20,7 @@ const BUFFERS_PER_WRITE_MAX = 1024;
 /** The space of a larger file is freed in parts. A segment of the default size is small enough. */
 export const REMOVED_AT_ONCE_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Of the whole process, because several disks may refer to one folder. */
+/** Shared by the whole process, because several disks may refer to one folder. */
 const openFiles = new OpenFiles();
 
 const OPEN_EXISTING = constants.O_RDWR;

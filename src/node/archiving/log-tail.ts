@@ -6,7 +6,8 @@ import type { LogPage } from '../../api/admin-calls.ts';
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { Entry } from '../../consensus/core.ts';
 import { asBuffer } from '../../shared/bytes.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 
 /** A page ends with the entry that exceeds this size. */
 const PAGE_BYTES = 1024 * 1024;

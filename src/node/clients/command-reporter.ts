@@ -50,7 +50,7 @@ export class CommandReporter {
     const { lastCommand, lastCommandAtMs } = this.#client;
     const words = this.#words;
     // A command that waits may never end, so MONITOR shows it now.
-    const isShown = this.#registry.monitors.size > 0 && isPatient(lastCommand);
+    const isShown = this.#registry.monitors.size > 0 && mayBlock(lastCommand);
     if (isShown) this.#show(words);
     return (reply, isRefused) => {
       if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
@@ -61,7 +61,7 @@ export class CommandReporter {
   #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number, isShown = false): void {
     const { commands, slowLog, monitors } = this.#registry;
     commands.ran(name, reply, milliseconds);
-    if (slowLog.isSlow(milliseconds) && !isPatient(name)) {
+    if (slowLog.isSlow(milliseconds) && !mayBlock(name)) {
       slowLog.add({
         unixSeconds: Math.floor(this.#registry.wallMs() / 1000),
         microseconds: Math.round(milliseconds * 1000),
@@ -81,6 +81,6 @@ export class CommandReporter {
 }
 
 /** Whether a command takes long because it waits for something, not because it is slow. */
-function isPatient(name: string): boolean {
+function mayBlock(name: string): boolean {
   return name === 'wait' || commandTable.get(name)?.flags.includes('blocking') === true;
 }

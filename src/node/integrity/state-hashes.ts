@@ -8,7 +8,8 @@ import { quorumSize, voterIds } from '../../consensus/quorum.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { StateHashReport } from '../../wire/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 
 export const STATE_HASH_INTERVAL = 256;
 /** Reports are kept for this many of the newest indexes. */

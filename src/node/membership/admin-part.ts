@@ -3,7 +3,8 @@ import type { Answer, ConfigurationChange, CoreStatus, Entry, Event, LogBase, Re
 import type { MemberId } from '../../shared/ids.ts';
 import { refuse, succeed } from '../../shared/result.ts';
 import type { Result } from '../../shared/result.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 
 /** `unknown`: this member lost leadership or stopped before it knew the outcome. */

@@ -12,7 +12,8 @@ import type { CoreInForce } from '../core-host.ts';
 import { MISSED_SWITCH_MS, SWITCH_LINGER_MS } from '../limits.ts';
 import type { Log } from '../log.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 
 export type CreateCore = (choice: ProtocolChoice, state: DurableState, formerLeader: Member | null) => CoreInForce;
 

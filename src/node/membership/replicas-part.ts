@@ -9,7 +9,8 @@ import type { Clock } from '../../shared/clock.ts';
 import type { ReplicasAnswer, ReplicasRequest } from '../../wire/peer/frame.ts';
 import { TICK_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 
 interface Wait {

@@ -22,7 +22,8 @@ import { outcomeOfRead } from '../clients/command-service.ts';
 import type { OutcomeCallback } from '../clients/command-service.ts';
 import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 
 export type ReadCall = (

@@ -13,7 +13,8 @@ import type { Clock } from '../../shared/clock.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { ReadHandler } from './read-part.ts';
 

@@ -66,7 +66,7 @@ export class SnapshotReceiver {
       this.#reply(from, frame.transfer, 0, 'refused');
       return;
     }
-    // Copy the bytes: the receive buffer is reused after this turn.
+    // Copy the bytes: the receive buffer is overwritten after this call.
     const kept = frame.type === 'snapshot-chunk' ? { ...frame, bytes: Buffer.from(frame.bytes) } : frame;
     this.#waiting.push({ from, frame: kept });
     this.#lastFrameAtMs = this.#parts.clock.monotonicMs();

@@ -9,7 +9,8 @@ import type { SnapshotFiles, StoredSnapshot } from '../../wal/snapshot-files.ts'
 import type { WriteAheadLog } from '../../wal/types.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Log } from '../log.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import { LogWindow } from './log-window.ts';
 import { TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../shared/error-message.ts';

@@ -13,7 +13,8 @@ import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { isBlockedReply } from '../clients/outcome-reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from './command-part.ts';
 
 interface Blocked {

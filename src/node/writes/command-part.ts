@@ -27,8 +27,8 @@ import type { OrderedOperation, WaitingOperation } from './batching.ts';
 import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
 import { Proposals } from './proposals.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
-import type { AwaitedEntry } from '../replica-component.ts';
+import type { Replica } from '../replica.ts';
+import type { AwaitedEntry, ReplicaComponent } from '../replica-component.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { WriteThrottler } from './write-pace.ts';
 
@@ -110,7 +110,7 @@ export class CommandHandler implements ReplicaComponent {
 
   /** @throws MalformedBytesError */
   onForwardRequest(from: PeerAddress, bytes: Uint8Array): void {
-    // A copy, because the receive buffer is reused after this turn.
+    // A copy, because the receive buffer is overwritten after this call.
     const { term, requests } = decodeForwardRequests(Buffer.from(bytes));
     const status = this.#replica.status;
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;

@@ -5,7 +5,8 @@
  */
 import type { CoreStatus } from '../../consensus/core.ts';
 import type { MemberId } from '../../shared/ids.ts';
-import type { Replica, ReplicaComponent } from '../replica.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from './command-part.ts';
 
 /** After this many ticks (500 ms) without an answer to its heartbeats, the leader treats a member as failed. */

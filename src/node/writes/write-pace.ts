@@ -5,7 +5,7 @@ import type { MemberId } from '../../shared/ids.ts';
 import type { Admission } from './admission.ts';
 import { HOLD_MS, TICK_MS } from '../limits.ts';
 import type { Log } from '../log.ts';
-import type { ReplicaComponent } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 
 export class WriteThrottler {
   readonly #admission: Admission;

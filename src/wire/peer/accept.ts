@@ -41,7 +41,7 @@ export function acceptPeer(
   /** The dialer has proved its identity. */
   accepted: (identity: PeerIdentity, lane: Lane) => void,
 ): LinkEvents {
-  let cutter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
+  let splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
   let pending: Pending | null = null;
   let peer: PeerAddress | null = null;
   const cancelTimeout = options.clock.schedule(HANDSHAKE_TIMEOUT_MS, () => link.destroy());
@@ -89,9 +89,9 @@ export function acceptPeer(
     }
     cancelTimeout();
     peer = { id: hello.identity.id, name: hello.identity.name };
-    const rest = cutter;
-    cutter = new FrameSplitter(FRAME_BYTES_MAX);
-    cutter.push(rest.rest());
+    const rest = splitter;
+    splitter = new FrameSplitter(FRAME_BYTES_MAX);
+    splitter.push(rest.rest());
     accepted(hello.identity, hello.lane);
     link.write(lengthPrefixed(encodeProof(events.remembered(peer.id), Buffer.alloc(0))));
     events.onAcknowledgedPosition(peer, remembered);
@@ -99,8 +99,8 @@ export function acceptPeer(
 
   const onData = (chunk: Buffer): void => {
     try {
-      cutter.push(chunk);
-      for (let unit = cutter.next(); unit && !link.isDestroyed; unit = cutter.next()) {
+      splitter.push(chunk);
+      for (let unit = splitter.next(); unit && !link.isDestroyed; unit = splitter.next()) {
         if (peer) {
           const { frame, sentAtMs } = decodeFrame(unit);
           events.onFrame(peer, frame, sentAtMs);

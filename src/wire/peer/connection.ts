@@ -69,7 +69,7 @@ export class PeerConnection {
   readonly #dialling: DialEvents;
   #state: State = 'waiting';
   #link: PeerLink | null = null;
-  #cutter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
+  #splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
   #hello: Buffer = Buffer.alloc(0);
   #identity: PeerIdentity | null = null;
   #redialDelayMs = REDIAL_DELAY_MS_MIN;
@@ -133,7 +133,7 @@ export class PeerConnection {
       return;
     }
     this.#state = 'dialling';
-    this.#cutter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
+    this.#splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
     this.#link = link;
     this.#cancelTimer = this.#options.clock.schedule(DIAL_TIMEOUT_MS, () => link.destroy());
   }
@@ -153,8 +153,8 @@ export class PeerConnection {
   #onData(link: PeerLink, chunk: Buffer): void {
     if (link !== this.#link) return;
     try {
-      this.#cutter.push(chunk);
-      for (let unit = this.#cutter.next(); unit; unit = this.#cutter.next()) this.#onHandshake(link, unit);
+      this.#splitter.push(chunk);
+      for (let unit = this.#splitter.next(); unit; unit = this.#splitter.next()) this.#onHandshake(link, unit);
     } catch (error) {
       if (!(error instanceof MalformedBytesError)) throw error;
       this.#events.onRefused(this.peer, 'wrong-secret', `malformed handshake: ${error.message}`);

@@ -133,7 +133,6 @@ export interface ChannelAnswerFrame {
 }
 
 export type PeerFrame =
-  /** An encoded message of the replication protocol. */
   /**
    * A message of the replication protocol that the cluster has used since the entry `since` (rule S23). Empty `bytes` ask for a
    * snapshot: the sender missed the switch to the receiver's protocol.

@@ -2,7 +2,7 @@
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { freeMemory, hasOwnMemory } from '../../shared/free-memory.ts';
+import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../shared/free-memory.ts';
 import { readBorrowed } from '../../system/socket-input.ts';
 import type { MemberTls } from '../../tls/member-tls.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
@@ -61,7 +61,7 @@ class TcpLink implements PeerLink {
       });
     }
     // Long buffers would otherwise cause frequent garbage collections of the whole heap.
-    if (hasOwnMemory(bytes)) socket.write(bytes, () => freeMemory(bytes));
+    if (bytes.length >= OWN_MEMORY_BYTES_MIN) socket.write(bytes, () => freeMemory(bytes));
     else socket.write(bytes);
   }
 
