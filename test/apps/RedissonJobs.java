@@ -1,5 +1,7 @@
 import java.io.Serializable;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.redisson.Redisson;
 import org.redisson.api.RExecutorService;
@@ -15,12 +17,12 @@ public final class RedissonJobs {
 
   static void run(String id) {
     RLock lock = client.getLock("lock:" + id.hashCode() % 10);
-    lock.lock();
     RUNS.merge(id, 1, Integer::sum);
     try {
+      lock.lock();
       lock.unlock();
     } catch (RuntimeException error) {
-      System.err.println("not unlocked: " + error.getMessage());
+      System.err.println("failed to use the lock: " + error.getMessage());
     }
   }
 
@@ -46,20 +48,22 @@ public final class RedissonJobs {
       }
     });
     input.start();
-    int sent = 0;
+    // A job that failed to be sent may still run, so comparing two numbers could hide a lost one.
+    Set<String> sent = new HashSet<>();
     for (int number = 1; input.isAlive() || number <= 1000; number += 1) {
       String id = "job-" + number;
       try {
         executor.submit(id, new Job(id));
-        sent += 1;
+        sent.add(id);
       } catch (RuntimeException error) {
         System.err.println("not sent: " + error.getMessage());
       }
       Thread.sleep(20);
     }
-    for (int second = 0; second < 120 && RUNS.size() < sent; second += 1) Thread.sleep(1000);
+    for (int second = 0; second < 120 && !RUNS.keySet().containsAll(sent); second += 1) Thread.sleep(1000);
+    long lost = sent.stream().filter(id -> !RUNS.containsKey(id)).count();
     long repeated = RUNS.values().stream().filter(times -> times > 1).count();
-    System.out.printf("[{\"unit\":\"jobs\",\"sent\":%d,\"lost\":%d,\"repeated\":%d}]%n", sent, Math.max(0, sent - RUNS.size()), repeated);
+    System.out.printf("[{\"unit\":\"jobs\",\"sent\":%d,\"lost\":%d,\"repeated\":%d}]%n", sent.size(), lost, repeated);
     System.exit(0);
   }
 }
