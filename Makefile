@@ -28,7 +28,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-stages juicefs: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-stages juicefs bullmq-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -118,8 +118,12 @@ lua: ## compile Lua for scripts into src/scripting/program.ts; needs emcc; REDIS
 	scripts/lua/build.sh
 
 .PHONY: redis-suite
-redis-suite: build ## run Redis' own tests against three members; needs tclsh; REDIS_SOURCE=FOLDER uses your copy of Redis
+redis-suite: build ## run Redis' own tests against three members; needs tclsh; JOBS=3; REDIS_SOURCE=FOLDER uses your copy of Redis
 	test/redis-suite/run.sh
+
+.PHONY: bullmq-suite
+bullmq-suite: build node redis ## run BullMQ's own tests while leaders are killed: KILL_SECONDS=15, ONLY=flow, SERVER=redis; BULLMQ_SOURCE=FOLDER uses your copy
+	@suite=$$(test/bullmq-suite/prepare.sh); exec node test/bullmq-suite/run.ts dist/quorate.cjs $$suite
 
 mutants: install ## plant known bugs in the store and check that the tests find them (writes a report)
 	REPORT=docs/maintainers/reports/mutants.md node scripts/mutants.mjs
@@ -205,7 +209,7 @@ sidekiq:
   apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ruby-sidekiq >/dev/null; }
 
 .PHONY: apps
-apps: build python sidekiq ## run BullMQ, Celery and other software for Redis while leaders are killed: ONLY=celery, TIMES=5; needs Java and Maven (writes a report)
+apps: build python sidekiq ## run BullMQ, Celery and other software for Redis while leaders are killed: ONLY=celery, TIMES=5, SERVER=redis; needs Java and Maven (writes a report)
 	@mkdir -p $(APPS)/classes && cp -r test/apps/. $(APPS)
 	cd $(APPS) && npm install --silent --no-audit --no-fund
 	[ -d $(APPS)/python ] || python3 -m venv $(APPS)/python

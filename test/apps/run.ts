@@ -7,9 +7,9 @@ import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { killLeader, transfer } from '../clients/measure.ts';
+import { isRedis, startServer } from '../clients/servers.ts';
 import { ServiceAddress } from '../clients/service-address.ts';
-import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
+import { PASSWORD } from '../support/local-cluster.ts';
 
 interface Count {
   /** What the application counts, such as `jobs`. */
@@ -39,8 +39,8 @@ const applications: Readonly<Record<string, readonly [string, ...string[]]>> = {
 };
 
 const rows: string[] = [];
-const cluster = await LocalCluster.create({ program });
-const service = await ServiceAddress.open(cluster.members.map(({ clientPort }) => clientPort));
+const server = await startServer(program, true);
+const service = await ServiceAddress.open(server.ports);
 try {
   for (const [name, command] of Object.entries(applications)) {
     if (only?.every((each) => each.toLowerCase() !== name.toLowerCase())) continue;
@@ -51,25 +51,25 @@ try {
   }
 } finally {
   service.close();
-  await cluster.stop();
+  await server.stop();
 }
-if (only === undefined) {
+if (only === undefined && !isRedis) {
   const [before = '', rest = ''] = readFileSync(PAGE, 'utf8').split(BEGIN);
   const head = '\n| application | counted | sent | lost | run twice |\n| --- | --- | --- | --- | --- |\n';
   writeFileSync(PAGE, `${before}${BEGIN}${head}${rows.join('\n')}\n\n${END}${rest.split(END)[1] ?? ''}`);
 }
 
 async function run([file, ...words]: readonly [string, ...string[]]): Promise<readonly Count[]> {
-  const ports = cluster.members.map(({ clientPort }) => clientPort).join(',');
+  const ports = server.ports.join(',');
   const env = { ...process.env, HOST: '127.0.0.1', PORT: String(service.port), PORTS: ports, PASSWORD };
   const child = spawn(file, words, { env, stdio: ['pipe', 'pipe', 'inherit'] });
   const output = text(child.stdout);
   try {
     await sleep(3000);
     for (let time = 0; time < times; time += 1) {
-      await killLeader(cluster);
+      await server.kill();
       await sleep(1000);
-      await transfer(cluster);
+      await server.transfer();
       await sleep(1000);
     }
     child.stdin.end();

@@ -1,4 +1,5 @@
 /** A single address in front of all members, like a Kubernetes Service. Each new connection goes to a member that is running. */
+import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 
@@ -14,9 +15,10 @@ export class ServiceAddress {
     this.#server = createServer((client) => this.#lead(client, this.#ports.length));
   }
 
-  static async open(ports: readonly number[]): Promise<ServiceAddress> {
+  /** @param port its own port; by default, a free one */
+  static async open(ports: readonly number[], port = 0): Promise<ServiceAddress> {
     const address = new ServiceAddress(ports);
-    await new Promise<void>((resolve) => address.#server.listen(0, '127.0.0.1', () => resolve()));
+    await once(address.#server.listen(port, '127.0.0.1'), 'listening');
     return address;
   }
 

@@ -44,6 +44,8 @@ export interface LocalClusterOptions {
   /** Each member gets a copy. `admin` uses plain text, so the mode for HTTP must allow that. */
   readonly tls?: TlsFiles | undefined;
   readonly stopDelayMs?: number;
+  /** If false, clients need no password. */
+  readonly hasPassword?: boolean;
   /** Returns the ports through which members reach these peer ports. By default, they connect directly. */
   readonly link?: (peerPorts: readonly number[]) => Promise<readonly number[]>;
 }
@@ -230,7 +232,7 @@ export class LocalCluster {
       peers: this.members.map(({ name }, index) => ({ name, host: '127.0.0.1', port: peerPorts[index] })),
       peerSecretFile: join(this.folder, 'peer-secret'),
       adminTokenFile: join(this.folder, 'admin-token'),
-      clientPasswordFile: join(this.folder, 'client-password'),
+      clientPasswordFile: this.#options.hasPassword === false ? undefined : join(this.folder, 'client-password'),
       tlsFolder: this.#options.tls && this.tlsFolder(member),
       protocol: this.#options.protocol ?? 'Raft',
       stopDelayMs: this.#options.stopDelayMs ?? 0,

@@ -40,10 +40,13 @@ export async function freePort(): Promise<number> {
   });
 }
 
-/** @param options further settings, as on its command line */
-export async function startRedisServer(options: readonly string[] = []): Promise<RedisServer> {
+/**
+ * @param options further settings, as on its command line
+ * @param givenPort by default, a free one
+ */
+export async function startRedisServer(options: readonly string[] = [], givenPort?: number): Promise<RedisServer> {
   await ensureRedisInstalled();
-  const port = await freePort();
+  const port = givenPort ?? (await freePort());
   const folder = await mkdtemp(join(tmpdir(), 'quorate-redis-'));
   const child = spawn(
     '/usr/bin/redis-server',
