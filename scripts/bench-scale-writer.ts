@@ -10,8 +10,8 @@ const [port = 0, keys = 0] = process.argv.slice(2).map(Number);
 const client = await RespClient.connect({ host: '127.0.0.1', port, password: PASSWORD, commandTimeoutMs: 600_000 });
 
 let waitsMs: number[] = [];
-let isAsked = false;
-process.on('message', () => (isAsked = true));
+const report = { isRequested: false };
+process.on('message', () => (report.isRequested = true));
 process.on('disconnect', () => process.exit());
 process.send?.([]);
 for (;;) {
@@ -19,8 +19,8 @@ for (;;) {
   const outcome = await client.call('SET', `key:${String(Math.floor(Math.random() * keys)).padStart(12, '0')}`, 'w'.repeat(16));
   assert(outcome.type === 'replied' && outcome.reply.type === 'simple', 'each SET succeeds');
   waitsMs.push(performance.now() - sentAtMs);
-  if (!isAsked) continue;
+  if (!report.isRequested) continue;
   process.send?.(waitsMs);
   waitsMs = [];
-  isAsked = false;
+  report.isRequested = false;
 }
