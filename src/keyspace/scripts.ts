@@ -34,15 +34,25 @@ export function sha1(source: Buffer): string {
   return sha;
 }
 
+/** Approximate memory for a registered function, apart from its name and description. */
+const FUNCTION_BYTES = 256;
+
+/** A short source can register any number of functions with long descriptions, so they count, too. */
+export function libraryBytes({ source, functions }: Library): number {
+  return functions.reduce((sum, { name, description }) => sum + FUNCTION_BYTES + name.length + (description?.length ?? 0), source.length);
+}
+
 export class Scripts {
   /** By SHA-1, the least recently evaluated first. */
   #scripts = new Map<string, StoredScript>();
   /** By name. */
   #libraries = new Map<string, Library>();
+  /** By the lower-case names of their functions. */
+  #byFunction = new Map<string, Library>();
   #evaluated = 0;
   #bytes = 0;
 
-  /** Size of all sources. */
+  /** Size of all scripts and libraries. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -100,28 +110,36 @@ export class Scripts {
 
   /** The library that has registered a function. As in Redis, the case of function names doesn't matter. */
   libraryOf(functionName: string): Library | undefined {
-    const wanted = functionName.toLowerCase();
-    return this.libraries.find(({ functions }) => functions.some(({ name }) => name.toLowerCase() === wanted));
+    return this.#byFunction.get(functionName.toLowerCase());
   }
 
-  /** False if there is no room for further libraries. */
+  /** Replaces a library of the same name. False if there is no room for further libraries. */
   addLibrary(library: Library): boolean {
-    const before = this.#libraries.get(library.name)?.source.length ?? 0;
-    if (this.#bytes - before + library.source.length > SCRIPT_BYTES_MAX) return false;
-    this.#bytes += library.source.length - before;
+    const before = this.#libraries.get(library.name);
+    if (this.#bytes - (before ? libraryBytes(before) : 0) + libraryBytes(library) > SCRIPT_BYTES_MAX) return false;
+    if (before) this.#unregister(before);
+    this.#bytes += libraryBytes(library);
     this.#libraries.set(library.name, library);
+    for (const { name } of library.functions) this.#byFunction.set(name.toLowerCase(), library);
     return true;
   }
 
   deleteLibrary(name: string): boolean {
-    this.#bytes -= this.#libraries.get(name)?.source.length ?? 0;
+    const library = this.#libraries.get(name);
+    if (library) this.#unregister(library);
     return this.#libraries.delete(name);
+  }
+
+  #unregister(library: Library): void {
+    this.#bytes -= libraryBytes(library);
+    for (const { name } of library.functions) this.#byFunction.delete(name.toLowerCase());
   }
 
   clone(): Scripts {
     const copy = new Scripts();
     copy.#scripts = new Map(this.#scripts);
     copy.#libraries = new Map(this.#libraries);
+    copy.#byFunction = new Map(this.#byFunction);
     copy.#evaluated = this.#evaluated;
     copy.#bytes = this.#bytes;
     return copy;

@@ -25,8 +25,12 @@ export function dumpLibraries(sources: readonly Buffer[]): Buffer {
   return Buffer.concat([content, checksumOf(content)]);
 }
 
-/** The sources of the libraries. Null if the payload is damaged, or if they have more than `bytesMax` together. */
-export function librariesOfDump(payload: Buffer, bytesMax: number): readonly Buffer[] | null {
+/**
+ * The sources of the libraries. Null if the payload is damaged, or if they have more than `bytesMax` together.
+ *
+ * @param countMax reading stops at the first library beyond this number, which is the last one returned
+ */
+export function librariesOfDump(payload: Buffer, bytesMax: number, countMax: number): readonly Buffer[] | null {
   if (payload.length < TRAILER_BYTES) return null;
   if (!checksumOf(payload.subarray(0, -CHECKSUM_BYTES)).equals(payload.subarray(-CHECKSUM_BYTES))) return null;
   const input = new RdbInput();
@@ -35,7 +39,7 @@ export function librariesOfDump(payload: Buffer, bytesMax: number): readonly Buf
   const sources: Buffer[] = [];
   let left = bytesMax;
   try {
-    while (input.hasUnread) {
+    while (input.hasUnread && sources.length <= countMax) {
       if (input.byte() !== LIBRARY) return null;
       const source = input.string(left);
       left -= source.length;

@@ -10,7 +10,7 @@ import { growingWrite, invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../limits.ts';
-import { SCRIPT_LIMITS, scriptEngine } from '../scripts.ts';
+import { libraryBytes, SCRIPT_LIMITS, scriptEngine } from '../scripts.ts';
 import type { Scripts } from '../scripts.ts';
 import { globOf } from './scan-options.ts';
 import { NOT_BUSY, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
@@ -143,14 +143,17 @@ function parseRestore(command: CommandArguments): Action {
   const policy = command.length === 4 ? optionAt(command, 3) : 'APPEND';
   if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') return invalid(WRONG_POLICY);
   return growingWrite(({ scripts }) => {
-    const sources = librariesOfDump(argumentAt(command, 2), SCRIPT_BYTES_MAX);
+    const sources = librariesOfDump(argumentAt(command, 2), SCRIPT_BYTES_MAX, RESTORED_LIBRARIES_MAX);
     if (!sources) return WRONG_PAYLOAD;
     if (sources.length > RESTORED_LIBRARIES_MAX) return TOO_MANY_LIBRARIES;
     const libraries: Library[] = [];
+    let bytes = 0;
     const limits = { ...SCRIPT_LIMITS, stepsMax: Math.floor(SCRIPT_LIMITS.stepsMax / sources.length) };
     for (const source of sources) {
       const loaded = scriptEngine().loadLibrary(Buffer.from(source), limits);
       if (!loaded.ok) return loaded.reason;
+      bytes += libraryBytes(loaded.value);
+      if (bytes > SCRIPT_BYTES_MAX) return NO_ROOM;
       libraries.push(loaded.value);
     }
     const replaced = { APPEND: [], REPLACE: libraries, FLUSH: scripts.libraries }[policy];

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { SCRIPT_STEPS_MAX } from '../../../src/keyspace/limits.ts';
 import { Crc64 } from '../../../src/rdb/crc64.ts';
-import { dumpLibraries } from '../../../src/rdb/functions.ts';
+import { dumpLibraries, librariesOfDump } from '../../../src/rdb/functions.ts';
 import { Driver } from './driver.ts';
 
 function withLibraries(...libraries: readonly (readonly [library: string, name: string, result: string])[]): Driver {
@@ -61,4 +61,22 @@ test('S17: LOAD and RESTORE fail while the memory is full', () => {
   driver.dataBytesMax = driver.state.dataBytes;
   expect(driver.run('FUNCTION', 'RESTORE', dump)).toMatch(/^-OOM/);
   expect(driver.run('FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() end)")).toMatch(/^-OOM/);
+});
+
+test('reading a payload stops after the largest number of libraries', () => {
+  const payload = dumpLibraries(new Array<Buffer>(100_000).fill(Buffer.alloc(0)));
+  expect(librariesOfDump(payload, 1000, 256)).toHaveLength(257);
+  expect(new Driver().run('FUNCTION', 'RESTORE', payload)).toMatch(/^-ERR the payload has more than 256 libraries/);
+});
+
+test('S17: descriptions that a library computes count towards the limit for scripts', () => {
+  const library = (name: string): string =>
+    `#!lua name=${name}\nlocal text = 'x' for i = 1, 22 do text = text .. text end\n` +
+    `redis.register_function{function_name='${name}', callback=function() end, description=text}`;
+  const names = ['a', 'b', 'c', 'd'];
+  const driver = new Driver();
+  expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries(names.map((name) => Buffer.from(library(name)))))).toMatch(/^-ERR no room/);
+  expect(names.map((name) => driver.run('FUNCTION', 'LOAD', library(name)))).toEqual(['a', 'b', 'c', expect.stringMatching(/^-ERR no room/)]);
+  driver.line('FUNCTION DELETE a');
+  expect(driver.run('FUNCTION', 'LOAD', library('d'))).toBe('d');
 });
