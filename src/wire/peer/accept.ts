@@ -98,6 +98,8 @@ export function acceptPeer(
   };
 
   const onData = (chunk: Buffer): void => {
+    // A rejected peer can keep sending until its connection times out (rule S19).
+    if (link.isDestroyed) return;
     try {
       splitter.push(chunk);
       for (let unit = splitter.next(); unit && !link.isDestroyed; unit = splitter.next()) {

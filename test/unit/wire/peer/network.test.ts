@@ -1,6 +1,6 @@
 import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { FIRST_GENERATION, parseClusterId, parseMemberId } from '../../../../src/shared/ids.ts';
 import type { Clock } from '../../../../src/shared/clock.ts';
 import type { MemberId } from '../../../../src/shared/ids.ts';
@@ -9,9 +9,9 @@ import { systemRandom } from '../../../../src/system/random.ts';
 import { present } from '../../../../src/shared/assert.ts';
 import type { Lane, PeerFrame } from '../../../../src/wire/peer/frame.ts';
 import { STALE_CONNECTION_AGE_MS } from '../../../../src/wire/peer/connection.ts';
-import { encodeHelloAnswer } from '../../../../src/wire/peer/handshake.ts';
+import { encodeHello, encodeHelloAnswer, generateNonce } from '../../../../src/wire/peer/handshake.ts';
 import type { PeerIdentity, AcknowledgedPosition } from '../../../../src/wire/peer/handshake.ts';
-import { lengthPrefixed } from '../../../../src/wire/peer/length-prefix.ts';
+import { FrameSplitter, lengthPrefixed } from '../../../../src/wire/peer/length-prefix.ts';
 import { UNAUTHENTICATED_CONNECTIONS_MAX } from '../../../../src/wire/peer/network.ts';
 import type { MemberNetwork } from '../../../../src/wire/peer/network.ts';
 import type { PeerAddress, PeerHandler } from '../../../../src/wire/peer/peer-network.ts';
@@ -277,6 +277,27 @@ describe('the network between members', () => {
     a.network?.send({ id: memberId('c'), name: 'member-b' }, 'control', protocol('x'));
     await eventually('the dialer got the reason', () => a.refusals.includes('other-member'));
     expect(b.frames).toEqual([]);
+  });
+
+  test('S19: what a rejected peer sends afterwards is not stored', async () => {
+    const [member, stranger] = [new TestPeer('a'), new TestPeer('b')];
+    await listen(member);
+    const socket = connect({ port: present(ports.get('member-a'), 'a listens'), host: '127.0.0.1', allowHalfOpen: true });
+    socket.on('error', () => undefined);
+    const hello = {
+      identity: stranger.self,
+      lane: 'control',
+      expected: memberId('c'),
+      nonce: generateNonce(systemRandom),
+    } as const;
+    socket.write(lengthPrefixed(encodeHello(hello)));
+    await eventually('the peer is rejected', () => member.refusals.includes('other-member'));
+    const push = jest.spyOn(FrameSplitter.prototype, 'push');
+    await new Promise((resolve) => socket.write(Buffer.alloc(16 * 1024 * 1024), resolve));
+    socket.destroy();
+    const { length } = push.mock.calls;
+    push.mockRestore();
+    expect(length).toBe(0);
   });
 
   test('a frame above the limit ends the connection before it is stored', async () => {
