@@ -44,24 +44,31 @@ function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void): void 
   useUserBuffer.call(handle, shared);
 }
 
-/** Much smaller than the pool of Node.js, because an idle connection may keep the slab of its last command in memory. */
-const SLAB_BYTES = 8 * 1024;
-let slab = new ArrayBuffer(0);
-let slabUsed = 0;
+const NO_MEMORY = new ArrayBuffer(0);
+const SLAB_BYTES_MAX = 4096;
 
-/** A copy that later reads don't overwrite. Short copies share an allocation. */
-export function keepBytes(bytes: Buffer): Buffer {
-  const { length } = bytes;
-  const copy = length > SLAB_BYTES / 4 ? Buffer.allocUnsafeSlow(length) : fromSlab(length);
-  copy.set(bytes);
-  return copy;
-}
+/**
+ * Copies the input of one connection. Short copies share an allocation, but never with another connection: otherwise a client that
+ * sends single bytes could keep a whole slab in memory with each.
+ */
+export class KeptInput {
+  #slab = NO_MEMORY;
+  #used = 0;
 
-function fromSlab(length: number): Buffer {
-  if (slabUsed + length > slab.byteLength) {
-    slab = Buffer.allocUnsafeSlow(SLAB_BYTES).buffer;
-    slabUsed = 0;
+  keep(bytes: Buffer): Buffer {
+    const { length } = bytes;
+    const copy = length > SLAB_BYTES_MAX / 4 ? Buffer.allocUnsafeSlow(length) : this.#fromSlab(length);
+    copy.set(bytes);
+    return copy;
   }
-  slabUsed += length;
-  return new BufferView(slab, slabUsed - length, length);
+
+  #fromSlab(length: number): Buffer {
+    if (this.#used + length > this.#slab.byteLength) {
+      // Slabs start small, because many connections send hardly anything.
+      this.#slab = Buffer.allocUnsafeSlow(Math.min(SLAB_BYTES_MAX, 2 * (this.#slab.byteLength + length))).buffer;
+      this.#used = 0;
+    }
+    this.#used += length;
+    return new BufferView(this.#slab, this.#used - length, length);
+  }
 }

@@ -7,7 +7,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { keepBytes, readBorrowed } from '../../system/socket-input.ts';
+import { KeptInput, readBorrowed } from '../../system/socket-input.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -247,9 +247,10 @@ class Connection implements UnauthenticatedClient {
         socket.destroy();
       },
     });
+    const input = new KeptInput();
     readBorrowed(socket, (bytes) => {
       // Commands keep views of their input until they are answered.
-      this.#session.receive(keepBytes(bytes));
+      this.#session.receive(input.keep(bytes));
       this.#updateFlowControl();
     });
     socket.on('drain', () => this.#resume());

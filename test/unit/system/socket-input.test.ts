@@ -3,7 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { keepBytes, readBorrowed } from '../../../src/system/socket-input.ts';
+import { KeptInput, readBorrowed } from '../../../src/system/socket-input.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
 
@@ -45,7 +45,7 @@ describe.each([
     sender.end(sent.subarray(20));
     const received: Buffer[] = [];
     readBorrowed(accepted, (bytes) => {
-      received.push(keepBytes(bytes));
+      received.push(Buffer.from(bytes));
       accepted.pause();
       setImmediate(() => accepted.resume());
     });
@@ -74,6 +74,17 @@ describe.each([
 test('kept bytes stay as they are, whatever is kept later', () => {
   const input = Buffer.alloc(5000);
   const lengths = Array.from({ length: 200 }, (_, at) => (at * 131) % input.length);
-  const kept = lengths.map((length, at) => keepBytes(input.fill(at).subarray(0, length)));
+  const copies = new KeptInput();
+  const kept = lengths.map((length, at) => copies.keep(input.fill(at).subarray(0, length)));
   expect(kept.every((bytes, at) => bytes.equals(Buffer.alloc(lengths[at] ?? 0, at)))).toBe(true);
+});
+
+test('bytes that one connection sends slowly keep little memory, whatever others send in between', () => {
+  const [slow, other] = [new KeptInput(), new KeptInput()];
+  const memory = new Set<ArrayBufferLike>();
+  for (let count = 0; count < 10_000; count += 1) {
+    memory.add(slow.keep(Buffer.from('x')).buffer);
+    other.keep(Buffer.alloc(1000));
+  }
+  expect([...memory].reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThan(20_000);
 });
