@@ -186,7 +186,7 @@ function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFac
     ['cluster_id', facts.clusterId],
     ['member_id', facts.memberId],
     ['member_name', facts.memberName],
-    ['role', facts.role],
+    ['member_role', facts.role],
     ['leader', facts.leaderName ?? ''],
     ['term', facts.term],
     ['commit_index', facts.commitIndex],

@@ -165,6 +165,15 @@ describe('S19: AUTH', () => {
 });
 
 describe('INFO', () => {
+  test('no field occurs twice, because clients read all sections into one dictionary', () => {
+    const names = new Conversation()
+      .say('INFO')
+      .heard()
+      .flatMap((line) => /^(\w+):/.exec(line)?.[1] ?? []);
+    expect(names).toContain('role');
+    expect(names).toEqual([...new Set(names)]);
+  });
+
   test('has the sections of Redis and our own', () => {
     const lines = new Conversation().say('INFO').heard();
     const titles = lines.filter((line) => line.startsWith('# '));
