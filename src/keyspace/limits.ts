@@ -71,8 +71,8 @@ export const REPLY_BYTES_MAX = 48 * MIB;
 export const REPLY_BYTES_OVERHEAD = 16;
 
 /**
- * Steps that KEYS, SCAN, DBSIZE and RANDOMKEY may take in the transactions of one entry. Beyond this limit, they return an error.
- * Each key costs KEY_STEPS plus its length, so the limit is about 100,000 ordinary keys.
+ * Steps that KEYS, SCAN, DBSIZE and RANDOMKEY may take in the transactions of one entry, and in the scripts of one operation.
+ * Beyond this limit, they return an error. Each key costs KEY_STEPS plus its length, so the limit is about 100,000 ordinary keys.
  */
 export const WALK_STEPS_PER_ENTRY_MAX = 4 * MIB;
 export const KEY_STEPS = 16;

@@ -39,7 +39,10 @@ const FUNCTION_BYTES = 256;
 
 /** A short source can register any number of functions with long descriptions, so they count, too. */
 export function libraryBytes({ source, functions }: Library): number {
-  return functions.reduce((sum, { name, description }) => sum + FUNCTION_BYTES + name.length + (description?.length ?? 0), source.length);
+  return functions.reduce(
+    (sum, { name, description }) => sum + FUNCTION_BYTES + name.length + (description?.length ?? 0),
+    source.length,
+  );
 }
 
 export class Scripts {

@@ -14,7 +14,7 @@ import type { CommandArguments, KeyspaceView, ScanAction } from './command.ts';
 import { prepareCommand } from './command-table.ts';
 import { onlyReads } from './reading-scripts.ts';
 import { NOT_IN_SCRIPT, UNKNOWN_IN_SCRIPT } from './commands/scripts.ts';
-import { OUT_OF_MEMORY, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
+import { OUT_OF_MEMORY, SCRIPT_WALK_TOO_LONG, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
 import type { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import {
@@ -62,8 +62,11 @@ export class StateMachine {
   #stepsWalked = 0;
   /** Counts the steps of all transactions in the current entry; null if nobody waits for their replies. */
   #walk: ScanBudget | null = null;
-  /** Counts the steps of scans in scripts. Every member runs them, because scripts depend on the replies. */
-  #scriptWalk = new ScanBudget();
+  /**
+   * Counts the steps of scans in the scripts of the current operation, so that they don't fail because of other clients. Every member
+   * runs these scans, because scripts depend on the replies.
+   */
+  #scriptWalk: ScanBudget | null = null;
   #isInScript = false;
 
   constructor(featureLevel = FIRST_FEATURE_LEVEL, keyspace = new Keyspace()) {
@@ -173,7 +176,6 @@ export class StateMachine {
     const { timeMs, dataBytesMax, operations } = batch;
     this.#keyspace.beginEntry(index, timeMs, dataBytesMax);
     this.#walk = isAnswered ? new ScanBudget(WALK_STEPS_PER_ENTRY_MAX) : null;
-    this.#scriptWalk = new ScanBudget(WALK_STEPS_PER_ENTRY_MAX);
     this.#keyspace.hash.add(index);
     this.#keyspace.hash.add(crc32(payload));
     const hasTick = operations.some(({ type }) => type === 'tick');
@@ -200,6 +202,7 @@ export class StateMachine {
 
   #run(operation: Operation): Reply {
     this.#keyspace.beginOperation();
+    this.#scriptWalk = null;
     switch (operation.type) {
       case 'command':
         return this.#runCommand(operation);
@@ -314,13 +317,14 @@ export class StateMachine {
 
   /** Uses a separate view, so that what the command reads doesn't count towards the limits of the commands after it. */
   #runWalk({ run }: ScanAction, command: Command): Reply {
-    const walk = this.#isInScript ? this.#scriptWalk : this.#walk;
+    const walk = this.#isInScript ? (this.#scriptWalk ??= new ScanBudget(WALK_STEPS_PER_ENTRY_MAX)) : this.#walk;
     if (!walk) return NULL;
+    const tooLong = this.#isInScript ? SCRIPT_WALK_TOO_LONG : WALK_TOO_LONG;
     // Preparing a pattern takes time even if no key is compared with it.
-    for (const argument of command.arguments) if (!walk.step(argument.length * KEY_STEPS)) return WALK_TOO_LONG;
+    for (const argument of command.arguments) if (!walk.step(argument.length * KEY_STEPS)) return tooLong;
     const counts = { answered: 0, found: 0, missed: 0, sharedBytes: 0 };
     const reply = run(this.#viewOf(command.database, this.#keyspace.nowMs, walk, counts));
-    return walk.canContinue ? reply : WALK_TOO_LONG;
+    return walk.canContinue ? reply : tooLong;
   }
 
   /**

@@ -48,7 +48,9 @@ test('a damaged payload changes nothing, even if its checksum is right', () => {
 
 test('the libraries of one RESTORE share the steps of one script, so that it cannot stall all members', () => {
   const library = (name: string): Buffer =>
-    Buffer.from(`#!lua name=${name}\nfor i = 1, ${SCRIPT_STEPS_MAX / 8} do end\nredis.register_function('${name}', function() end)`);
+    Buffer.from(
+      `#!lua name=${name}\nfor i = 1, ${SCRIPT_STEPS_MAX / 8} do end\nredis.register_function('${name}', function() end)`,
+    );
   const names = Array.from({ length: 16 }, (_, at) => `f${at}`);
   const driver = new Driver();
   expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries(names.map(library)))).toMatch(/^-ERR .*steps/);
@@ -75,8 +77,15 @@ test('S17: descriptions that a library computes count towards the limit for scri
     `redis.register_function{function_name='${name}', callback=function() end, description=text}`;
   const names = ['a', 'b', 'c', 'd'];
   const driver = new Driver();
-  expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries(names.map((name) => Buffer.from(library(name)))))).toMatch(/^-ERR no room/);
-  expect(names.map((name) => driver.run('FUNCTION', 'LOAD', library(name)))).toEqual(['a', 'b', 'c', expect.stringMatching(/^-ERR no room/)]);
+  expect(driver.run('FUNCTION', 'RESTORE', dumpLibraries(names.map((name) => Buffer.from(library(name)))))).toMatch(
+    /^-ERR no room/,
+  );
+  expect(names.map((name) => driver.run('FUNCTION', 'LOAD', library(name)))).toEqual([
+    'a',
+    'b',
+    'c',
+    expect.stringMatching(/^-ERR no room/),
+  ]);
   driver.line('FUNCTION DELETE a');
   expect(driver.run('FUNCTION', 'LOAD', library('d'))).toBe('d');
 });

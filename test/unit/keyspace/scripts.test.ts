@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { commandOf } from '../../support/commands.ts';
 import { Driver, restore, snapshotOf } from './driver.ts';
 
 test('every member gets the same result from a script, whether or not it answers the client', () => {
@@ -81,4 +82,14 @@ test.each([
   const sha = String(driver.run('SCRIPT', 'LOAD', source));
   expect(driver.state.onlyReads(sha)).toBe(isReading);
   expect(driver.state.onlyReads(sha.replace(/./, 'x'))).toBe(false);
+});
+
+test('a script may scan as many keys as if no other script were in its entry', () => {
+  const driver = new Driver();
+  driver.run('EVAL', "for i = 1, 20000 do redis.call('SET', 'key:' .. i, '') end", '0');
+  const scan = commandOf('EVAL', "redis.call('SET', 'other', '') return #redis.call('KEYS', 'key:*')", '0');
+  expect(driver.apply(...new Array<typeof scan>(12).fill(scan))).toEqual(new Array(12).fill(':20000'));
+  expect(driver.run('EVAL', "for i = 1, 12 do redis.call('KEYS', 'none') end", '0')).toMatch(
+    /^-ERR too many keys to scan in a script/,
+  );
 });
