@@ -12,6 +12,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { present } from '../../src/shared/assert.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import { startRedisServer } from '../support/redis-server.ts';
 import { eventually } from '../support/system.ts';
@@ -25,6 +26,7 @@ const KILLS = 3;
 const FILE_BYTES = 100_000;
 const FILES = 100;
 const WORKERS = 8;
+const ROUNDS = 5;
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-juicefs-'));
 /** Run last to first at the end, even after an error. */
@@ -55,10 +57,7 @@ try {
   const first = await mount(onQuorate, 'first');
   const second = await mount(onQuorate, 'second');
 
-  const ratios: string[] = [];
-  const [expected, measured] = [await speed(reference), await speed(first)];
-  for (const [name, each] of Object.entries(measured)) ratios.push(`${name} ${(each / (expected[name] ?? 0)).toFixed(2)}`);
-  report('Operations per second, relative to Redis', ratios.join(', '));
+  await compareSpeed(cluster, reference);
   await surviveKills(cluster, first, second);
   const check = await run(juicefs, ['fsck', onQuorate]);
   report('`juicefs fsck` afterwards', check.code === 0 ? 'no errors' : check.output.slice(-1000), check.code === 0);
@@ -70,9 +69,13 @@ const [introduction = ''] = readFileSync(PAGE, 'utf8').split(BEGIN);
 writeFileSync(PAGE, `${introduction}${BEGIN}\n| | |\n| --- | --- |\n${rows.join('\n')}\n`);
 if (problems.length > 0) throw new Error(`failed: ${problems.join('; ')}`);
 
+function addressOf(port: number): string {
+  return `redis://127.0.0.1:${port}/1`;
+}
+
 /** Creates a volume that stores its data in a local folder. Returns its address. */
 async function format(name: string, port: number): Promise<string> {
-  const address = `redis://127.0.0.1:${port}/1`;
+  const address = addressOf(port);
   const options = ['--storage', 'file', '--bucket', `${join(folder, `${name}-data`)}/`, '--trash-days', '0'];
   const { code, output } = await run(juicefs, ['format', ...options, address, name]);
   if (code !== 0) throw new Error(output);
@@ -140,6 +143,31 @@ async function posix(
     total,
     failures: new Map(failures.map(([, file = '', numbers = '']) => [file, numbers.trim().replaceAll(/\s+/g, ' ')])),
   };
+}
+
+/**
+ * Like Redis, the members are reached without a proxy. The systems take turns, and the best round of each counts, so that neither
+ * pays for the compiler's warm-up or for other work on the machine.
+ */
+async function compareSpeed(cluster: LocalCluster, reference: string): Promise<void> {
+  const leader = await cluster.leader();
+  const follower = present(
+    cluster.members.find((member) => member !== leader),
+    'a cluster has followers',
+  );
+  const targets = [reference];
+  for (const { name, clientPort } of [leader, follower]) targets.push(await mount(addressOf(clientPort), name));
+  const best = targets.map(() => new Map<string, number>());
+  for (let round = 0; round < ROUNDS; round += 1)
+    for (const [at, target] of targets.entries())
+      for (const [name, each] of Object.entries(await speed(target)))
+        best[at]!.set(name, Math.max(each, best[at]!.get(name) ?? 0));
+  const [expected, ...measured] = best;
+  report('Operations per second with Redis', [...expected!].map(([name, each]) => `${name} ${Math.round(each)}`).join(', '));
+  for (const [at, role] of ['the leader', 'a follower'].entries()) {
+    const ratios = [...measured[at]!].map(([name, each]) => `${name} ${(each / expected!.get(name)!).toFixed(2)}`);
+    report(`Relative to Redis, connected to ${role}`, ratios.join(', '));
+  }
 }
 
 /** Operations per second with eight workers. */
