@@ -9,7 +9,7 @@ import { NotifiedEvents } from '../../keyspace/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { BULK_BYTES_MAX } from '../../wire/resp/parser.ts';
-import type { Write } from './command-service.ts';
+import type { CommandService, OutcomeCallback, Write } from './command-service.ts';
 import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, parseInteger, wrongArity } from './local-command.ts';
 import type { Container, Handler, SessionEnvironment } from './local-command.ts';
 import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
@@ -102,6 +102,14 @@ export function configChange(words: readonly Buffer[]): Write | null {
   for (let at = 2; at + 1 < given.length; at += 2)
     if (given[at]?.toLowerCase() === NOTIFIED_EVENTS) return { type: 'notify-events', flags: given[at + 1] ?? '' };
   return null;
+}
+
+/** A follower gets the leader's reply before it applies a change itself. An empty read waits until it has. */
+export function writeAndAwait(service: CommandService, change: Write, done: OutcomeCallback): void {
+  service.write(change, (outcome) => {
+    if (outcome.type === 'replied') service.lastTouches([], () => done(outcome));
+    else done(outcome);
+  });
 }
 
 const resetStatistics: Handler = ({ environment }) => {

@@ -65,7 +65,7 @@ function containerOf(
   { subcommands, run }: Container,
   change?: LocalCommand['change'],
 ): SessionCommand {
-  return { type: 'local', information: command, subcommands, waits: false, run, ...(change ? { change } : {}) };
+  return { type: 'local', information: command, subcommands, waits: change !== undefined, run, ...(change ? { change } : {}) };
 }
 
 function control(

@@ -18,6 +18,7 @@ import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
 import { CommandReporter } from './command-reporter.ts';
+import { writeAndAwait } from './config-command.ts';
 import { wrongArity } from './local-command.ts';
 import type { LocalContext, SessionEnvironment } from './local-command.ts';
 import { sessionCommand } from './local-commands.ts';
@@ -287,12 +288,12 @@ export class ClientSession {
     } else this.#reject(wrongArity(name));
   }
 
-  /** Replies with OK once the change is committed. */
+  /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
   #changeCluster(command: SessionCommand & { readonly type: 'local' }, words: Words): void {
     const reply = command.run(this.#context, words);
     const change = command.change?.(words);
     if (reply !== OK || !change) this.#answerRun(reply);
-    else this.#inOrder('write', 0, 0, () => this.#environment.service.write(change, this.#begin('write', 0, 0, outcomeReply)));
+    else this.#inOrder('write', 0, 0, () => writeAndAwait(this.#environment.service, change, this.#begin('write', 0, 0, outcomeReply)));
   }
 
   #runLocal(command: SessionCommand & { readonly type: 'local' }, words: Words): void {

@@ -164,6 +164,14 @@ describe('S19: AUTH', () => {
   });
 });
 
+test('CONFIG SET of the notified events, and a CONFIG GET behind it, wait until this member has applied the change', () => {
+  const client = new Conversation().say('CONFIG SET notify-keyspace-events KA', 'CONFIG GET timeout');
+  client.service.end('notify KA');
+  expect(client.heard()).toEqual([]);
+  client.service.end('touches ');
+  expect(client.heard()).toEqual(['+OK', '*2', '$7', 'timeout', '$1', '0']);
+});
+
 describe('INFO', () => {
   test('no field occurs twice, because clients read all sections into one dictionary', () => {
     const names = new Conversation()
