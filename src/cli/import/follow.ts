@@ -15,6 +15,8 @@ import type { TargetWriter } from './target.ts';
 export interface FollowParts {
   readonly replica: Replica;
   readonly target: TargetWriter;
+  /** The database of the commands before the first SELECT. */
+  readonly database: number;
   readonly selection: Selection;
   /** Null if everything is imported. */
   readonly keys: KeyFinder | null;
@@ -34,6 +36,7 @@ const WHOLE_DATABASES = new Set(['FLUSHALL', 'FLUSHDB', 'SWAPDB']);
 /** Runs until the replica is closed. @throws if the source is lost or the target fails */
 export async function follow(parts: FollowParts): Promise<void> {
   const follower = new Follower(parts);
+  await follower.select(parts.database);
   const { commands } = parts.replica;
   for (let chunk = await commands.read(); chunk !== null; chunk = await commands.read()) {
     await follower.take(chunk);
@@ -85,7 +88,7 @@ class Follower {
 
   async #handle(words: readonly Buffer[]): Promise<void> {
     const name = words[0]?.toString('latin1').toUpperCase() ?? '';
-    if (name === 'SELECT') await this.#select(Number(words[1]?.toString('latin1')));
+    if (name === 'SELECT') await this.select(Number(words[1]?.toString('latin1')));
     else if (name === 'MULTI' || name === 'EXEC') this.#isInTransaction = name === 'MULTI';
     else if (name === 'REPLCONF') this.#parts.replica.acknowledge();
     if (NOT_DATA.has(name) || !this.#parts.selection.hasDatabase(this.#database)) return;
@@ -112,7 +115,7 @@ class Follower {
     for (const words of restorer.end()) target.add(words, key);
   }
 
-  async #select(database: number): Promise<void> {
+  async select(database: number): Promise<void> {
     this.#database = database;
     await this.#parts.target.select(database);
   }

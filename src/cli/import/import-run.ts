@@ -16,7 +16,7 @@ import { Replica } from './replica.ts';
 import { KeyFinder } from './selection.ts';
 import type { Selection } from './selection.ts';
 import { copySnapshot } from './snapshot-copy.ts';
-import type { CopyParts, CopyTotals, ExistingKeys } from './snapshot-copy.ts';
+import type { CopiedSnapshot, CopyParts, CopyTotals, ExistingKeys } from './snapshot-copy.ts';
 import { SteadyConnection } from './steady-connection.ts';
 import { TargetWriter } from './target.ts';
 import { compareFile, compareServers, databasesOf, infoOf } from './verify.ts';
@@ -134,7 +134,7 @@ class ImportRun {
     const { clock, progress } = this.#environment;
     const replica = await Replica.connect({ source, clock, spoolFolder: tmpdir(), warn: (text) => progress.say(text) });
     this.#open.push(replica);
-    await this.#copy(
+    const { streamDatabase } = await this.#copy(
       () => replica.snapshot.read(),
       () => replica.snapshotBytes,
       existing,
@@ -145,6 +145,7 @@ class ImportRun {
       keys,
       clock,
       target: this.#writers[0],
+      database: streamDatabase,
       selection: this.#plan.selection,
       ownsTarget: existing === 'none',
       problems: this.#problems,
@@ -185,7 +186,7 @@ class ImportRun {
     );
   }
 
-  async #copy(read: CopyRead, total: number | (() => number | null), existing: ExistingKeys): Promise<void> {
+  async #copy(read: CopyRead, total: number | (() => number | null), existing: ExistingKeys): Promise<CopiedSnapshot> {
     const { clock, progress, signal } = this.#environment;
     const startedMs = clock.monotonicMs();
     const totalBytes = (): number | null => (typeof total === 'number' ? total : total());
@@ -197,7 +198,8 @@ class ImportRun {
       problems: this.#problems,
       totals: this.#copied,
     };
-    if (await copySnapshot(read, parts)) return;
+    const copied = await copySnapshot(read, parts);
+    if (copied !== null) return copied;
     throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
   }
 

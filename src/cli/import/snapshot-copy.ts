@@ -30,12 +30,17 @@ export interface CopyTotals {
   expired: number;
 }
 
-/** Returns false if interrupted. @throws MalformedBytesError if the file is damaged, or ends too early */
-export async function copySnapshot(read: () => Promise<Buffer | null>, parts: CopyParts): Promise<boolean> {
+export interface CopiedSnapshot {
+  /** The database of the commands that follow. A source that is itself a replica doesn't start them with SELECT. */
+  readonly streamDatabase: number;
+}
+
+/** Returns null if interrupted. @throws MalformedBytesError if the file is damaged, or ends too early */
+export async function copySnapshot(read: () => Promise<Buffer | null>, parts: CopyParts): Promise<CopiedSnapshot | null> {
   const parser = new RdbParser();
   const copy = new SnapshotCopy(parts);
   while (!parser.isAtEnd) {
-    if (parts.signal.aborted) return false;
+    if (parts.signal.aborted) return null;
     const chunk = await read();
     if (chunk === null) throw new Error(`the data ends too early, after ${parser.position} bytes`);
     parser.push(chunk);
@@ -45,10 +50,11 @@ export async function copySnapshot(read: () => Promise<Buffer | null>, parts: Co
     parts.totals.bytes = parser.position;
   }
   await parts.writers.flush();
-  return true;
+  return { streamDatabase: copy.streamDatabase };
 }
 
 class SnapshotCopy {
+  streamDatabase = 0;
   readonly #parts: CopyParts;
   #database = 0;
   /** Null while a key is being skipped. */
@@ -84,6 +90,8 @@ class SnapshotCopy {
           this.#current = null;
           break;
         case 'fact':
+          if (event.name === 'repl-stream-db') this.streamDatabase = Number(event.value);
+          break;
         case 'end':
           break;
       }
