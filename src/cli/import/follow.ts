@@ -5,6 +5,7 @@ import type { Words } from '../../rdb/restore.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { RespReplyParser } from '../../wire/resp/reply-parser.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
+import type { TtlPause } from './paused-ttls.ts';
 import type { Problems } from './problems.ts';
 import type { Replica } from './replica.ts';
 import { reduced } from './selection.ts';
@@ -22,6 +23,7 @@ export interface FollowParts {
   readonly keys: KeyFinder | null;
   /** True if the target has no other keys, so that FLUSHALL of the source may delete everything there. */
   readonly ownsTarget: boolean;
+  readonly ttlPause: TtlPause;
   readonly problems: Problems;
   readonly clock: Clock;
   readonly totals: { commands: number };
@@ -94,18 +96,19 @@ class Follower {
     if (NOT_DATA.has(name) || !this.#parts.selection.hasDatabase(this.#database)) return;
     const selected = await this.#selected(name, words);
     if (selected === null) return;
-    this.#parts.totals.commands += 1;
+    const { target, ttlPause, clock, totals } = this.#parts;
+    totals.commands += 1;
     if (name === 'RESTORE') this.#restore(words);
-    else this.#parts.target.add(selected, words[1] ?? null);
+    else target.add(ttlPause.command(name, selected, clock.wallMs()), words[1] ?? null);
   }
 
   /** The target may not support the format of the payload, which depends on the source's version. */
   #restore([, key = NOTHING, ttl = NOTHING, payload = NOTHING, ...options]: readonly Buffer[]): void {
-    const { target, clock } = this.#parts;
+    const { target, clock, ttlPause } = this.#parts;
     const names = options.map((option) => option.toString('latin1').toUpperCase());
     const ttlMs = Number(ttl.toString('latin1'));
     const deadlineMs = ttlMs === 0 ? null : names.includes('ABSTTL') ? ttlMs : clock.wallMs() + ttlMs;
-    const restorer = new KeyRestorer(key, deadlineMs);
+    const restorer = new KeyRestorer(key, ttlPause.deadline(deadlineMs));
     if (names.includes('REPLACE')) target.add(['DEL', key], key);
     for (const part of partsOfDump(payload)) {
       const commands = restorer.part(part);

@@ -8,7 +8,7 @@ import { CommandError, EXIT_FAILED, UsageError } from '../command.ts';
 import type { CommandContext } from '../command.ts';
 import { certificateFile, wholeNumber } from '../option-values.ts';
 import { endpointOf, isAddress } from './endpoint.ts';
-import { runImport } from './import-run.ts';
+import { runImport, runRestore } from './import-run.ts';
 import type { ImportResult } from './import-run.ts';
 import { Progress } from './progress.ts';
 import { Selection } from './selection.ts';
@@ -20,7 +20,7 @@ export function addImportCommand(program: CommandUnknownOpts, context: CommandCo
   program
     .command('import')
     .description('copy all data from Redis or Valkey, while it keeps running, or from an RDB file')
-    .argument('<SOURCE>', 'redis://HOST:PORT, or an RDB file')
+    .argument('[SOURCE]', 'redis://HOST:PORT, or an RDB file')
     .requiredOption('--to <ADDRESS>', 'redis://HOST:PORT of any member, or rediss:// for TLS')
     .option('--once', 'stop as soon as the target is up to date, instead of following new writes')
     .addOption(new Option('--replace', 'overwrite keys that the target already has').conflicts('skipExisting'))
@@ -32,6 +32,7 @@ export function addImportCommand(program: CommandUnknownOpts, context: CommandCo
     .option('--key <PATTERN...>', 'import only keys that match one of these patterns, such as "user:*"')
     .option('--verify [KEYS]', 'then compare all keys, or a random sample of this size', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--verify-only', 'compare, but copy nothing')
+    .option('--restore-ttls', 'let keys expire again after a live import was killed; takes no SOURCE')
     .option('--report <FILE>', 'save the list of everything that was not imported or differs, as JSON lines')
     .option('--source-password-file <FILE>', 'file with the password of the source')
     .option('--password-file <FILE>', 'file with the password of the target')
@@ -42,7 +43,8 @@ export function addImportCommand(program: CommandUnknownOpts, context: CommandCo
       'after',
       `
 The source sends its data as to a new replica, then every new write. Stop your applications, press
-Ctrl-C here, and start them with the new address: nothing is lost.
+Ctrl-C here, and start them with the new address: nothing is lost. Until the import ends, keys
+expire in the target only when the source deletes them.
 
 Passwords can also be part of the address, or in QUORATE_SOURCE_PASSWORD and REDISCLI_AUTH (target).
 The exit code is 1 if something could not be imported or differs.
@@ -54,17 +56,26 @@ Examples:
     .action(async (source, options) => {
       const sourcePassword = passwordFrom(options.sourcePasswordFile, context.env['QUORATE_SOURCE_PASSWORD']);
       const targetPassword = passwordFrom(options.passwordFile, context.env['REDISCLI_AUTH']);
+      const target = endpointOf(options.to, targetPassword, options.cacert);
+      const clock = context.clock ?? systemClock;
+      const progress = new Progress(context, clock);
+      if (options.restoreTtls === true) {
+        if (source !== undefined) throw new UsageError('--restore-ttls takes no SOURCE');
+        const restored = await runRestore(target, clock, progress);
+        context.stdout.write(
+          options.json === true ? `${JSON.stringify({ restored }, null, 2)}\n` : `Restored ${restored} TTLs.\n`,
+        );
+        return;
+      }
+      if (source === undefined) throw new UsageError("missing required argument 'SOURCE'");
       const isServer = isAddress(source);
       if (!isServer && !existsSync(source)) throw new Error(`file not found: ${resolve(source)}`);
       if (isServer && options.skipExisting === true) {
         throw new UsageError('--skip-existing works only for RDB files: later writes could change the existing keys');
       }
-      const clock = context.clock ?? systemClock;
-      const progress = new Progress(context, clock);
-      const { signal, release } = interruption(context);
       const plan = {
         source: isServer ? endpointOf(source, sourcePassword, options.sourceCacert) : { file: source },
-        target: endpointOf(options.to, targetPassword, options.cacert),
+        target,
         selection: new Selection(options.database ?? null, options.key ?? null),
         existing: options.replace === true ? ('replace' as const) : options.skipExisting === true ? ('skip' as const) : null,
         once: options.once === true,
@@ -77,6 +88,7 @@ Examples:
         compareOnly: options.verifyOnly === true,
         report: options.report ?? null,
       };
+      const { signal, release } = interruption(context);
       try {
         const result = await runImport(plan, { clock, progress, signal });
         context.stdout.write(options.json === true ? jsonOf(result) : textOf(result, plan.compareOnly));

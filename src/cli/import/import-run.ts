@@ -2,6 +2,7 @@
 import { createReadStream, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Clock } from '../../shared/clock.ts';
+import { errorMessage } from '../../shared/error-message.ts';
 import { pause } from '../../shared/timing.ts';
 import { systemRandom } from '../../system/random.ts';
 import { CommandError, EXIT_FAILED } from '../command.ts';
@@ -9,6 +10,7 @@ import type { RespConnection } from '../redis/connection.ts';
 import { connectTo } from './endpoint.ts';
 import type { Endpoint } from './endpoint.ts';
 import { follow } from './follow.ts';
+import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-ttls.ts';
 import { Problems } from './problems.ts';
 import { bytesText, copyText } from './progress.ts';
 import type { Progress } from './progress.ts';
@@ -27,6 +29,7 @@ const CATCH_UP_POLL_MS = 100;
 /** Connections that write the keys of the snapshot. */
 const WRITERS = 4;
 const LAG_POLL_MS = 1_000;
+const RESTORE_COMMAND = '`quorate import --restore-ttls --to ADDRESS`';
 
 export interface ImportPlan {
   readonly source: Endpoint | { readonly file: string };
@@ -70,6 +73,20 @@ export async function runImport(plan: ImportPlan, environment: ImportEnvironment
   }
 }
 
+/** Restores the TTLs of all imports that were killed. Returns the number of keys. */
+export async function runRestore(endpoint: Endpoint, clock: Clock, progress: Progress): Promise<number> {
+  const target = new SteadyConnection(endpoint, clock);
+  const totals = { restored: 0 };
+  progress.show(() => `restored ${totals.restored} TTLs`);
+  try {
+    await restoreTtls(target, await pausedRanges(target), totals);
+    return totals.restored;
+  } finally {
+    progress.end();
+    target.close();
+  }
+}
+
 class ImportRun {
   readonly #plan: ImportPlan;
   readonly #environment: ImportEnvironment;
@@ -80,6 +97,11 @@ class ImportRun {
   /** The first one also writes what follows after the snapshot. */
   readonly #writers: readonly [TargetWriter, ...TargetWriter[]];
   readonly #open: { close: () => void }[] = [];
+  /** For everything but the imported data and the comparison. */
+  readonly #target: SteadyConnection;
+  readonly #closing = new AbortController();
+  /** Null unless the import is live. */
+  #ttlPause: TtlPause | null = null;
 
   constructor(plan: ImportPlan, environment: ImportEnvironment) {
     this.#plan = plan;
@@ -92,10 +114,12 @@ class ImportRun {
         clock: environment.clock,
         problems: this.#problems,
         id: `${id}-${index}`,
+        trailer: () => this.#ttlPause?.record ?? [],
         warn: (text) => environment.progress.say(text),
       });
     this.#writers = [writer(0), ...Array.from({ length: WRITERS - 1 }, (_, index) => writer(index + 1))];
     this.#open.push(...this.#writers);
+    this.#target = this.#steady(plan.target);
   }
 
   result(): ImportResult {
@@ -105,15 +129,17 @@ class ImportRun {
   }
 
   close(): void {
+    this.#closing.abort();
     this.#environment.progress.end();
     for (const each of this.#open.splice(0).reverse()) each.close();
   }
 
   async fromFile(file: string): Promise<void> {
     const { size } = statSync(file);
+    await this.#foreignPauses();
     if (!this.#plan.compareOnly) {
-      await this.#copy(fileReader(file), size, await this.#existing());
-      await this.#finish();
+      const existing = await this.#existing();
+      await this.#withCleanup(() => this.#copy(fileReader(file), size, existing));
     }
     if (this.#plan.compare === 0) return;
     this.#showComparison();
@@ -122,6 +148,7 @@ class ImportRun {
   }
 
   async fromServer(source: Endpoint): Promise<void> {
+    const taken = await this.#foreignPauses();
     if (this.#plan.compareOnly) {
       await this.#compare(source, true);
       return;
@@ -130,6 +157,16 @@ class ImportRun {
     const control = this.#steady(source);
     // The switchover depends on the offset, so fail before the copy if it can't be read.
     await offsetOf(control);
+    await checkRestorable(this.#target);
+    const ttlPause = new TtlPause(taken, systemRandom, () => {
+      const notice = `Keys don't expire in the target until the import ends. If it is killed, run ${RESTORE_COMMAND}.`;
+      this.#environment.progress.say(notice);
+    });
+    this.#ttlPause = ttlPause;
+    await this.#withCleanup(() => this.#replicate(source, control, existing, ttlPause));
+  }
+
+  async #replicate(source: Endpoint, control: SteadyConnection, existing: ExistingKeys, ttlPause: TtlPause): Promise<void> {
     const keys = this.#plan.selection.hasPatterns ? await KeyFinder.learn(control) : null;
     const { clock, progress } = this.#environment;
     const replica = await Replica.connect({ source, clock, spoolFolder: tmpdir(), warn: (text) => progress.say(text) });
@@ -144,6 +181,7 @@ class ImportRun {
       replica,
       keys,
       clock,
+      ttlPause,
       target: this.#writers[0],
       database: streamDatabase,
       selection: this.#plan.selection,
@@ -153,15 +191,60 @@ class ImportRun {
     });
     // Otherwise, an early failure would be an unhandled rejection, which ends the process.
     following.catch(() => undefined);
-    await Promise.race([following, this.#untilUpToDate(control, replica)]);
-    if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, existing === 'none')]);
-    replica.close();
+    try {
+      await Promise.race([following, this.#untilUpToDate(control, replica)]);
+      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, existing === 'none')]);
+    } finally {
+      replica.close();
+      // No write may arrive after the TTLs were restored.
+      await Promise.allSettled([following]);
+    }
     await following;
-    await this.#finish();
   }
 
-  async #finish(): Promise<void> {
-    await Promise.all(this.#writers.map((writer) => writer.finish()));
+  /** Reports other imports whose TTLs are still paused, and returns their ranges. */
+  async #foreignPauses(): Promise<ReadonlySet<number>> {
+    const ranges = await pausedRanges(this.#target);
+    if (ranges.size === 0) return ranges;
+    const reason = `another import has paused TTLs in ${this.#plan.target.label}; if it no longer runs, run ${RESTORE_COMMAND}`;
+    this.#environment.progress.say(`warning: ${reason}`);
+    if (this.#plan.compareOnly) this.#problems.add({ database: 0, key: null, reason });
+    return ranges;
+  }
+
+  /** Cleans up the target even if writing fails. */
+  async #withCleanup(write: () => Promise<unknown>): Promise<void> {
+    try {
+      await write();
+    } catch (error) {
+      await this.#cleanUp().catch((failure: unknown) => {
+        // Markers expire by themselves, so only paused TTLs are worth a second error.
+        if (this.#ttlPause?.isUsed !== true) return;
+        const exitCode = error instanceof CommandError ? error.exitCode : EXIT_FAILED;
+        throw new CommandError(exitCode, `${errorMessage(error)}\nerror: ${errorMessage(failure)}`, { cause: error });
+      });
+      throw error;
+    }
+    await this.#cleanUp();
+  }
+
+  async #cleanUp(): Promise<void> {
+    await Promise.all(this.#writers.map((writer) => writer.idle()));
+    if (this.#ttlPause?.isUsed === true) {
+      const totals = { restored: 0 };
+      this.#environment.progress.show(() => `restored ${totals.restored} TTLs`);
+      try {
+        await restoreTtls(this.#target, new Set([this.#ttlPause.range]), totals);
+      } catch (error) {
+        const advice = `imported keys don't expire until you run ${RESTORE_COMMAND}`;
+        throw new CommandError(EXIT_FAILED, `failed to restore the TTLs (${errorMessage(error)}); ${advice}`, { cause: error });
+      }
+    }
+    await this.#deleteMarkers();
+  }
+
+  async #deleteMarkers(): Promise<void> {
+    for (const writer of this.#writers) await writer.deleteMarkers(this.#target);
   }
 
   async #connect(endpoint: Endpoint): Promise<RespConnection> {
@@ -177,7 +260,7 @@ class ImportRun {
   }
 
   async #existing(): Promise<ExistingKeys> {
-    const keys = sum((await databasesOf(this.#steady(this.#plan.target))).values());
+    const keys = sum((await databasesOf(this.#target)).values());
     if (keys === 0) return 'none';
     if (this.#plan.existing !== null) return this.#plan.existing;
     throw new CommandError(
@@ -194,6 +277,7 @@ class ImportRun {
     const { selection } = this.#plan;
     const parts: CopyParts = {
       ...{ clock, signal, selection, existing, existingLibraries: this.#plan.existing ?? 'none' },
+      ttlPause: this.#ttlPause,
       writers: new WriterPool(this.#writers),
       problems: this.#problems,
       totals: this.#copied,
@@ -214,8 +298,9 @@ class ImportRun {
     }
     const offset = await offsetOf(control);
     if (!this.#plan.once) progress.say(`${bytesText(Math.max(0, offset - replica.applied))} behind; finishing`);
-    const never = new AbortController().signal;
-    while (replica.applied < offset) await pause(clock, CATCH_UP_POLL_MS, never);
+    while (replica.applied < offset) {
+      if (!(await pause(clock, CATCH_UP_POLL_MS, this.#closing.signal))) return;
+    }
   }
 
   async #compare(source: Endpoint, onlyThere: boolean): Promise<void> {
@@ -236,6 +321,7 @@ class ImportRun {
       signal: new AbortController().signal,
       problems: this.#problems,
       totals: this.#compared,
+      resumedTtl: (ttlMs) => this.#ttlPause?.resumedTtl(ttlMs, clock.wallMs()) ?? ttlMs,
       share: Math.min(1, this.#plan.compare / Math.max(1, keys)),
     };
   }

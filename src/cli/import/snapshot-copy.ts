@@ -3,6 +3,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';
 import { KeyRestorer } from '../../rdb/restore.ts';
+import type { TtlPause } from './paused-ttls.ts';
 import type { Problems } from './problems.ts';
 import type { Selection } from './selection.ts';
 import type { TargetWriter } from './target.ts';
@@ -17,6 +18,8 @@ export interface CopyParts {
   readonly existing: ExistingKeys;
   /** A target without keys can still have libraries, because FLUSHALL keeps them. */
   readonly existingLibraries: ExistingKeys;
+  /** Null for a file, whose deadlines are final. */
+  readonly ttlPause: TtlPause | null;
   readonly problems: Problems;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -134,15 +137,16 @@ class SnapshotCopy {
   }
 
   async #begin(key: Buffer, deadlineMs: number | null, isKept: boolean): Promise<CurrentKey | null> {
-    const { selection, totals, clock, existing, writers } = this.#parts;
+    const { selection, totals, clock, existing, writers, ttlPause } = this.#parts;
     if (!selection.hasDatabase(this.#database) || !selection.hasKey(key)) return null;
     if (isKept) totals.skipped += 1;
-    else if (deadlineMs !== null && deadlineMs <= clock.wallMs()) totals.expired += 1;
+    else if (ttlPause === null && deadlineMs !== null && deadlineMs <= clock.wallMs()) totals.expired += 1;
     else {
       const writer = await writers.writerFor(this.#database);
       // A copy, because the key is part of a larger buffer.
       const name = Buffer.from(key);
-      return { name, writer, restorer: new KeyRestorer(name, deadlineMs), mustDelete: existing === 'replace' };
+      const restorer = new KeyRestorer(name, ttlPause?.deadline(deadlineMs) ?? deadlineMs);
+      return { name, writer, restorer, mustDelete: existing === 'replace' };
     }
     return null;
   }

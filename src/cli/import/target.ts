@@ -12,7 +12,8 @@ import type { RespConnection } from '../redis/connection.ts';
 import { connectTo } from './endpoint.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { Problems } from './problems.ts';
-import { isLost } from './steady-connection.ts';
+import { isLost, TRANSIENT } from './steady-connection.ts';
+import type { SteadyConnection } from './steady-connection.ts';
 
 /** Maximum size of one transaction. A single command can be larger. */
 const BATCH_COMMANDS_MAX = 1_000;
@@ -26,10 +27,8 @@ const RETRY_MS = 1_000;
 /** If the import is killed, the marker expires after this time. */
 const MARKER_MS = 24 * 60 * 60 * 1000;
 export const MARKER_PREFIX = 'quorate-import:';
-const MARKER_RULES = `~${MARKER_PREFIX}* +@transaction +get +set +del`;
+const MARKER_RULES = `~${MARKER_PREFIX}* +@transaction +get +set +del +sadd +srem`;
 
-/** Temporary errors, for example during a failover. */
-const TRANSIENT = /^(LOADING|UNKNOWNOUTCOME|CLUSTERDOWN|TRYAGAIN|MASTERDOWN|READONLY|BUSY|NOREPLICAS) /;
 /** Errors that would affect all further commands. */
 const FATAL = /^(OOM|MISCONF|NOAUTH) /;
 
@@ -45,6 +44,8 @@ export interface TargetParts {
   readonly problems: Problems;
   /** Identifies this import among others. */
   readonly id: string;
+  /** Commands to add to every transaction. */
+  readonly trailer: () => readonly Words[];
   readonly warn: (text: string) => void;
 }
 
@@ -146,13 +147,22 @@ export class TargetWriter {
     this.#queueBytes = 0;
   }
 
-  /** Deletes the markers. */
-  async finish(): Promise<void> {
-    await this.flush();
-    for (const database of this.#databases) {
-      this.#database = database;
-      await this.ask(['DEL', this.#marker]);
-    }
+  /** Resolves when all transactions that were started have succeeded or failed. */
+  idle(): Promise<void> {
+    return this.#flushed;
+  }
+
+  /** Deletes the markers between two transactions, when they aren't needed. */
+  deleteMarkers(connection: SteadyConnection): Promise<void> {
+    const deleted = this.#flushed.then(async () => {
+      for (const database of this.#databases) {
+        await connection.ask(['SELECT', String(database)]);
+        await connection.ask(['DEL', this.#marker]);
+        this.#databases.delete(database);
+      }
+    });
+    this.#flushed = deleted.catch(() => undefined);
+    return deleted;
   }
 
   close(): void {
@@ -175,7 +185,8 @@ export class TargetWriter {
       this.#databases.add(this.#database);
       const marker = ['SET', this.#marker, String(this.#batch), 'PX', String(MARKER_MS)];
       // The marker is last, because a command of the source may delete all keys.
-      const replies = await connection.askAll([['MULTI'], ...commands.map(({ words }) => words), marker, ['EXEC']]);
+      const end = [...this.#parts.trailer(), marker, ['EXEC']];
+      const replies = await connection.askAll([['MULTI'], ...commands.map(({ words }) => words), ...end]);
       return this.#judge(commands, replies);
     } catch (error) {
       if (!isLost(error)) throw error;

@@ -31,6 +31,8 @@ export interface VerifyParts {
   /** The fraction of keys to compare, from 0 to 1. */
   readonly share: number;
   readonly random: Random;
+  /** Converts a TTL of the target, where a running import has paused it. */
+  readonly resumedTtl: (ttlMs: number) => number;
 }
 
 /**
@@ -166,14 +168,14 @@ async function forEachKey(connection: RespConnection, parts: VerifyParts, visit:
 }
 
 async function compareKey(
-  { target, problems, totals, clock, signal }: VerifyParts,
+  { target, problems, totals, clock, signal, resumedTtl }: VerifyParts,
   database: number,
   key: Buffer,
   summarize: () => Promise<Summary>,
 ): Promise<void> {
   for (let tries = 1; ; tries += 1) {
     const [there, here] = await Promise.all([summaryOf(askOn(target), key), summarize()]);
-    const difference = differenceOf(here, there);
+    const difference = differenceOf(here, resumed(there, resumedTtl));
     if (difference === null) break;
     if (tries < TRIES_MAX && (await pause(clock, RETRY_MS, signal))) continue;
     problems.add({ database, key, reason: difference });
@@ -220,6 +222,10 @@ async function summaryOf(ask: Ask, key: Buffer): Promise<Summary> {
   return { type: name, digest: digest.text, ttlMs };
 }
 
+function resumed(summary: Summary, resumedTtl: (ttlMs: number) => number): Summary {
+  return summary.ttlMs === null ? summary : { ...summary, ttlMs: resumedTtl(summary.ttlMs) };
+}
+
 function differenceOf(source: Summary, target: Summary): string | null {
   if (source.type === target.type) {
     if (source.digest !== target.digest) return `the ${source.type} differs`;
@@ -230,6 +236,7 @@ function differenceOf(source: Summary, target: Summary): string | null {
     return differenceMs > TTL_DIFFERENCE_MS_MAX ? `expires ${Math.round(differenceMs / 1000)} s earlier or later` : null;
   }
   if (target.type === 'none') return 'missing in the target';
-  if (source.type === 'none') return 'missing in the source';
+  // A read replica hides an expired key before its primary deletes it.
+  if (source.type === 'none') return target.ttlMs !== null && target.ttlMs <= 0 ? null : 'missing in the source';
   return `is a ${source.type} in the source and a ${target.type} in the target`;
 }

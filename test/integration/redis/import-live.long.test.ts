@@ -1,7 +1,10 @@
 /** `quorate import` from a running Redis server into our keyspace. */
 import { expect, test } from '@jest/globals';
+import type { Clock } from '../../../src/shared/clock.ts';
+import { systemClock } from '../../../src/system/clock.ts';
+import { runQuorate } from '../../support/command-line.ts';
 import { eventually } from '../../support/system.ts';
-import { runAll, startImport, startQuorate, startRedis } from './import-servers.ts';
+import { runAll, startImport, startProxy, startQuorate, startRedis } from './import-servers.ts';
 
 test('writes that arrive through a read replica go to the database that its primary has selected', async () => {
   const [primary, target] = await Promise.all([startRedis(), startQuorate()]);
@@ -13,4 +16,74 @@ test('writes that arrive through a read replica go to the database that its prim
   expect(await finish()).toMatchObject({ code: 0 });
   await target.run('SELECT 3');
   expect(await target.run('GET later')).toBe('1');
+});
+
+const HOUR_MS = 3_600_000;
+/** Shortens the second between two attempts to connect. */
+const hurriedClock: Clock = { ...systemClock, schedule: (ms, run) => systemClock.schedule(ms === 1_000 ? 5 : ms, run) };
+
+test('a key whose TTL is renewed survives even if its deadline in the snapshot has passed', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await runAll(source, 'SET ready 1', 'HSET session user ann', 'EXPIRE session 1000', 'SET forever 1 PXAT 9000000000000000');
+  const clock: Clock = { ...systemClock, wallMs: () => systemClock.wallMs() + HOUR_MS };
+  const finish = await startImport([source.address, '--to', target.address, '--verify'], { target, key: 'ready', clock });
+  await runAll(source, 'EXPIRE session 9000', 'SET lock mine EX 9000', 'SET moved 1 EX 9000', 'RENAME moved renamed');
+  expect(await finish()).toMatchObject({ code: 0 });
+  for (const key of ['session', 'lock', 'renamed', 'forever', 'ready']) {
+    expect(await target.run(`PEXPIRETIME ${key}`)).toBe(await source.run(`PEXPIRETIME ${key}`));
+  }
+  expect(await target.run('DBSIZE')).toBe('5');
+});
+
+test('a key whose TTL is renewed stays complete while the import lags behind', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(target);
+  await source.run('HSET session user ann');
+  const finish = await startImport([source.address, '--to', proxy.address], { target, key: 'session' });
+  proxy.onRequest = () => eventually('the first deadline passes', async () => (await source.run('EXISTS timer')) === '0');
+  await runAll(source, 'MULTI', 'PEXPIRE session 200', 'SET timer 1 PX 250', 'EXPIRE session 9000', 'HSET session cart 3');
+  await source.run('EXEC');
+  expect(await finish()).toMatchObject({ code: 0 });
+  expect(await target.run('HMGET session user cart')).toBe('ann 3');
+  expect(await target.run('PEXPIRETIME session')).toBe(await source.run('PEXPIRETIME session'));
+  expect(await target.run('KEYS *')).toBe('session');
+});
+
+test('an import that ends restores only its own TTLs', async () => {
+  const [one, other, target] = await Promise.all([startRedis(), startRedis(), startQuorate()]);
+  await Promise.all([one.run('SET one 1 EX 9000'), other.run('SET other 1 EX 9000')]);
+  const finishOne = await startImport([one.address, '--to', target.address], { target, key: 'one' });
+  const finishOther = await startImport([other.address, '--to', target.address, '--replace'], { target, key: 'other' });
+  await finishOne();
+  expect(Number(await target.run('TTL one'))).toBeLessThanOrEqual(9000);
+  expect(Number(await target.run('TTL other'))).toBeGreaterThan(9000);
+  await finishOther();
+  expect(Number(await target.run('TTL other'))).toBeLessThanOrEqual(9000);
+});
+
+test('an import that fails restores the TTLs', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(source);
+  await source.run('SET lock mine EX 9000');
+  const finish = await startImport([proxy.address, '--to', target.address], { target, key: 'lock', clock: hurriedClock });
+  proxy.stop();
+  expect((await finish()).code).not.toBe(0);
+  expect(await target.run('PEXPIRETIME lock')).toBe(await source.run('PEXPIRETIME lock'));
+  expect(await target.run('KEYS *')).toBe('lock');
+});
+
+test('TTLs that an import could not restore are reported until --restore-ttls restores them', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(target);
+  for (const server of [source, target]) await server.run('SELECT 2');
+  await source.run('SET lock mine EX 9000');
+  const finish = await startImport([source.address, '--to', proxy.address], { target, key: 'lock', clock: hurriedClock });
+  proxy.stop();
+  const advice = expect.stringMatching(/error: .*--restore-ttls/s);
+  expect(await finish()).toMatchObject({ err: advice });
+  const verify = ['import', source.address, '--to', target.address, '--verify-only'];
+  expect(await runQuorate(verify)).toMatchObject({ code: 1, err: expect.stringContaining('--restore-ttls') });
+  expect(await runQuorate(['import', '--restore-ttls', '--to', target.address])).toMatchObject({ code: 0 });
+  expect(await target.run('PEXPIRETIME lock')).toBe(await source.run('PEXPIRETIME lock'));
+  expect(await runQuorate(verify)).toMatchObject({ code: 0, err: expect.not.stringContaining('--restore-ttls') });
 });
