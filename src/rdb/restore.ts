@@ -89,6 +89,15 @@ export class KeyRestorer {
   }
 }
 
+/**
+ * Explains an empty reply to a command of KeyRestorer; null if that is no failure. XCLAIM returns no error for a deleted message.
+ * Forwarded commands, whose names are buffers, never match: there, an empty reply means that the source removed the message too.
+ */
+export function emptyReplyReason([name, , group, , , id]: Words): string | null {
+  if (name !== 'XCLAIM') return null;
+  return `the pending message ${String(id)} of the group ${JSON.stringify(String(group))} was deleted from the stream`;
+}
+
 function inPortions<Item>(start: Words, items: readonly Item[], wordsOf: (item: Item) => Words): readonly Words[] {
   const commands: Words[] = [];
   let words: Word[] = [...start];

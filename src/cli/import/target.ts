@@ -5,6 +5,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import { pause } from '../../shared/timing.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
+import { emptyReplyReason } from '../../rdb/restore.ts';
 import type { Words } from '../../rdb/restore.ts';
 import { CommandError, EXIT_FAILED } from '../command.ts';
 import { ConnectionLostError } from '../redis/connection.ts';
@@ -236,6 +237,8 @@ export class TargetWriter {
       for (const [index, { key, words }] of commands.entries()) {
         const reply = result.items[index];
         if (reply?.type === 'error') this.#rejected(words, key, reply.message);
+        const reason = reply?.type === 'array' && reply.items.length === 0 ? emptyReplyReason(words) : null;
+        if (reason !== null) this.#report(key, reason);
       }
       return { type: 'done' };
     }
