@@ -8,6 +8,9 @@ import type { Word } from '../../rdb/restore.ts';
 import { scoreText } from '../../rdb/restore.ts';
 
 const HASH_BYTES = 16;
+const HYPERLOGLOG_MAGIC = 'HYLL';
+const CACHED_COUNT_START = 8;
+const CACHED_COUNT_END = 16;
 
 export class Digest {
   readonly #sum = Buffer.alloc(HASH_BYTES);
@@ -24,7 +27,7 @@ export class Digest {
   part(part: ValuePart): void {
     switch (part.kind) {
       case 'string':
-        this.add(part.value);
+        this.add(...withoutCachedCount(part.value));
         return;
       case 'list':
         for (const item of part.items) this.add(String(this.#listLength++), item);
@@ -61,4 +64,11 @@ export class Digest {
   get text(): string {
     return this.#sum.toString('hex');
   }
+}
+
+/** PFCOUNT stores its result in the header of a HyperLogLog, so equal ones can differ there. */
+function withoutCachedCount(value: Buffer): readonly Buffer[] {
+  const isHyperLogLog =
+    value.length >= CACHED_COUNT_END && value.toString('latin1', 0, HYPERLOGLOG_MAGIC.length) === HYPERLOGLOG_MAGIC;
+  return isHyperLogLog ? [value.subarray(0, CACHED_COUNT_START), value.subarray(CACHED_COUNT_END)] : [value];
 }

@@ -96,3 +96,14 @@ test('a pending message that was trimmed from its stream is reported', async () 
   expect([code, out]).toEqual([1, expect.stringMatching(/"jobs": .*1-1/)]);
   expect(out).not.toContain('2-2');
 });
+
+test('HyperLogLogs are equal if only their cached counts differ', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await source.run('PFADD visitors ann bob');
+  const words = ['import', source.address, '--to', target.address];
+  await runQuorate([...words, '--once']);
+  await source.run('PFCOUNT visitors');
+  expect(await runQuorate([...words, '--verify-only'])).toMatchObject({ code: 0 });
+  await source.run('PFADD visitors eve');
+  expect(await runQuorate([...words, '--verify-only'])).toMatchObject({ code: 1 });
+});
