@@ -90,10 +90,10 @@ class Follower {
 
   async #handle(words: readonly Buffer[]): Promise<void> {
     const name = words[0]?.toString('latin1').toUpperCase() ?? '';
-    if (name === 'SELECT') await this.select(Number(words[1]?.toString('latin1')));
+    if (name === 'SELECT') await this.select(numberIn(words[1]));
     else if (name === 'MULTI' || name === 'EXEC') this.#isInTransaction = name === 'MULTI';
     else if (name === 'REPLCONF') this.#parts.replica.acknowledge();
-    if (NOT_DATA.has(name) || !this.#parts.selection.hasDatabase(this.#database)) return;
+    if (NOT_DATA.has(name)) return;
     const selected = await this.#selected(name, words);
     if (selected === null) return;
     const { target, ttlPause, clock, totals } = this.#parts;
@@ -128,8 +128,21 @@ class Follower {
     const { selection, keys, ownsTarget } = this.#parts;
     if (WHOLE_DATABASES.has(name)) {
       if (ownsTarget && selection.isEverything) return words;
+      const databases = name === 'SWAPDB' ? words.slice(1).map(numberIn) : [this.#database];
+      if (name !== 'FLUSHALL' && !databases.some((database) => selection.hasDatabase(database))) return null;
       return this.#refuse(null, `${name} would also affect keys that were not imported`);
     }
+    const isSelected = selection.hasDatabase(this.#database);
+    const destination = destinationOf(name, words);
+    if (destination !== null && selection.hasDatabase(destination.database) !== isSelected) {
+      if (!selection.hasKey(destination.key)) return null;
+      if (isSelected) return name === 'MOVE' ? ['DEL', destination.key] : null;
+      this.#parts.problems.add({
+        ...destination,
+        reason: `${name} took it from database ${this.#database}, which is not imported`,
+      });
+    }
+    if (!isSelected) return null;
     if (keys === null) return words;
     const used = await keys.keysOf(words);
     const inside = used.filter((key) => selection.hasKey(key));
@@ -143,6 +156,18 @@ class Follower {
     this.#parts.problems.add({ database: this.#database, key, reason });
     return null;
   }
+}
+
+/** Where MOVE or COPY puts a key. Null for other commands, and for COPY without a database. */
+function destinationOf(name: string, words: readonly Buffer[]): { readonly database: number; readonly key: Buffer } | null {
+  if (name === 'MOVE') return { database: numberIn(words[2]), key: words[1] ?? NOTHING };
+  if (name !== 'COPY') return null;
+  const at = words.findLastIndex((word, index) => index > 2 && word.toString('latin1').toUpperCase() === 'DB');
+  return at < 0 ? null : { database: numberIn(words[at + 1]), key: words[2] ?? NOTHING };
+}
+
+function numberIn(word: Buffer | undefined): number {
+  return Number(word?.toString('latin1'));
 }
 
 function wordsIn(command: ReceivedReply): readonly Buffer[] {

@@ -46,6 +46,8 @@ The source sends its data as to a new replica, then every new write. Stop your a
 Ctrl-C here, and start them with the new address: nothing is lost. Until the import ends, keys
 expire in the target only when the source deletes them.
 
+For a Redis Cluster, run one import with --replace for each primary, all at the same time.
+
 Passwords can also be part of the address, or in QUORATE_SOURCE_PASSWORD and REDISCLI_AUTH (target).
 The exit code is 1 if something could not be imported or differs.
 

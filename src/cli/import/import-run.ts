@@ -149,12 +149,12 @@ class ImportRun {
 
   async fromServer(source: Endpoint): Promise<void> {
     const taken = await this.#foreignPauses();
+    const control = this.#steady(source);
     if (this.#plan.compareOnly) {
-      await this.#compare(source, true);
+      await this.#compare(source, !(await this.#isShard(control)));
       return;
     }
     const existing = await this.#existing();
-    const control = this.#steady(source);
     // The switchover depends on the offset, so fail before the copy if it can't be read.
     await offsetOf(control);
     await checkRestorable(this.#target);
@@ -167,6 +167,8 @@ class ImportRun {
   }
 
   async #replicate(source: Endpoint, control: SteadyConnection, existing: ExistingKeys, ttlPause: TtlPause): Promise<void> {
+    // The other shards of a cluster are imported into the same target.
+    const ownsTarget = !(await this.#isShard(control)) && existing === 'none';
     const keys = this.#plan.selection.hasPatterns ? await KeyFinder.learn(control) : null;
     const { clock, progress } = this.#environment;
     const replica = await Replica.connect({ source, clock, spoolFolder: tmpdir(), warn: (text) => progress.say(text) });
@@ -185,7 +187,7 @@ class ImportRun {
       target: this.#writers[0],
       database: streamDatabase,
       selection: this.#plan.selection,
-      ownsTarget: existing === 'none',
+      ownsTarget,
       problems: this.#problems,
       totals: this.#followed,
     });
@@ -193,13 +195,23 @@ class ImportRun {
     following.catch(() => undefined);
     try {
       await Promise.race([following, this.#untilUpToDate(control, replica)]);
-      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, existing === 'none')]);
+      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, ownsTarget)]);
     } finally {
       replica.close();
       // No write may arrive after the TTLs were restored.
       await Promise.allSettled([following]);
     }
     await following;
+  }
+
+  /** Warns if the source has only a part of the keys. */
+  async #isShard(source: SteadyConnection): Promise<boolean> {
+    if (!/^cluster_enabled:1/m.test(await infoOf(source, 'cluster'))) return false;
+    this.#environment.progress.say(
+      `warning: ${source.label} is one node of a Redis Cluster and has only the keys of its shard; ` +
+        'run one import with --replace for each primary that CLUSTER NODES lists',
+    );
+    return true;
   }
 
   /** Reports other imports whose TTLs are still paused, and returns their ranges. */

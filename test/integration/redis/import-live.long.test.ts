@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Clock } from '../../../src/shared/clock.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { runQuorate } from '../../support/command-line.ts';
+import { freePort } from '../../support/redis-server.ts';
 import { eventually } from '../../support/system.ts';
 import { runAll, startImport, startProxy, startQuorate, startRedis } from './import-servers.ts';
 
@@ -106,4 +107,31 @@ test('HyperLogLogs are equal if only their cached counts differ', async () => {
   expect(await runQuorate([...words, '--verify-only'])).toMatchObject({ code: 0 });
   await source.run('PFADD visitors eve');
   expect(await runQuorate([...words, '--verify-only'])).toMatchObject({ code: 1 });
+});
+
+test('a node of a Redis Cluster is imported with a warning, and is not compared with other shards', async () => {
+  const cluster = ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())];
+  const [source, target] = await Promise.all([startRedis(...cluster), startQuorate()]);
+  await source.run('CLUSTER ADDSLOTSRANGE 0 16383');
+  await eventually('the cluster is up', async () => (await source.run('CLUSTER INFO')).includes('cluster_state:ok'));
+  await source.run('SET mine 1');
+  const finish = await startImport([source.address, '--to', target.address, '--verify'], { target, key: 'mine' });
+  await target.run('SET from-another-shard 1');
+  expect(await finish()).toMatchObject({ code: 0, err: expect.stringMatching(/warning: .*Redis Cluster/) });
+});
+
+test('--database writes to no other database, and reports what other databases change in its own', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await runAll(source, 'SELECT 1', 'MSET leaving 1 staying 1');
+  await target.run('SELECT 1');
+  const finish = await startImport([source.address, '--to', target.address, '--database', '1'], { target, key: 'staying' });
+  await runAll(source, 'MOVE leaving 5', 'COPY staying copy DB 5', 'COPY staying twin');
+  await runAll(source, 'SELECT 2', 'MSET arriving 1 passing 1', 'COPY arriving copied DB 1', 'MOVE arriving 1', 'MOVE passing 3');
+  await runAll(source, 'SWAPDB 2 3', 'FLUSHDB', 'SWAPDB 1 2', 'FLUSHALL');
+  const { code, out } = await finish();
+  expect([code, out]).toEqual([1, expect.stringContaining('different: 4')]);
+  expect(out).toMatch(/"copied" in database 1: COPY.*"arriving" in database 1: MOVE.*SWAPDB.*FLUSHALL/s);
+  expect([await target.run('EXISTS staying twin'), await target.run('DBSIZE')]).toEqual(['2', '2']);
+  await target.run('SELECT 5');
+  expect(await target.run('DBSIZE')).toBe('0');
 });
