@@ -94,6 +94,7 @@ Examples:
       try {
         const result = await runImport(plan, { clock, progress, signal });
         context.stdout.write(options.json === true ? jsonOf(result) : textOf(result, plan.compareOnly));
+        if (result.failure !== null) throw result.failure;
         if (result.problems.count > 0) throw new CommandError(EXIT_FAILED);
       } finally {
         release();
@@ -134,8 +135,8 @@ function interruption({ signal }: CommandContext): Interruption {
   };
 }
 
-function jsonOf({ problems, ...totals }: ImportResult): string {
-  return `${JSON.stringify({ ...totals, problems: problems.count }, null, 2)}\n`;
+function jsonOf({ problems, failure, ...totals }: ImportResult): string {
+  return `${JSON.stringify({ ...totals, problems: problems.count, error: failure?.message }, null, 2)}\n`;
 }
 
 function textOf(

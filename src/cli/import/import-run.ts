@@ -6,8 +6,7 @@ import { errorMessage } from '../../shared/error-message.ts';
 import { pause } from '../../shared/timing.ts';
 import { systemRandom } from '../../system/random.ts';
 import { CommandError, EXIT_FAILED } from '../command.ts';
-import type { RespConnection } from '../redis/connection.ts';
-import { connectTo } from './endpoint.ts';
+import type { ExitCode } from '../command.ts';
 import type { Endpoint } from './endpoint.ts';
 import { follow } from './follow.ts';
 import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-ttls.ts';
@@ -61,13 +60,18 @@ export interface ImportResult {
   readonly compared: number;
   readonly lostReplies: number;
   readonly problems: Problems;
+  /** An error after the copy was complete. */
+  readonly failure: CommandError | null;
 }
 
 export async function runImport(plan: ImportPlan, environment: ImportEnvironment): Promise<ImportResult> {
   const run = new ImportRun(plan, environment);
   try {
     await ('file' in plan.source ? run.fromFile(plan.source.file) : run.fromServer(plan.source));
-    return run.result();
+    return run.result(null);
+  } catch (error) {
+    if (run.isCopied && error instanceof CommandError) return run.result(error);
+    throw error;
   } finally {
     run.close();
   }
@@ -102,6 +106,7 @@ class ImportRun {
   readonly #closing = new AbortController();
   /** Null unless the import is live. */
   #ttlPause: TtlPause | null = null;
+  #isCopied = false;
 
   constructor(plan: ImportPlan, environment: ImportEnvironment) {
     this.#plan = plan;
@@ -122,10 +127,14 @@ class ImportRun {
     this.#target = this.#steady(plan.target);
   }
 
-  result(): ImportResult {
+  get isCopied(): boolean {
+    return this.#isCopied;
+  }
+
+  result(failure: CommandError | null): ImportResult {
     const { keys, skipped, expired } = this.#copied;
     const lostReplies = sum(this.#writers.map((writer) => writer.lostReplies));
-    return { keys, skipped, expired, ...this.#followed, ...this.#compared, lostReplies, problems: this.#problems };
+    return { keys, skipped, expired, ...this.#followed, ...this.#compared, lostReplies, problems: this.#problems, failure };
   }
 
   close(): void {
@@ -142,9 +151,7 @@ class ImportRun {
       await this.#withCleanup(() => this.#copy(fileReader(file), size, existing));
     }
     if (this.#plan.compare === 0) return;
-    this.#showComparison();
-    const target = await this.#connect(this.#plan.target);
-    await compareFile(fileReader(file), await this.#verifyParts(target, target));
+    await this.#comparing(async () => compareFile(fileReader(file), await this.#verifyParts(this.#target)));
   }
 
   async fromServer(source: Endpoint): Promise<void> {
@@ -232,8 +239,7 @@ class ImportRun {
       await this.#cleanUp().catch((failure: unknown) => {
         // Markers expire by themselves, so only paused TTLs are worth a second error.
         if (this.#ttlPause?.isUsed !== true) return;
-        const exitCode = error instanceof CommandError ? error.exitCode : EXIT_FAILED;
-        throw new CommandError(exitCode, `${errorMessage(error)}\nerror: ${errorMessage(failure)}`, { cause: error });
+        throw new CommandError(exitCodeOf(error), `${errorMessage(error)}\nerror: ${errorMessage(failure)}`, { cause: error });
       });
       throw error;
     }
@@ -257,12 +263,6 @@ class ImportRun {
 
   async #deleteMarkers(): Promise<void> {
     for (const writer of this.#writers) await writer.deleteMarkers(this.#target);
-  }
-
-  async #connect(endpoint: Endpoint): Promise<RespConnection> {
-    const connection = await connectTo(endpoint);
-    this.#open.push(connection);
-    return connection;
   }
 
   #steady(endpoint: Endpoint): SteadyConnection {
@@ -316,20 +316,29 @@ class ImportRun {
   }
 
   async #compare(source: Endpoint, onlyThere: boolean): Promise<void> {
-    this.#showComparison();
-    const [here, there] = [await this.#connect(source), await this.#connect(this.#plan.target)];
-    await compareServers(here, onlyThere, await this.#verifyParts(here, there));
+    const connection = this.#steady(source);
+    await this.#comparing(async () => compareServers(connection, onlyThere, await this.#verifyParts(connection)));
   }
 
-  #showComparison(): void {
+  async #comparing(compare: () => Promise<void>): Promise<void> {
+    this.#isCopied = !this.#plan.compareOnly;
     this.#environment.progress.show(() => `compared ${this.#compared.compared} keys, ${this.#problems.count} problems`);
+    try {
+      // The target may be unreachable afterwards.
+      await this.#deleteMarkers();
+      await compare();
+    } catch (error) {
+      if (!this.#isCopied) throw error;
+      const text = `the copy is complete, but the comparison failed (${errorMessage(error)}); run again with --verify-only`;
+      throw new CommandError(exitCodeOf(error), text, { cause: error });
+    }
   }
 
-  async #verifyParts(counted: RespConnection, target: RespConnection): Promise<VerifyParts> {
+  async #verifyParts(counted: SteadyConnection): Promise<VerifyParts> {
     const { clock } = this.#environment;
     const keys = sum((await databasesOf(counted)).values());
     return {
-      ...{ target, clock, random: systemRandom, selection: this.#plan.selection },
+      ...{ target: this.#steady(this.#plan.target), clock, random: systemRandom, selection: this.#plan.selection },
       signal: new AbortController().signal,
       problems: this.#problems,
       totals: this.#compared,
@@ -337,6 +346,10 @@ class ImportRun {
       share: Math.min(1, this.#plan.compare / Math.max(1, keys)),
     };
   }
+}
+
+function exitCodeOf(error: unknown): ExitCode {
+  return error instanceof CommandError ? error.exitCode : EXIT_FAILED;
 }
 
 type CopyRead = () => Promise<Buffer | null>;

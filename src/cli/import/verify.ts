@@ -4,12 +4,12 @@ import { pause } from '../../shared/timing.ts';
 import type { Random } from '../../shared/random.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';
-import type { RespConnection } from '../redis/connection.ts';
 import { Digest } from './digest.ts';
 import { contentOf, itemsIn, RejectedError, textOf } from './key-content.ts';
 import type { Ask } from './key-content.ts';
 import type { Problems } from './problems.ts';
 import type { Selection } from './selection.ts';
+import type { SteadyConnection } from './steady-connection.ts';
 import { MARKER_PREFIX } from './target.ts';
 
 /** Keys that are read at the same time. */
@@ -22,7 +22,7 @@ const RETRY_MS = 500;
 const TTL_DIFFERENCE_MS_MAX = 5_000;
 
 export interface VerifyParts {
-  readonly target: RespConnection;
+  readonly target: SteadyConnection;
   readonly selection: Selection;
   readonly problems: Problems;
   readonly clock: Clock;
@@ -40,7 +40,7 @@ export interface VerifyParts {
  *
  * @param onlyThere whether to report keys that only exist in the target
  */
-export async function compareServers(source: RespConnection, onlyThere: boolean, parts: VerifyParts): Promise<void> {
+export async function compareServers(source: SteadyConnection, onlyThere: boolean, parts: VerifyParts): Promise<void> {
   const { target, selection, problems } = parts;
   const databases = new Set([...(await databasesOf(source)).keys(), ...(await databasesOf(target)).keys()]);
   for (const database of [...databases].filter((each) => selection.hasDatabase(each)).sort((one, other) => one - other)) {
@@ -56,8 +56,8 @@ export async function compareServers(source: RespConnection, onlyThere: boolean,
 }
 
 async function selectBoth(
-  source: RespConnection,
-  target: RespConnection,
+  source: SteadyConnection,
+  target: SteadyConnection,
   database: number,
   problems: Problems,
 ): Promise<boolean> {
@@ -142,7 +142,7 @@ class FileComparison {
 }
 
 const askOn =
-  (connection: RespConnection): Ask =>
+  (connection: SteadyConnection): Ask =>
   (words) =>
     connection.ask(words);
 
@@ -152,7 +152,11 @@ function typeOf({ kind }: ValuePart): string {
   return ['messages', 'group', 'consumer'].includes(kind) ? 'stream' : kind;
 }
 
-async function forEachKey(connection: RespConnection, parts: VerifyParts, visit: (key: Buffer) => Promise<void>): Promise<void> {
+async function forEachKey(
+  connection: SteadyConnection,
+  parts: VerifyParts,
+  visit: (key: Buffer) => Promise<void>,
+): Promise<void> {
   const { selection, share, random, signal } = parts;
   let cursor = '0';
   do {
@@ -185,7 +189,7 @@ async function compareKey(
 }
 
 /** @throws Error if the server refuses, because an empty text would look like a server without keys or writes */
-export async function infoOf(connection: Pick<RespConnection, 'ask'>, section: string): Promise<string> {
+export async function infoOf(connection: SteadyConnection, section: string): Promise<string> {
   const reply = await connection.ask(['INFO', section]);
   if (reply.type !== 'error') return textOf(reply);
   const hint = reply.message.startsWith('NOPERM') ? '; the users of the source and the target need the rule +info' : '';
@@ -193,7 +197,7 @@ export async function infoOf(connection: Pick<RespConnection, 'ask'>, section: s
 }
 
 /** The number of keys in each database that has some. */
-export async function databasesOf(connection: Pick<RespConnection, 'ask'>): Promise<ReadonlyMap<number, number>> {
+export async function databasesOf(connection: SteadyConnection): Promise<ReadonlyMap<number, number>> {
   const text = await infoOf(connection, 'keyspace');
   return new Map([...text.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, database, keys]) => [Number(database), Number(keys)]));
 }

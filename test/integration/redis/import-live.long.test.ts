@@ -135,3 +135,27 @@ test('--database writes to no other database, and reports what other databases c
   await target.run('SELECT 5');
   expect(await target.run('DBSIZE')).toBe('0');
 });
+
+test('the comparison continues in the same database after a lost connection', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(target);
+  await runAll(source, 'SELECT 4', 'MSET a 1 b 2 c 3');
+  proxy.onRequest = (request) => {
+    if (!request.includes('PTTL')) return;
+    proxy.onRequest = () => undefined;
+    proxy.disconnect();
+  };
+  const ran = await runQuorate(['import', source.address, '--to', proxy.address, '--once', '--verify'], { clock: hurriedClock });
+  expect(ran).toMatchObject({ code: 0, out: 'Imported 3 keys.\nCompared 3 keys.\n' });
+});
+
+test('if the target stays unreachable during the comparison, the import says what is done and what is next', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(target);
+  await source.run('SET a 1');
+  proxy.onRequest = (request) => (request.includes('PTTL') ? proxy.stop() : undefined);
+  const ran = await runQuorate(['import', source.address, '--to', proxy.address, '--once', '--verify'], { clock: hurriedClock });
+  expect(ran).toMatchObject({ code: 5, out: 'Imported 1 keys.\n', err: expect.stringMatching(/complete.*--verify-only/s) });
+  expect(ran.err).toContain(new URL(proxy.address).host);
+  expect(await target.run('KEYS *')).toBe('a');
+});
