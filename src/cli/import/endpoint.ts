@@ -1,8 +1,8 @@
 /** Addresses such as `redis://user:password@old-redis:6379`, and connections to them. */
 import type { Duplex } from 'node:stream';
 import { PORTS } from '../../api/constants.ts';
-import { CommandError, EXIT_FAILED, UsageError } from '../command.ts';
-import { RespConnection } from '../redis/connection.ts';
+import { CommandError, EXIT_FAILED, EXIT_UNREACHABLE, UsageError } from '../command.ts';
+import { ConnectionLostError, RespConnection } from '../redis/connection.ts';
 import { tcpServer } from '../redis/server.ts';
 import type { Trust } from '../redis/server.ts';
 
@@ -15,6 +15,8 @@ export interface Endpoint {
   readonly password: string | null;
   /** Host and port for messages, such as `old-redis:6379`. Never contains the password. */
   readonly label: string;
+  /** Where the user can put a missing password. */
+  readonly passwordPlaces?: string;
 }
 
 export function isAddress(text: string): boolean {
@@ -47,10 +49,18 @@ export function endpointOf(text: string, password: string | null, ca?: string): 
     host,
     port,
     trust: url.protocol === 'rediss:' ? { ca } : null,
-    user: url.username === '' ? null : decodeURIComponent(url.username),
-    password: url.password === '' ? password : decodeURIComponent(url.password),
+    user: url.username === '' ? null : decoded(url.username),
+    password: url.password === '' ? password : decoded(url.password),
     label: tcpServer(host, port).label,
   };
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new UsageError('in an address, write % as %25; or pass the password in the environment or a file (see --help)');
+  }
 }
 
 export function openStream({ host, port, trust }: Endpoint): Promise<Duplex> {
@@ -68,8 +78,17 @@ export async function connectTo(endpoint: Endpoint): Promise<RespConnection> {
   const connection = new RespConnection(await openStream(endpoint));
   const words = authentication(endpoint);
   // Without a password, use PING to find out whether the server requires one.
-  const reply = await connection.ask(words ?? ['PING']);
+  const reply = await connection.ask(words ?? ['PING']).catch((error: unknown) => {
+    if (!(error instanceof ConnectionLostError)) throw error;
+    const advice = 'check that this is its Redis port, and whether it needs rediss://';
+    throw new CommandError(EXIT_UNREACHABLE, `${endpoint.label} sent no Redis reply (${error.reason}); ${advice}`, {
+      cause: error,
+    });
+  });
   if (reply.type !== 'error' || /^(LOADING|MASTERDOWN|CLUSTERDOWN) /.test(reply.message)) return connection;
   connection.close();
+  if (reply.message.startsWith('NOAUTH') && endpoint.passwordPlaces !== undefined) {
+    throw new CommandError(EXIT_FAILED, `${endpoint.label} requires a password (NOAUTH); pass it in ${endpoint.passwordPlaces}`);
+  }
   throw new CommandError(EXIT_FAILED, `${endpoint.label} refused: ${reply.message}`);
 }

@@ -13,6 +13,8 @@ import type { ImportResult } from './import-run.ts';
 import { Progress } from './progress.ts';
 import { Selection } from './selection.ts';
 
+const SOURCE_PASSWORD = 'QUORATE_SOURCE_PASSWORD or --source-password-file';
+const TARGET_PASSWORD = 'REDISCLI_AUTH or --password-file';
 const DATABASE_MAX = 65_535;
 const databaseNumber = wholeNumber(0, DATABASE_MAX);
 
@@ -58,7 +60,7 @@ Examples:
     .action(async (source, options) => {
       const sourcePassword = passwordFrom(options.sourcePasswordFile, context.env['QUORATE_SOURCE_PASSWORD']);
       const targetPassword = passwordFrom(options.passwordFile, context.env['REDISCLI_AUTH']);
-      const target = endpointOf(options.to, targetPassword, options.cacert);
+      const target = { ...endpointOf(options.to, targetPassword, options.cacert), passwordPlaces: TARGET_PASSWORD };
       const clock = context.clock ?? systemClock;
       const progress = new Progress(context, clock);
       if (options.restoreTtls === true) {
@@ -71,12 +73,14 @@ Examples:
       }
       if (source === undefined) throw new UsageError("missing required argument 'SOURCE'");
       const isServer = isAddress(source);
-      if (!isServer && !existsSync(source)) throw new Error(`file not found: ${resolve(source)}`);
+      if (!isServer && !existsSync(source)) throw missingSource(source);
       if (isServer && options.skipExisting === true) {
         throw new UsageError('--skip-existing works only for RDB files: later writes could change the existing keys');
       }
       const plan = {
-        source: isServer ? endpointOf(source, sourcePassword, options.sourceCacert) : { file: source },
+        source: isServer
+          ? { ...endpointOf(source, sourcePassword, options.sourceCacert), passwordPlaces: SOURCE_PASSWORD }
+          : { file: source },
         target,
         selection: new Selection(options.database ?? null, options.key ?? null),
         existing: options.replace === true ? ('replace' as const) : options.skipExisting === true ? ('skip' as const) : null,
@@ -100,6 +104,13 @@ Examples:
         release();
       }
     });
+}
+
+function missingSource(source: string): Error {
+  const advice = 'the address of a server must start with redis://, such as redis://old-redis:6379';
+  // Don't repeat an address: it may contain a password.
+  if (/:\d+$|:.*@/.test(source)) return new UsageError(advice);
+  return new Error(`file not found: ${resolve(source)}${/\.rdb$/i.test(source) ? '' : `; ${advice}`}`);
 }
 
 function passwordFrom(file: string | undefined, fromEnvironment: string | undefined): string | null {

@@ -275,9 +275,10 @@ class ImportRun {
     const keys = sum((await databasesOf(this.#target)).values());
     if (keys === 0) return 'none';
     if (this.#plan.existing !== null) return this.#plan.existing;
+    const skip = 'file' in this.#plan.source ? ', --skip-existing keeps them' : '';
     throw new CommandError(
       EXIT_FAILED,
-      `${this.#plan.target.label} already has ${keys} keys; --replace overwrites those with the same names, --skip-existing keeps them`,
+      `${this.#plan.target.label} already has ${keys} keys; --replace overwrites those with the same names${skip}`,
     );
   }
 
@@ -295,8 +296,16 @@ class ImportRun {
       totals: this.#copied,
     };
     const copied = await copySnapshot(read, parts);
-    if (copied !== null) return copied;
-    throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
+    if (copied === null)
+      throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
+    this.#warnAboutPatterns();
+    return copied;
+  }
+
+  #warnAboutPatterns(): void {
+    for (const pattern of this.#plan.selection.unmatchedPatterns) {
+      this.#environment.progress.say(`warning: --key ${JSON.stringify(pattern)} matches no key`);
+    }
   }
 
   /** With `once`, until everything written before this moment is in the target. Otherwise until the user stops the import. */
@@ -327,6 +336,7 @@ class ImportRun {
       // The target may be unreachable afterwards.
       await this.#deleteMarkers();
       await compare();
+      if (this.#plan.compareOnly) this.#warnAboutPatterns();
     } catch (error) {
       if (!this.#isCopied) throw error;
       const text = `the copy is complete, but the comparison failed (${errorMessage(error)}); run again with --verify-only`;

@@ -7,11 +7,18 @@ import type { SteadyConnection } from './steady-connection.ts';
 export class Selection {
   readonly #databases: ReadonlySet<number> | null;
   readonly #patterns: readonly Glob[] | null;
+  readonly #unmatched: Map<string, Glob>;
 
   /** Null selects everything. */
   constructor(databases: readonly number[] | null, patterns: readonly string[] | null) {
     this.#databases = databases === null ? null : new Set(databases);
-    this.#patterns = patterns?.map((pattern) => new Glob(Buffer.from(pattern).toString('latin1'))) ?? null;
+    this.#unmatched = new Map(patterns?.map((pattern) => [pattern, new Glob(Buffer.from(pattern).toString('latin1'))]));
+    this.#patterns = patterns === null ? null : [...this.#unmatched.values()];
+  }
+
+  /** The patterns that have matched none of the keys passed to `hasKey`. */
+  get unmatchedPatterns(): readonly string[] {
+    return [...this.#unmatched.keys()];
   }
 
   get isEverything(): boolean {
@@ -28,6 +35,7 @@ export class Selection {
 
   /** The database is checked separately. */
   hasKey(key: Buffer): boolean {
+    for (const [text, pattern] of this.#unmatched) if (pattern.matches(key)) this.#unmatched.delete(text);
     return this.#patterns === null || this.#patterns.some((pattern) => pattern.matches(key));
   }
 }

@@ -50,7 +50,7 @@ export class SteadyConnection {
         const mayRetry = this.#connection !== null && tries < TRIES_MAX && isLost(error);
         if (mayRetry && (await pause(this.#clock, RETRY_MS, this.#closing.signal))) continue;
         if (!(error instanceof ConnectionLostError)) throw error;
-        throw new CommandError(EXIT_UNREACHABLE, `${this.label}: ${error.message}`, { cause: error });
+        throw new CommandError(EXIT_UNREACHABLE, `${this.label}: ${error.reason}`, { cause: error });
       }
     }
   }

@@ -7,10 +7,12 @@ import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
 export class ConnectionLostError extends Error {
   override readonly name = 'ConnectionLostError';
   readonly code = 'CONNECTION_LOST';
+  readonly reason: string;
   readonly sent: boolean;
 
   constructor(reason: string, sent: boolean) {
     super(sent ? `connection lost before the reply (${reason}); the command may have been executed` : reason);
+    this.reason = reason;
     this.sent = sent;
   }
 }
