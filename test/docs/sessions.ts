@@ -105,7 +105,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'migration',
     page: 'docs/guides/migrate.md',
-    headings: ['Import from a running server', 'Import an RDB file'],
+    headings: ['Import from a running server', 'Keys with a TTL', 'Import from a Redis Cluster', 'Import an RDB file'],
     test: 'test/integration/docs/migrate.long.test.ts',
   },
   {

@@ -43,6 +43,7 @@ test('the data of a Redis server is imported into a cluster, from the server and
     env: { PATH: path },
     replacements: [
       ['old-redis:6379', `127.0.0.1:${redis.port}`],
+      ['old-redis-0:6379', `127.0.0.1:${redis.port}`],
       ['orders:6379', `127.0.0.1:${member.clientPort}`],
     ],
   });
@@ -52,5 +53,7 @@ test('the data of a Redis server is imported into a cluster, from the server and
   expect(await shell.run(reading.next('--once'))).toContain('Imported 2005 keys.\nCompared 2005 keys.');
   // Nobody presses Ctrl-C here.
   shell.call('--replace', '--replace --once');
+  expect(await shell.run(reading.next('--replace'))).toContain('Compared 2005 keys.');
+  expect(await shell.run(reading.next('--restore-ttls'))).toContain('Restored 0 TTLs.');
   for (const block of reading.rest()) expect(await shell.run(block)).toContain('Compared 2005 keys.');
 });
