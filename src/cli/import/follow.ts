@@ -99,7 +99,11 @@ class Follower {
     const { target, ttlPause, clock, totals } = this.#parts;
     totals.commands += 1;
     if (name === 'RESTORE') this.#restore(words);
-    else target.add(ttlPause.command(name, selected, clock.wallMs()), words[1] ?? null);
+    else
+      target.add(
+        ttlPause.command(name, name === 'SET' ? withoutComparison(selected) : selected, clock.wallMs()),
+        words[1] ?? null,
+      );
   }
 
   /** The target may not support the format of the payload, which depends on the source's version. */
@@ -164,6 +168,12 @@ function destinationOf(name: string, words: readonly Buffer[]): { readonly datab
   if (name !== 'COPY') return null;
   const at = words.findLastIndex((word, index) => index > 2 && word.toString('latin1').toUpperCase() === 'DB');
   return at < 0 ? null : { database: numberIn(words[at + 1]), key: words[2] ?? NOTHING };
+}
+
+/** The target doesn't support Valkey's SET with IFEQ. The source sends it only if the comparison was true. */
+function withoutComparison(set: Words): Words {
+  const at = set.findIndex((word, index) => index > 2 && String(word).toUpperCase() === 'IFEQ');
+  return at < 0 ? set : [...set.slice(0, at), ...set.slice(at + 2)];
 }
 
 function numberIn(word: Buffer | undefined): number {

@@ -20,6 +20,8 @@ const SILENCE_MS_MAX = 60_000;
 const HANDSHAKE_MS_MAX = 30_000;
 const RECONNECTS_MAX = 60;
 const RECONNECT_MS = 1_000;
+/** The newest Valkey whose files we can parse. Without it, Valkey uses an older format, and fails if a hash field has a TTL. */
+const VALKEY_VERSION = '9.0.0';
 
 export interface ReplicaParts {
   readonly source: Endpoint;
@@ -140,6 +142,7 @@ export class Replica {
     // Old servers reject some of these options, and then use a format that every replica supports.
     await this.#ask(['REPLCONF', 'listening-port', '0']);
     await this.#ask(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+    await this.#ask(['REPLCONF', 'version', VALKEY_VERSION]);
     // A small snapshot and the first commands can arrive with the reply, and are then processed before this function continues.
     const isResuming = this.#hasSnapshot;
     const answer = await this.#ask(['PSYNC', this.#id, isResuming ? String(this.#received + 1) : '-1']);
