@@ -123,6 +123,8 @@ async function configured({ client }: Server, name: string): Promise<string> {
 }
 
 test('no write is lost or repeated while clients write and all connections break', async () => {
+  // The clients can write more than the default of 1 MiB in the second before the import reconnects.
+  await text(source, 'CONFIG', 'SET', 'repl-backlog-size', '64mb');
   await text(source, 'EVAL', FILL, '0');
   const stop = new AbortController();
   const running = runQuorate(['import', source.address, '--to', target.address], { signal: stop.signal });
