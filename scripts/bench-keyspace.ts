@@ -7,7 +7,8 @@
 import { encodeBatch } from '../src/keyspace/batch-codec.ts';
 import { Command } from '../src/keyspace/command.ts';
 import { commandTable } from '../src/keyspace/command-table.ts';
-import { StateMachine, StateMachineRestorer } from '../src/keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../src/keyspace/restorer.ts';
+import { StateMachine } from '../src/keyspace/state-machine.ts';
 import { present } from '../src/shared/assert.ts';
 
 const keys = Number(process.argv[2] ?? 1_000_000);

@@ -1,7 +1,7 @@
 /** Data that is rebuilt from the archive alone. Verification and restores use this same code. */
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { StateMachineRestorer } from '../keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../keyspace/restorer.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';

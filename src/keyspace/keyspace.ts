@@ -23,6 +23,7 @@ import type { EventClass } from './notifications.ts';
 import { ReplyBudget } from './reply-budget.ts';
 import { Scripts } from './scripts.ts';
 import { StateHash } from './state-hash.ts';
+import type { KeyspacePoint } from './state-hash.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { EntryToken, ExternalValue, StringValue, Value } from './value.ts';
 import { Waiters } from './waiters.ts';
@@ -441,11 +442,4 @@ export class Keyspace implements KeyspaceWriter {
   restoreRecord(key: Key, bytes: Buffer, start: number, length: number): void {
     this.#dataBytes += this.databaseAt(key.database).restoreRecord(key, bytes, start, length);
   }
-}
-
-export interface KeyspacePoint {
-  readonly timeMs: number;
-  readonly index: number;
-  readonly revision: number;
-  readonly hash: StateHash;
 }

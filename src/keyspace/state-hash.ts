@@ -43,3 +43,11 @@ export class StateHash {
     return this.#first.toString(16).padStart(8, '0') + this.#second.toString(16).padStart(8, '0');
   }
 }
+
+/** A point in the history of a keyspace. */
+export interface KeyspacePoint {
+  readonly timeMs: number;
+  readonly index: number;
+  readonly revision: number;
+  readonly hash: StateHash;
+}

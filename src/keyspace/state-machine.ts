@@ -4,7 +4,6 @@
  * which it runs.
  */
 import { crc32 } from 'node:zlib';
-import { assert } from '../shared/assert.ts';
 import { arrayReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import type { Announcement, WaiterId } from './announcement.ts';
@@ -28,7 +27,7 @@ import { ReadView } from './moment-view.ts';
 import type { ReadCounts } from './moment-view.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { Operation, InterleavedReads, StopWaitingOperation, TransactionOperation } from './operation.ts';
-import { KeyspaceReader, keyspaceChunks } from './snapshot.ts';
+import { keyspaceChunks } from './snapshot.ts';
 import type { Waiter } from './waiters.ts';
 import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
@@ -426,30 +425,5 @@ export class StateMachine {
    */
   chunks({ isReusing = false } = {}): Generator<Buffer, void, undefined> {
     return keyspaceChunks(this.#keyspace.clone(), this.#featureLevel, isReusing);
-  }
-
-  /** For StateMachineRestorer. */
-  static restored(keyspace: Keyspace, featureLevel: number): StateMachine {
-    return new StateMachine(featureLevel, keyspace);
-  }
-}
-
-/** Restores a state from the bytes of `chunks`, however they are split. */
-export class StateMachineRestorer {
-  readonly #reader = new KeyspaceReader();
-  #finished = false;
-
-  /** @throws MalformedBytesError if the bytes are not a state, or have an unknown format version */
-  push(chunk: Uint8Array): void {
-    assert(!this.#finished, 'push is not called after finish');
-    this.#reader.push(chunk);
-  }
-
-  /** @throws MalformedBytesError if bytes are missing */
-  finish(): StateMachine {
-    assert(!this.#finished, 'finish is called only once');
-    this.#finished = true;
-    const { keyspace, featureLevel } = this.#reader.finish();
-    return StateMachine.restored(keyspace, featureLevel);
   }
 }

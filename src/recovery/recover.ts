@@ -1,6 +1,7 @@
 /** `quorate recover`: starts a new generation from the best of the inspected folders. */
 import type { LogPosition } from '../consensus/core.ts';
-import { StateMachine, StateMachineRestorer } from '../keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../keyspace/restorer.ts';
+import { StateMachine } from '../keyspace/state-machine.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';
 import type { Clock } from '../shared/clock.ts';

@@ -1,5 +1,5 @@
 /** Saved snapshot files: verified completely before use, and restored into a new cluster. */
-import { StateMachineRestorer } from '../keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../keyspace/restorer.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { present } from '../shared/assert.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';

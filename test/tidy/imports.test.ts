@@ -19,7 +19,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(PROTOCOLS.map((protocol) => [`consensus/${protocol}`, ['consensus', 'shared']])),
   protocols: ['consensus', ...PROTOCOLS.map((protocol) => `consensus/${protocol}`), 'shared'],
   models: ['consensus', 'shared'],
-  keyspace: ['acl', 'scripting', 'shared'],
+  keyspace: ['acl', 'rdb', 'scripting', 'shared'],
   scripting: ['shared'],
   rdb: ['shared'],
   wal: ['consensus', 'shared'],

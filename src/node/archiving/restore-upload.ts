@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { RestoreDataRequest, RestoreRequest } from '../../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../../consensus/configuration.ts';
-import { StateMachineRestorer } from '../../keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../../keyspace/restorer.ts';
 import type { StateMachine } from '../../keyspace/state-machine.ts';
 import { soleMemberBase, writeNewMember } from '../../recovery/new-member.ts';
 import { present } from '../../shared/assert.ts';

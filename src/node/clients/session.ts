@@ -293,7 +293,10 @@ export class ClientSession {
     const reply = command.run(this.#context, words);
     const change = command.change?.(words);
     if (reply !== OK || !change) this.#answerRun(reply);
-    else this.#inOrder('write', 0, 0, () => writeAndAwait(this.#environment.service, change, this.#begin('write', 0, 0, outcomeReply)));
+    else
+      this.#inOrder('write', 0, 0, () =>
+        writeAndAwait(this.#environment.service, change, this.#begin('write', 0, 0, outcomeReply)),
+      );
   }
 
   #runLocal(command: SessionCommand & { readonly type: 'local' }, words: Words): void {

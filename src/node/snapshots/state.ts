@@ -1,5 +1,5 @@
 import type { StateMachine } from '../../keyspace/state-machine.ts';
-import { StateMachineRestorer } from '../../keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../../keyspace/restorer.ts';
 import type { SnapshotFiles, StoredSnapshot } from '../../wal/snapshot-files.ts';
 
 /** @throws DiskError if the file cannot be read, or MalformedBytesError if its content is invalid */

@@ -3,7 +3,8 @@ import { encodeBatch } from '../../../src/keyspace/batch-codec.ts';
 import { prepareCommand } from '../../../src/keyspace/command-table.ts';
 import { Key } from '../../../src/keyspace/key.ts';
 import type { Operation } from '../../../src/keyspace/operation.ts';
-import { StateMachine, StateMachineRestorer } from '../../../src/keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../../../src/keyspace/restorer.ts';
+import { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
 import { commandOf, wordsOf } from '../../support/commands.ts';
 
