@@ -30,7 +30,7 @@ export class ClientConnection {
     this.opened = new Promise((resolve) => (this.#connected = resolve));
     this.#link = network.dial(client, host, 'client', {
       onConnected: () => this.#connected(true),
-      onData: (chunk) => this.#read(chunk),
+      onData: (chunk) => this.#read(Buffer.from(chunk)),
       onClosed: () => this.close('connection closed'),
     });
     network.scheduler.after(timeoutMs, () => this.#connected(false));

@@ -44,7 +44,7 @@ export class ClientListener {
       );
       const events: LinkEvents = {
         onConnected: () => undefined,
-        onData: (chunk) => session.receive(chunk),
+        onData: (chunk) => session.receive(Buffer.from(chunk)),
         onClosed: () => {
           session.disconnect();
           registry.close(state);
