@@ -157,6 +157,7 @@ ${Object.entries(machine)
   connection, because its protocol has no pipelines.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
+  \`LRANGE\` reads what \`LPUSH\` has added, so a faster system returns more elements.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured.
 - The member that catches up is stopped until the middle of the run.
