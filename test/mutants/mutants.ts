@@ -127,8 +127,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M21',
     'src/consensus/quorum.ts',
-    "return configuration.members.filter((member) => member.role === 'voter').map((member) => member.id);",
-    'return configuration.members.map((member) => member.id);',
+    "const voters = configuration.members.filter((member) => member.role === 'voter').map((member) => member.id);",
+    'const voters = configuration.members.map((member) => member.id);',
   ),
   one('M22', raft, "if (message.type === 'vote-request' && !message.transfer && state.hasActiveLeader) return;", ''),
   one('M23', election, 'if (state.mayLead) {\n    preCampaign(state);', 'if (state.mayLead) {\n    campaign(state, false);'),
@@ -189,7 +189,7 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M38',
     logWriter,
-    'if (this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;',
+    'if (this.#cancelIdle || this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;',
     'if (this.#storedSyncedThrough >= 0) return;',
   ),
   one(
