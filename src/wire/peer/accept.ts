@@ -98,8 +98,6 @@ export function acceptPeer(
   };
 
   const onData = (chunk: Buffer): void => {
-    // A rejected peer can keep sending until its connection times out (rule S19).
-    if (link.isDestroyed) return;
     try {
       splitter.push(chunk);
       for (let unit = splitter.next(); unit && !link.isDestroyed; unit = splitter.next()) {
@@ -115,7 +113,14 @@ export function acceptPeer(
       link.destroy();
     }
   };
-  return { onConnected: () => undefined, onData, onClosed: cancelTimeout };
+  return {
+    onConnected: () => undefined,
+    onData: (chunk) => {
+      // A rejected peer can keep sending until its connection times out (rule S19).
+      if (!link.isDestroyed) onData(chunk);
+    },
+    onClosed: cancelTimeout,
+  };
 }
 
 function refuseHello(own: PeerIdentity, hello: Hello): HandshakeRefusal | null {
