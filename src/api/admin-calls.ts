@@ -25,6 +25,10 @@ export const ADMIN_PATHS = {
   log: '/admin/log',
   restoreData: '/admin/restore-data',
   restore: '/admin/restore',
+  /** These three are described in shards.ts. */
+  directory: '/admin/directory',
+  moveSlots: '/admin/move-slots',
+  cancelMove: '/admin/cancel-move',
   stop: '/admin/stop',
 } as const;
 

@@ -69,7 +69,8 @@ export const ANNOTATIONS = {
   retryBootstrap: 'quorate.io/retry-bootstrap',
 } as const;
 
-export const PORTS = { client: 6379, peer: 7946, http: 8080 } as const;
+/** `cluster` is for clients of Redis Cluster. */
+export const PORTS = { client: 6379, cluster: 6380, peer: 7946, http: 8080 } as const;
 export const CONSOLE_PORT = 8642;
 /** Name of the web console's Redis connections. */
 export const CONSOLE_CLIENT_NAME = 'quorate-console';
@@ -82,6 +83,8 @@ export const WRITE_GAPS = { durationMsMin: 100, keptMax: 32 } as const;
  * which is limited to 63 characters; this leaves room for shards with three digits and for the suffixes of Services.
  */
 export const NAME_LENGTH_MAX = 40;
+
+export const SHARDS_MAX = 1000;
 
 /** The maximum of `minReplicasToAck`. In a cluster of seven members, the primary and this many replicas are a majority. */
 export const REPLICAS_TO_ACK_MAX = 3;

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { PROTOCOL_NAMES } from '../shared/protocol-name.ts';
-import { PORTS, REPLICAS_TO_ACK_MAX } from './constants.ts';
+import { PORTS, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
 
@@ -38,22 +38,36 @@ export type NodeLimits = Readonly<z.output<typeof limits>>;
 
 const file = () => z.string().min(1);
 
+const peer = z.strictObject({
+  name: z.string().min(1),
+  host: z.string().min(1),
+  port: wholeNumber(0, 65_535),
+  /** If it differs from this member's. */
+  clusterPort: wholeNumber(1, 65_535).optional(),
+});
+
 export const nodeSettings = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/)
     .describe('name of the member, which must not change: at most 63 lower-case letters, digits and `-`'),
   dataFolder: file().describe('data folder, for this member only, such as /var/lib/quorate'),
+  shard: wholeNumber(0, SHARDS_MAX - 1)
+    .default(0)
+    .describe('number of the shard that the member belongs to, which must not change'),
   host: z.string().min(1).default('127.0.0.1').describe('address to listen on'),
   clientPort: port(PORTS.client, 'Redis clients'),
+  clusterPort: wholeNumber(1, 65_535)
+    .optional()
+    .describe('port for clients of Redis Cluster, 1 to 65535; omit it to accept only plain clients'),
   peerPort: port(PORTS.peer, 'the other members'),
   httpPort: port(PORTS.http, 'status, metrics and admin calls'),
   peers: z
     .union([
       z
-        .array(z.strictObject({ name: z.string().min(1), host: z.string().min(1), port: wholeNumber(0, 65_535) }))
+        .array(peer)
         .min(1)
-        .max(16),
+        .max(16 * SHARDS_MAX),
       z.string().includes('{name}'),
     ])
     .describe('addresses of all members: a list of {name, host, port}, or one host name with {name} in it'),

@@ -7,6 +7,7 @@ import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import { clusterId, generation, memberId } from './identity.ts';
 import type { DeepReadonly } from './schema.ts';
+import { shardReport } from './shards.ts';
 import { nodeTls } from './tls.ts';
 import { boundedList, printableText } from './untrusted.ts';
 
@@ -153,6 +154,10 @@ const nodeStatus = z.object({
   /** Absent if the member has no certificate. */
   tls: nodeTls.optional(),
   clients: count,
+  /** Null if no data is open. */
+  shard: shardReport.nullable().optional(),
+  /** Commands with keys in several slots since the process started. They fail once there are several shards. */
+  crossSlotCommands: count.optional(),
   /** The users in effect, and why the users file was not loaded. Absent without such a file. */
   users: z
     .object({ loaded: list(z.object({ name: printableText, revision: printableText })), error: printableText.nullable() })

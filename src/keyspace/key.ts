@@ -2,9 +2,9 @@
  * Keys and their order. A key's position is its Redis Cluster slot followed by a hash. Each slot is therefore one range of the
  * keyspace, and a SCAN cursor, which is a position, means the same on every member and after a restart.
  */
+import { SLOTS } from '../shared/slots.ts';
 import { SORT_KEYS } from './page.ts';
 
-export const SLOTS = 16_384;
 const HASHES = SORT_KEYS / SLOTS;
 
 // Local constants are faster: these functions run for every byte of every key.

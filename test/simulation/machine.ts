@@ -324,6 +324,7 @@ function nodeConfig(name: string, { limits, protocol, losesNothing }: MachineWor
     peerSecretFile: '/secret',
     adminTokenFile: '/token',
     clientPasswordFile: null,
+    shard: 0,
     logLevel: 'info',
     protocol,
     minReplicasToAck: losesNothing === true ? MEMBERS_MAX : 0,

@@ -152,6 +152,7 @@ export class NodeGroup {
         peerSecretFile: '',
         adminTokenFile: '',
         clientPasswordFile: null,
+        shard: 0,
         logLevel: 'info',
         protocol: this.protocol,
         minReplicasToAck: 0,

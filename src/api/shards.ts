@@ -1,0 +1,60 @@
+/** What members report about their shard, and the admin calls that change shards (docs/how-it-works/shards.md). */
+import * as z from 'zod';
+import { SLOTS } from '../shared/slots.ts';
+import type { SlotRange } from '../shared/slots.ts';
+import { SHARDS_MAX } from './constants.ts';
+import type { DeepReadonly } from './schema.ts';
+import { boundedList, printableText } from './untrusted.ts';
+
+const shardNumber = z.int().min(0).lt(SHARDS_MAX);
+const slot = z.int().min(0).lt(SLOTS);
+const epoch = z.int().min(0).max(0xffff_ffff);
+const count = z.number().min(0);
+
+const range = z.object({ first: slot, last: slot });
+
+function listOf<Range extends SlotRange>(item: z.ZodType<Range>) {
+  return boundedList(
+    item.refine(({ first, last }) => first <= last, 'first must not exceed last'),
+    SLOTS,
+  );
+}
+
+/** The part of a member's status about its shard. It contains only what a majority of the shard has on disk. */
+export const shardReport = z.object({
+  number: shardNumber,
+  /** The `id` of the last directory that the shard has stored; null if it never got one. */
+  directory: printableText.nullable(),
+  /** The slots that the shard owns. */
+  owned: listOf(range.extend({ epoch })),
+  /** The same slots in parts of similar weight. A slot with a large share of the bytes or writes is a part of its own. */
+  load: listOf(range.extend({ bytes: count, writesPerSecond: count })),
+  /** The slots that are moving to another shard. They count as owned until the other shard has taken them over. */
+  outgoing: z
+    .object({
+      target: shardNumber,
+      slots: listOf(range),
+      /** `throttled`: writes to the slots are slowed down. `sealed`: their commands wait for the new owner. */
+      phase: z.enum(['copying', 'throttled', 'sealed', 'cancelling']),
+      /** Only on the leader: why the last attempt failed. The leader keeps trying. */
+      problem: printableText.nullable(),
+    })
+    .nullable(),
+});
+export type ShardReport = DeepReadonly<z.output<typeof shardReport>>;
+
+/** Sent to the leader of a shard: where the other shards are, and who owns the slots. Claims with an outdated epoch are ignored. */
+export const directoryRequest = z.object({
+  id: z.string().min(1).max(64),
+  shards: boundedList(z.object({ number: shardNumber, members: z.array(z.string().min(1).max(253)).min(1).max(16) }), SHARDS_MAX),
+  slots: listOf(range.extend({ shard: shardNumber, epoch })),
+});
+export type DirectoryRequest = DeepReadonly<z.output<typeof directoryRequest>>;
+
+/** Sent to the leader of the shard that owns the slots. It responds once the move is in its log, and completes it by itself. */
+export const moveSlotsRequest = z.object({ target: shardNumber, slots: listOf(range) });
+export type MoveSlotsRequest = DeepReadonly<z.output<typeof moveSlotsRequest>>;
+
+/** Sent to the same leader: keeps the slots, unless the target has already taken them over. */
+export const cancelMoveRequest = z.object({ target: shardNumber });
+export type CancelMoveRequest = DeepReadonly<z.output<typeof cancelMoveRequest>>;
