@@ -9,7 +9,10 @@ import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import { defaultLimits } from './limits.ts';
 
-export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & { readonly limits: NodeLimits };
+export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & {
+  readonly memoryLimitBytes?: number | null;
+  readonly limits: NodeLimits;
+};
 
 const FILE = 'docs/reference/configuration.md shows a complete file';
 
@@ -42,5 +45,5 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
 
 function configOf({ memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
-  return { ...settings, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+  return { ...settings, memoryLimitBytes, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
 }

@@ -19,6 +19,7 @@ import type { NodePorts, PeerHandler, ResolvePeer } from './ports.ts';
 import { clientPasswords, readSecret, secretReader } from './secrets.ts';
 import { StorageNode } from './storage-node.ts';
 import { systemClock } from '../system/clock.ts';
+import { guardMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../tls/member-tls.ts';
 import { UsersWatch } from './users/users-watch.ts';
@@ -105,6 +106,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   await node.start();
   await clients.listen();
   tls?.watch();
+  const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock) : null;
   users?.start(systemClock, log, (loaded) => clients.registry.setUsers(loaded));
   const clientPort = clients.port;
   log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
@@ -118,6 +120,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await node.stop();
     await http.close();
     tls?.close();
+    stopGuard?.();
     await lock.value.release();
     log.info({ event: 'stopped' }, 'stopped');
   };
