@@ -5,7 +5,7 @@
  */
 import { present } from '../shared/assert.ts';
 import { BufferView, ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
-import { decodeBatch, encodeBatch } from './batch-codec.ts';
+import { Chunks, LENGTH_BYTES } from './chunks.ts';
 import { Collection } from './collection.ts';
 import type { CollectionType } from './collection.ts';
 import { collectionOf } from './collections.ts';
@@ -15,15 +15,17 @@ import { ElementTree } from './element-tree.ts';
 import { Entry, isEntry, trailingDataOf } from './entry.ts';
 import { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
-import { COMPACT_VALUE_BYTES_MAX, SNAPSHOT_CHUNK_BYTES, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
-import { NotifiedEvents } from './notifications.ts';
+import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
-import { copyBytes, partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
+import { partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
+import { RecordTree } from './record-tree.ts';
+import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
 import type { Tombstone } from './tombstones.ts';
 import { LargeValue, valueBytes, valueOf } from './value.ts';
+import type { ExternalValue } from './value.ts';
 
 export const STATE_FORMAT_VERSION = 3;
 
@@ -32,72 +34,10 @@ const DATABASE_BYTES = 1 + 8 + 4 + 4 + 8;
 const TOMBSTONE_BYTES = 8 + 8;
 /** The order of an element, in front of its record. */
 const ORDER_BYTES = 8;
-/** Length prefix of bytes that are stored outside a record. */
-const LENGTH_BYTES = 4;
 /** Zero padding at the end, so that a reader can always look ahead by the longest record header. */
 const END_BYTES = RECORD_HEADER_BYTES_MAX;
 
-/** Collects small pieces into chunks. Long ones become chunks of their own, without being copied. */
-class Chunks {
-  #chunk: Buffer = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
-  #end = 0;
-  readonly #full: Buffer[] = [];
-  readonly #isReusing: boolean;
-  /** The memory of the full chunks, and memory that may be used again. */
-  readonly #lent: Buffer[] = [];
-  readonly #free: Buffer[] = [];
-
-  constructor(isReusing: boolean) {
-    this.#isReusing = isReusing;
-  }
-
-  add(bytes: Buffer, from = 0, length = bytes.length): void {
-    if (this.#end + length > this.#chunk.length) this.#finishChunk();
-    if (length > this.#chunk.length) {
-      for (let at = from; at < from + length; at += SNAPSHOT_CHUNK_BYTES)
-        this.#full.push(bytes.subarray(at, Math.min(at + SNAPSHOT_CHUNK_BYTES, from + length)));
-      return;
-    }
-    copyBytes(bytes, from, this.#chunk, this.#end, length);
-    this.#end += length;
-  }
-
-  /** The record at this place, and its value if that is stored outside. */
-  addRecord(page: Page, at: number): void {
-    this.add(page.bytes, page.startAt(at), page.lengthAt(at));
-    const outside = page.externalAt(at);
-    if (outside instanceof LargeValue) this.addWithLength(valueBytes(outside));
-  }
-
-  addWithLength(bytes: Buffer): void {
-    this.add(new ByteWriter(LENGTH_BYTES).uint32(bytes.length).view());
-    this.add(bytes);
-  }
-
-  get hasFull(): boolean {
-    return this.#full.length > 0;
-  }
-
-  /** The chunks that are complete. */
-  *takeFull(): Generator<Buffer, void, undefined> {
-    yield* this.#full.splice(0);
-    this.#free.push(...this.#lent.splice(0));
-  }
-
-  takeAll(): Iterable<Buffer> {
-    this.#finishChunk();
-    return this.takeFull();
-  }
-
-  #finishChunk(): void {
-    if (this.#end === 0) return;
-    this.#full.push(this.#chunk.subarray(0, this.#end));
-    if (this.#isReusing) this.#lent.push(this.#chunk);
-    this.#chunk = this.#free.pop() ?? Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
-    this.#end = 0;
-  }
-}
-
+/** @param keyspace a clone, which is empty afterwards */
 export function* keyspaceChunks(
   keyspace: Keyspace,
   featureLevel: number,
@@ -115,24 +55,51 @@ export function* keyspaceChunks(
   yield* chunks.takeAll();
 }
 
-function* databaseChunks({ number, tombstones, records }: Database, chunks: Chunks): Generator<Buffer, void, undefined> {
+/**
+ * Drops each page and value once it is written. Otherwise, a member that overwrites its keys during a snapshot would need twice the
+ * memory (rule S17).
+ */
+function* databaseChunks(database: Database, chunks: Chunks): Generator<Buffer, void, undefined> {
+  const { number, tombstones } = database;
   const writer = new ByteWriter(DATABASE_BYTES).uint8(number).uint53(tombstones.floor);
-  chunks.add(writer.uint32(tombstones.youngCount).uint32(tombstones.oldCount).uint53(records.size).view());
+  chunks.add(writer.uint32(tombstones.youngCount).uint32(tombstones.oldCount).uint53(database.records.size).view());
   for (const generation of [tombstones.young(), tombstones.old()]) {
     for (const { position, revision } of generation) {
       chunks.add(new ByteWriter(TOMBSTONE_BYTES).uint53(position).uint53(revision).view());
       if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
-  for (const { page } of records.pagesFrom(0)) {
-    for (let at = 0; at < page.count; at += 1) {
-      chunks.addRecord(page, at);
-      const outside = page.externalAt(at);
-      if (outside instanceof Collection) yield* collectionChunks(outside, chunks);
+  const pages = takePages(database);
+  while (pages.length > 0) {
+    const records = addFirstRecords(pages, chunks);
+    for (let record = records.pop(); record; record = records.pop()) {
+      chunks.add(record.bytes);
+      if (record.outside instanceof LargeValue) chunks.addWithLength(valueBytes(record.outside));
+      else if (record.outside) yield* collectionChunks(record.outside, chunks);
       // Checked first, because `yield*` would create an iterator for each record.
       if (chunks.hasFull) yield* chunks.takeFull();
     }
+    if (chunks.hasFull) yield* chunks.takeFull();
   }
+}
+
+/** Empties the database. Returns its pages, the last one first. */
+function takePages(database: Database): Page[] {
+  const pages = Array.from(database.records.pagesFrom(0), ({ page }) => page);
+  database.records = new RecordTree();
+  return pages.reverse();
+}
+
+/** Takes the next page, and adds its records up to the first value that is stored outside. Returns the others, the last one first. */
+function addFirstRecords(pages: Page[], chunks: Chunks): { readonly bytes: Buffer; readonly outside: ExternalValue | null }[] {
+  const page = present(pages.pop(), 'the caller has counted the pages');
+  let at = 0;
+  for (; at < page.count && !page.externalAt(at); at += 1) chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
+  return Array.from({ length: page.count - at }, (_, fromEnd) => {
+    const index = page.count - 1 - fromEnd;
+    const start = page.startAt(index);
+    return { bytes: page.bytes.subarray(start, start + page.lengthAt(index)), outside: page.externalAt(index) };
+  });
 }
 
 /** The collection's header, its number of trees, and each tree: its size and its elements. */
@@ -143,50 +110,13 @@ function* collectionChunks({ header, trees }: Collection, chunks: Chunks): Gener
     chunks.add(new ByteWriter(LENGTH_BYTES).uint32(tree.size).view());
     for (const place of tree.places()) {
       chunks.add(new ByteWriter(ORDER_BYTES).uint53(place.page.sortKeyAt(place.at)).view());
-      chunks.addRecord(place.page, place.at);
+      chunks.add(place.page.bytes, place.page.startAt(place.at), place.page.lengthAt(place.at));
+      const outside = place.page.externalAt(place.at);
+      if (outside instanceof LargeValue) chunks.addWithLength(valueBytes(outside));
       if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
 }
-
-/** What isn't part of a database: settings, blocked commands, scripts and function libraries. */
-function encodeSettings({ notifiedEvents, scripts, waiters }: Keyspace): Buffer {
-  const waiting = [...waiters.all()];
-  const blocked = waiting.map(({ id, command }) => ({ type: 'blocking', waiter: id, command }) as const);
-  const writer = new ByteWriter();
-  writer.bytes(encodeBatch({ timeMs: 0, operations: [{ type: 'notify-events', flags: notifiedEvents.text }, ...blocked] }));
-  for (const { deadlineMs } of waiting) writer.uint53(deadlineMs === null ? 0 : deadlineMs + 1);
-  const stored = scripts.stored();
-  writer.uint32(stored.length);
-  for (const { kind, source } of stored) writer.uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
-  return writer.view();
-}
-
-function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
-  const reader = new ByteReader(bytes);
-  for (const operation of decodeBatch(reader.bytes()).operations) {
-    if (operation.type === 'notify-events') {
-      keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? NotifiedEvents.none;
-    } else if (operation.type === 'blocking') {
-      const deadline = reader.uint53();
-      const waiter = {
-        id: operation.waiter,
-        command: operation.command.kept(),
-        deadlineMs: deadline === 0 ? null : deadline - 1,
-      };
-      keyspace.waiters.add(waiter);
-    }
-  }
-  for (let left = reader.uint32(); left > 0; left -= 1) {
-    const kind = SCRIPT_KINDS[reader.uint8()];
-    if (!kind) throw new MalformedBytesError('a state has a script of an unknown kind');
-    keyspace.scripts.restore(kind, reader.bytes());
-  }
-  reader.end();
-}
-
-/** The order defines their codes. */
-const SCRIPT_KINDS = ['loaded', 'evaluated', 'library'] as const;
 
 /** A database whose tombstones and keys are being read. */
 interface OpenDatabase {

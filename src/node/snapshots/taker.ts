@@ -142,15 +142,16 @@ export class SnapshotTaker implements ReplicaComponent {
     // caught up.
     if (term === null) return;
     const base = { index, term, configuration: replica.configurationAt(index) };
-    const clone = replica.state.clone();
+    const { featureLevel, stateHash } = replica.state;
+    const chunks = replica.state.chunks({ isReusing: true });
     if (replica.status.commitIndex < index && !(await this.#isCommitted(index))) return;
     // Pages are copied while the snapshot is written. They can use the memory of these entries.
     this.#dropUnneeded(this.#trailing.through(index));
     try {
-      const stored = await files.write({ base, featureLevel: clone.featureLevel }, clone.chunks({ isReusing: true }));
+      const stored = await files.write({ base, featureLevel }, chunks);
       await files.retainNewest();
       this.#lastIndex = index;
-      this.#lastStateHash = clone.stateHash;
+      this.#lastStateHash = stateHash;
       if (this.#stopped) return;
       replica.enqueue({ type: 'compact', through: Math.min(this.#trailing.through(index), this.#lastIndexOnAllMembers()) });
       await log.compact(index);
