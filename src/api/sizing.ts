@@ -62,7 +62,7 @@ const SEMI_SPACE_MIB_MAX = 16;
 
 /**
  * Environment variables for a member with this memory limit (S17). Node.js would limit old objects to about half of it, which is
- * less than the data may need. The C library would keep large buffers that were freed. By default, the garbage
+ * less than the data may need. The C library would keep large buffers that were freed, or map each one again. By default, the garbage
  * collector has four threads, which would take the cores of the main thread and delay replies.
  */
 export function environmentOfMemory(memoryLimit: string): Readonly<Record<string, string>> {
@@ -72,6 +72,7 @@ export function environmentOfMemory(memoryLimit: string): Readonly<Record<string
   return {
     NODE_OPTIONS: `--max-old-space-size=${heapMib} --max-semi-space-size=${semiSpaceMib} --v8-pool-size=1`,
     MALLOC_ARENA_MAX: '1',
-    MALLOC_TRIM_THRESHOLD_: '131072',
+    MALLOC_MMAP_THRESHOLD_: String(4 * MIB),
+    MALLOC_TRIM_THRESHOLD_: String(32 * MIB),
   };
 }

@@ -177,7 +177,9 @@ export class Redis extends LocalSystem implements System {
   }
 
   async backup(): Promise<void> {
-    await this.#call(Number(this.#members[0]?.address.split(':')[1]), 'BGSAVE');
+    // SCHEDULE: Redis would otherwise reject it while it rewrites its log.
+    const reply = await this.#call(Number(this.#members[0]?.address.split(':')[1]), 'BGSAVE', 'SCHEDULE');
+    if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
   }
 
   async #call(port: number, ...command: readonly string[]): Promise<string> {
