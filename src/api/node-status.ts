@@ -154,7 +154,7 @@ const nodeStatus = z.object({
   /** Absent if the member has no certificate. */
   tls: nodeTls.optional(),
   clients: count,
-  /** Null if no data is open. */
+  /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),
   /** Commands with keys in several slots since the process started. They fail once there are several shards. */
   crossSlotCommands: count.optional(),

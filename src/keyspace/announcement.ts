@@ -24,5 +24,7 @@ export type Announcement =
   | { readonly type: 'served'; readonly waiter: WaiterId; readonly reply: Reply }
   /** A blocked command was removed because its member seemed to have failed. */
   | { readonly type: 'forgotten'; readonly waiter: WaiterId }
+  /** The shard serves other slots than before, or is no longer the only one. */
+  | { readonly type: 'slots' }
   /** A stream has changed, and may have entries that XREAD is waiting for. Null: any stream of the database, after SWAPDB. */
   | { readonly type: 'stream'; readonly database: number; readonly key: Buffer | null };

@@ -6,7 +6,7 @@
  * keep it longer, so that a small value doesn't keep a large buffer in memory.
  */
 import { assert } from '../shared/assert.ts';
-import { asBuffer, BufferView, MalformedBytesError } from '../shared/bytes.ts';
+import { asBuffer, BufferView, MalformedBytesError, parseJson } from '../shared/bytes.ts';
 import type { WaiterId } from './announcement.ts';
 import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
 import { commandByOpcode } from './command-table.ts';
@@ -15,6 +15,7 @@ import { Key } from './key.ts';
 import type { Batch, Operation, WatchedKey } from './operation.ts';
 import { SORT_KEYS } from './page.ts';
 import { copyBytes, INTEGER_BYTES, readInteger, writeInteger } from './record.ts';
+import type { ShardStep } from './shard/steps.ts';
 
 export const BATCH_FORMAT_VERSION = 3;
 /** The same format, but with the origins of forwarded operations after the header. */
@@ -28,6 +29,7 @@ const BLOCKING = 4;
 const STOP_WAITING = 5;
 const FORGET_WAITERS = 6;
 const NOTIFY_EVENTS = 7;
+const SHARD = 8;
 
 /** The upper four bits of a command's opcode are the number of its database. */
 const OPCODE_BYTES = 2;
@@ -98,6 +100,8 @@ function operationBytes(operation: Operation): number {
       return OPCODE_BYTES + MEMBER_BYTES + INTEGER_BYTES;
     case 'notify-events':
       return OPCODE_BYTES + 4 + operation.flags.length;
+    case 'shard':
+      return OPCODE_BYTES + 4 + Buffer.byteLength(JSON.stringify(operation.step)) + 4 + operation.payload.length;
   }
 }
 
@@ -160,6 +164,10 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number): n
     }
     case 'notify-events':
       return writeBytes(buffer, Buffer.from(operation.flags, 'latin1'), buffer.writeUInt16LE(NOTIFY_EVENTS, offset));
+    case 'shard': {
+      const next = writeBytes(buffer, Buffer.from(JSON.stringify(operation.step)), buffer.writeUInt16LE(SHARD, offset));
+      return writeBytes(buffer, operation.payload, next);
+    }
   }
 }
 
@@ -216,6 +224,8 @@ function readOperation(cursor: Cursor): Operation {
       return { type: 'forget-waiters', member: cursor.member(), currentProcess: cursor.integer() };
     case NOTIFY_EVENTS:
       return { type: 'notify-events', flags: cursor.bytes().toString('latin1') };
+    case SHARD:
+      return { type: 'shard', step: parseJson(cursor.bytes()) as ShardStep, payload: cursor.bytes() };
     default:
       return readCommand(cursor, opcode);
   }

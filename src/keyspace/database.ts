@@ -1,10 +1,14 @@
 /** A database that clients select with SELECT: its keys, their deadlines, and when deleted keys were last changed. */
 import { assert } from '../shared/assert.ts';
+import { ALL_SLOTS, SLOTS } from '../shared/slots.ts';
+import type { SlotRange } from '../shared/slots.ts';
 import { Deadlines } from './deadlines.ts';
 import { Entry, entryBytes } from './entry.ts';
+import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
 import { copyBytes, scratchRecord } from './record.ts';
 import { RecordTree } from './record-tree.ts';
+import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
 
 export const DATABASES = 16;
@@ -16,6 +20,8 @@ export class Database {
   tombstones = new Tombstones();
   /** Accounted size of all keys and values (rule S17). */
   dataBytes = 0;
+  /** The same for each slot; null until there is a key. */
+  #slotBytes: Uint32Array | null = null;
 
   constructor(number: number) {
     this.number = number;
@@ -35,8 +41,36 @@ export class Database {
     this.records.set(key.position, key.bytes, length);
     assert(this.records.size > size, 'a snapshot has each key once');
     const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);
-    this.dataBytes += accounted;
+    this.account(key, accounted);
     return accounted;
+  }
+
+  /** @param bytes negative if the key has become smaller */
+  account({ position }: Key, bytes: number): void {
+    this.dataBytes += bytes;
+    const slot = slotAt(position);
+    (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;
+  }
+
+  bytesIn(slot: number): number {
+    return this.#slotBytes?.[slot] ?? 0;
+  }
+
+  /** The number of keys in these slots, including expired ones. */
+  keysIn(slots: readonly SlotRange[]): number {
+    const before = (slot: number): number => (slot === SLOTS ? this.records.size : this.records.rankOf(positionOfSlot(slot)));
+    return slots.reduce((sum, { first, last }) => sum + before(last + 1) - before(first), 0);
+  }
+
+  /** Records in order, starting at a position; with `slots`, only those in them. */
+  *recordsFrom(position: number, slots: readonly SlotRange[] = [ALL_SLOTS]): Generator<RecordLocation, void, undefined> {
+    for (const { first, last } of slots) {
+      const end = positionOfSlot(last + 1);
+      for (const place of position < end ? this.records.recordsFrom(Math.max(position, positionOfSlot(first))) : []) {
+        if (place.page.sortKeyAt(place.at) >= end) break;
+        yield place;
+      }
+    }
   }
 
   clone(number = this.number): Database {
@@ -45,6 +79,7 @@ export class Database {
     copy.deadlines = this.deadlines.clone();
     copy.tombstones = this.tombstones.clone();
     copy.dataBytes = this.dataBytes;
+    copy.#slotBytes = this.#slotBytes?.slice() ?? null;
     return copy;
   }
 }

@@ -1,4 +1,7 @@
 /** Keys with a deadline, ordered by deadline. */
+import { rangeAround } from '../shared/slots.ts';
+import type { SlotRange } from '../shared/slots.ts';
+import { slotOf } from './key.ts';
 import { SORT_KEYS } from './page.ts';
 import { beginRecord } from './record.ts';
 import { RecordTree } from './record-tree.ts';
@@ -29,12 +32,16 @@ export class Deadlines {
     return place && place.page.sortKeyAt(place.at);
   }
 
-  /** Counts the deadlines up to a time, until `canContinue` returns false. */
-  countUntil(momentMs: number, canContinue: () => boolean): number {
+  /**
+   * Counts the deadlines up to a time, until `canContinue` returns false.
+   *
+   * @param slots counts only their keys
+   */
+  countUntil(momentMs: number, canContinue: () => boolean, slots?: readonly SlotRange[]): number {
     let count = 0;
     for (const { page, at } of this.#tree.recordsFrom(0)) {
       if (page.sortKeyAt(at) > momentMs || !canContinue()) break;
-      count += 1;
+      if (!slots || rangeAround(slots, slotOf(page.keyAt(at)))) count += 1;
     }
     return count;
   }

@@ -6,6 +6,7 @@ import { present } from '../shared/assert.ts';
 import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { INDEX_BYTES } from './page.ts';
+import type { Page } from './page.ts';
 import { beginRecord, copyBytes, scratchRecord, lengthBytes, partsOf } from './record.ts';
 import { RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
@@ -107,6 +108,17 @@ export class ElementTree {
     for (const place of this.#tree.placesAt(rank, isBackwards)) yield elementAt(place);
   }
 
+  /** The ranks of the first `countMax` elements with this value, from one end. Unlike `from`, it copies no element. */
+  ranksOf(value: Buffer, countMax: number, isBackwards: boolean): number[] {
+    const ranks: number[] = [];
+    let rank = isBackwards ? this.size - 1 : 0;
+    for (const { page, at } of this.#tree.placesAt(rank, isBackwards)) {
+      if (hasValue(page, at, value) && ranks.push(rank) === countMax) break;
+      rank += isBackwards ? -1 : 1;
+    }
+    return ranks;
+  }
+
   /** The records in order, for snapshots. */
   places(): Generator<RecordLocation, void, undefined> {
     return this.#tree.placesAt(0);
@@ -134,6 +146,17 @@ function valueAt({ page, at }: RecordLocation): Buffer {
   if (outside instanceof LargeValue) return valueBytes(outside);
   const { payloadStart, end } = partsOf(page.bytes, page.startAt(at));
   return Buffer.from(page.bytes.subarray(payloadStart, end));
+}
+
+function hasValue(page: Page, at: number, value: Buffer): boolean {
+  const outside = page.externalAt(at);
+  if (outside instanceof LargeValue) return outside.length === value.length && valueBytes(outside).equals(value);
+  const { bytes } = page;
+  const { payloadStart, end } = partsOf(bytes, page.startAt(at));
+  if (end - payloadStart !== value.length) return false;
+  // IDs and counters mostly differ at the end.
+  for (let index = value.length - 1; index >= 0; index -= 1) if (bytes[payloadStart + index] !== value[index]) return false;
+  return true;
 }
 
 function bytesAt({ page, at }: RecordLocation): number {

@@ -41,6 +41,11 @@ export function slotAt(position: number): number {
   return Math.floor(position / HASHES);
 }
 
+/** The lowest position in a slot. */
+export function positionOfSlot(slot: number): number {
+  return slot * HASHES;
+}
+
 const OPENING_BRACE = 0x7b;
 const CLOSING_BRACE = 0x7d;
 

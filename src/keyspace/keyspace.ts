@@ -11,17 +11,15 @@ import type { CommandArguments, KeyspaceWriter } from './command.ts';
 import { Database, DATABASES } from './database.ts';
 import { buildEntry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
 import type { Entry } from './entry.ts';
-import { drawFrom, hashOf, Key } from './key.ts';
-import {
-  ELEMENTS_PER_ENTRY_MAX,
-  FLOAT_DIGITS_PER_ENTRY_MAX,
-  FLUSH_TOMBSTONES_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
-} from './limits.ts';
+import { EntryBudget } from './entry-budget.ts';
+import { drawFrom, hashOf, Key, slotAt } from './key.ts';
+import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
 import { ReplyBudget } from './reply-budget.ts';
 import { Scripts } from './scripts.ts';
+import type { ShardState } from './shard/shard-state.ts';
+import { SlotWrites } from './shard/slot-writes.ts';
 import { StateHash } from './state-hash.ts';
 import type { KeyspacePoint } from './state-hash.ts';
 import { LargeValue, valueBytes } from './value.ts';
@@ -41,11 +39,14 @@ const REMOVED = 3;
 const FLUSHED = 4;
 const SWAPPED = 5;
 
-export class Keyspace implements KeyspaceWriter {
+export class Keyspace extends EntryBudget implements KeyspaceWriter {
   #databases = Array.from({ length: DATABASES }, (_, number) => new Database(number));
   #waiters = new Waiters();
   notifiedEvents = NotifiedEvents.none;
   #scripts = new Scripts();
+  /** Null if this is the only shard, and always was. */
+  shard: ShardState | null = null;
+  slotWrites = SlotWrites.unused;
   isServingWaiter = false;
   /** Set by the state machine, which knows the commands. */
   runForScript: KeyspaceWriter['callFromScript'] | null = null;
@@ -57,9 +58,6 @@ export class Keyspace implements KeyspaceWriter {
   #entry: EntryToken = {};
   #revision = 0;
   #dataBytes = 0;
-  #generatedBytes = 0;
-  #floatDigits = 0;
-  #elements = 0;
   #draws = 0;
   #dataBytesMax = Infinity;
   readonly #reply = new ReplyBudget();
@@ -135,9 +133,10 @@ export class Keyspace implements KeyspaceWriter {
     }
   }
 
-  liveKeys(database: number, walk: ScanBudget): number {
-    const { records, deadlines } = this.databaseAt(database);
-    return records.size - deadlines.countUntil(this.#timeMs, () => walk.step(0));
+  liveKeys(number: number, walk: ScanBudget): number {
+    const [database, slots] = [this.databaseAt(number), this.shard?.served];
+    const keys = slots ? database.keysIn(slots) : database.records.size;
+    return keys - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
   }
 
   clone(): Keyspace {
@@ -146,6 +145,8 @@ export class Keyspace implements KeyspaceWriter {
     copy.#waiters = this.#waiters.clone();
     copy.notifiedEvents = this.notifiedEvents;
     copy.#scripts = this.#scripts.clone();
+    copy.shard = this.shard;
+    if (this.shard) copy.slotWrites = this.slotWrites.clone();
     copy.#hash = this.#hash.clone();
     copy.#timeMs = this.#timeMs;
     copy.#index = this.#index;
@@ -167,12 +168,15 @@ export class Keyspace implements KeyspaceWriter {
     this.#index = index;
     this.#entry = {};
     this.#revision += 1;
-    this.#timeMs = Math.max(this.#timeMs, timeMs);
-    this.#generatedBytes = 0;
-    this.#floatDigits = 0;
-    this.#elements = 0;
+    this.advanceTime(timeMs);
+    this.resetForEntry();
     this.#dataBytesMax = dataBytesMax;
     this.#announcements = [];
+  }
+
+  advanceTime(timeMs: number): void {
+    this.#timeMs = Math.max(this.#timeMs, timeMs);
+    if (this.shard) this.slotWrites.advanceTo(this.#timeMs);
   }
 
   get scripts(): Scripts {
@@ -194,6 +198,7 @@ export class Keyspace implements KeyspaceWriter {
     this.isServingWaiter = isServingWaiter;
     this.#revision += 1;
     this.#draws = 0;
+    this.resetForOperation();
     this.#reply.reset();
   }
 
@@ -244,7 +249,7 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   *entriesFrom(database: number, position: number, walk: ScanBudget): Generator<Entry, void, undefined> {
-    for (const place of this.databaseAt(database).records.recordsFrom(position)) {
+    for (const place of this.databaseAt(database).recordsFrom(position, this.shard?.served)) {
       const entry = entryAt(place);
       if (!walk.step(entry.keyLength)) return;
       if (!this.isExpired(entry)) yield entry;
@@ -314,22 +319,22 @@ export class Keyspace implements KeyspaceWriter {
       stored.claim(this.#owner);
       stored.storedLength = stored.length;
     }
-    this.#account(database, entryBytes(key.bytes.length, stored.length, deadlineMs !== null));
+    this.#account(key, entryBytes(key.bytes.length, stored.length, deadlineMs !== null));
     const type = value instanceof Collection ? value.type : 'string';
     const length = buildEntry(key.bytes, type, stored, deadlineMs, revision);
     database.records.set(key.position, key.bytes, length, Buffer.isBuffer(stored) ? null : stored);
     return stored;
   }
 
-  #account(database: Database, bytes: number): void {
+  #account(key: Key, bytes: number): void {
     this.#dataBytes += bytes;
-    database.dataBytes += bytes;
+    this.databaseAt(key.database).account(key, bytes);
   }
 
   /** Subtracts an entry from the accounted bytes, and removes its deadline unless the new one is the same. */
   #forget(key: Key, { length, deadlineMs }: Entry, nextDeadlineMs: number | null): void {
     const database = this.databaseAt(key.database);
-    this.#account(database, -entryBytes(key.bytes.length, length, deadlineMs !== null));
+    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null));
     if (deadlineMs !== null && deadlineMs !== nextDeadlineMs) database.deadlines.remove(deadlineMs, key.bytes);
   }
 
@@ -355,6 +360,8 @@ export class Keyspace implements KeyspaceWriter {
     this.#databases[number] = emptied;
     this.#dataBytes -= dataBytes;
     this.#hash.add(FLUSHED + 8 * number);
+    // The keys that another shard has sent so far are gone, too, so it has to start over.
+    if (this.shard?.incoming) this.shard = this.shard.with({ incoming: null });
     for (const key of this.#waiters.keysIn(number)) this.#waiters.keyChanged(key, null);
   }
 
@@ -362,30 +369,13 @@ export class Keyspace implements KeyspaceWriter {
     return this.#dataBytes + bytes <= this.#dataBytesMax;
   }
 
-  spendGeneratedBytes(bytes: number): boolean {
-    if (this.#generatedBytes + bytes > GENERATED_BYTES_PER_ENTRY_MAX || !this.hasRoom(bytes)) return false;
-    this.#generatedBytes += bytes;
-    return true;
-  }
-
-  spendElements(count: number): boolean {
-    this.#elements += count;
-    return this.#elements <= ELEMENTS_PER_ENTRY_MAX;
-  }
-
   announce(announcement: Announcement): void {
     this.#announcements.push(announcement);
   }
 
   notify(eventClass: EventClass, event: string, key: Key): void {
-    if (!this.notifiedEvents.includes(eventClass)) return;
+    if (!this.notifiedEvents.includes(eventClass) || this.shard?.serves(slotAt(key.position)) === false) return;
     this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
-  }
-
-  spendFloatDigits(digits: number): boolean {
-    if (this.#floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
-    this.#floatDigits += digits;
-    return true;
   }
 
   /** Removes up to `countMax` expired keys from each database, the earliest deadline first. */
@@ -413,6 +403,7 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Called for every change of a key. The state hash, which members compare (rule S15), covers every change. */
   #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
+    if (this.shard) this.slotWrites.add(slotAt(position));
     const hash = this.#hash;
     hash.add(position);
     hash.add((value.length * DATABASES + database) * 8 + kind);

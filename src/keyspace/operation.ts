@@ -5,6 +5,7 @@
 import type { WaiterId } from './announcement.ts';
 import type { Command } from './command.ts';
 import type { Key } from './key.ts';
+import type { ShardStep } from './shard/steps.ts';
 
 /** A watched key, and the revision that had last changed it when WATCH ran (rule S14). */
 export interface WatchedKey {
@@ -26,6 +27,12 @@ export interface StopWaitingOperation {
   readonly reply: 'none' | 'timeout' | 'error';
 }
 
+export interface ShardOperation {
+  readonly type: 'shard';
+  readonly step: ShardStep;
+  readonly payload: Buffer;
+}
+
 /** Each operation gets its own revision. */
 export type Operation =
   /** Was checked before it was proposed (rule S15). */
@@ -38,6 +45,7 @@ export type Operation =
   | { readonly type: 'forget-waiters'; readonly member: string; readonly currentProcess: number }
   /** CONFIG SET notify-keyspace-events */
   | { readonly type: 'notify-events'; readonly flags: string }
+  | ShardOperation
   /** Only advances log time, so that keys expire (rule S13). */
   | { readonly type: 'tick' }
   /** Raises the feature level. Levels that are not higher than the current one change nothing (rule S16). */

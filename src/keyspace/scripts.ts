@@ -45,6 +45,9 @@ export function libraryBytes({ source, functions }: Library): number {
   );
 }
 
+/** The order defines their codes. */
+export const SCRIPT_KINDS = ['loaded', 'evaluated', 'library'] as const;
+
 export class Scripts {
   /** By SHA-1, the least recently evaluated first. */
   #scripts = new Map<string, StoredScript>();

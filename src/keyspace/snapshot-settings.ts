@@ -1,10 +1,14 @@
-/** The part of a snapshot that belongs to no database: settings, blocked commands, scripts and function libraries. */
+/** The part of a snapshot that belongs to no database: settings, blocked commands, scripts, function libraries and slots. */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
 import { decodeBatch, encodeBatch } from './batch-codec.ts';
 import type { Keyspace } from './keyspace.ts';
 import { NotifiedEvents } from './notifications.ts';
+import { SCRIPT_KINDS } from './scripts.ts';
+import { ShardState } from './shard/shard-state.ts';
+import { SlotWrites } from './shard/slot-writes.ts';
 
-export function encodeSettings({ notifiedEvents, scripts, waiters }: Keyspace): Buffer {
+export function encodeSettings(keyspace: Keyspace): Buffer {
+  const { notifiedEvents, scripts, waiters, shard } = keyspace;
   const waiting = [...waiters.all()];
   const blocked = waiting.map(({ id, command }) => ({ type: 'blocking', waiter: id, command }) as const);
   const writer = new ByteWriter();
@@ -13,6 +17,7 @@ export function encodeSettings({ notifiedEvents, scripts, waiters }: Keyspace): 
   const stored = scripts.stored();
   writer.uint32(stored.length);
   for (const { kind, source } of stored) writer.uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
+  if (shard) keyspace.slotWrites.write(writer.bytes(Buffer.from(shard.toText())));
   return writer.view();
 }
 
@@ -36,8 +41,9 @@ export function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
     if (!kind) throw new MalformedBytesError('a state has a script of an unknown kind');
     keyspace.scripts.restore(kind, reader.bytes());
   }
+  if (reader.remaining > 0) {
+    keyspace.shard = ShardState.fromText(reader.bytes().toString());
+    keyspace.slotWrites = SlotWrites.read(reader);
+  }
   reader.end();
 }
-
-/** The order defines their codes. */
-const SCRIPT_KINDS = ['loaded', 'evaluated', 'library'] as const;

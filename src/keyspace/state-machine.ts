@@ -6,12 +6,11 @@
 import { crc32 } from 'node:zlib';
 import { arrayReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
-import type { Announcement, WaiterId } from './announcement.ts';
+import type { WaiterId } from './announcement.ts';
 import { decodeBatch } from './batch-codec.ts';
 import { BLOCKED, Command, mayWait, readWaitOf, sentBytesMax, waitOf } from './command.ts';
 import type { CommandArguments, KeyspaceView, ScanAction } from './command.ts';
 import { prepareCommand } from './command-table.ts';
-import { onlyReads } from './reading-scripts.ts';
 import { NOT_IN_SCRIPT, UNKNOWN_IN_SCRIPT } from './commands/scripts.ts';
 import { OUT_OF_MEMORY, SCRIPT_WALK_TOO_LONG, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
 import type { Key } from './key.ts';
@@ -26,10 +25,12 @@ import {
 import { ReadView } from './moment-view.ts';
 import type { ReadCounts } from './moment-view.ts';
 import { NotifiedEvents } from './notifications.ts';
-import type { Operation, InterleavedReads, StopWaitingOperation, TransactionOperation } from './operation.ts';
+import type { Operation, ShardOperation, InterleavedReads, StopWaitingOperation, TransactionOperation } from './operation.ts';
+import { commandRefusal, NO_SLOT, scriptRefusal, slotOfOperation, slotRefusal } from './shard/refusals.ts';
+import { applyShardStep } from './shard/steps.ts';
 import { keyspaceChunks } from './snapshot.ts';
+import { StateFacts } from './state-facts.ts';
 import type { Waiter } from './waiters.ts';
-import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
 
 /** The feature level of a new cluster (rule S16). */
@@ -46,15 +47,7 @@ const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait f
 /** If at least this much space is left, no single command can exceed the limit (rule S17). */
 const ROOM_FOR_ANY_COMMAND = 4 * TRANSACTION_BYTES_MAX;
 
-export interface KeyContent {
-  readonly database: number;
-  readonly key: Buffer;
-  readonly value: Value;
-  /** Milliseconds since the Unix epoch; null if the key doesn't expire. */
-  readonly deadlineMs: number | null;
-}
-
-export class StateMachine {
+export class StateMachine extends StateFacts {
   readonly #keyspace: Keyspace;
   #featureLevel: number;
   readonly #reads: ReadCounts = { answered: 0, found: 0, missed: 0, sharedBytes: 0 };
@@ -66,72 +59,19 @@ export class StateMachine {
    * runs these scans, because scripts depend on the replies.
    */
   #scriptWalk: ScanBudget | null = null;
-  #isInScript = false;
+  /** With several shards: the slot of the current operation or read, which its scripts must not leave. */
+  #slot = NO_SLOT;
 
   constructor(featureLevel = FIRST_FEATURE_LEVEL, keyspace = new Keyspace()) {
+    super(keyspace);
     this.#featureLevel = featureLevel;
     this.#keyspace = keyspace;
     keyspace.runForScript = (words, database, isReadOnly) =>
       this.#callFromScript(words, database, isReadOnly, (command) => this.#runCommand(command));
   }
 
-  /** Log time in milliseconds since the Unix epoch; 0 before the first batch. */
-  get timeMs(): number {
-    return this.#keyspace.nowMs;
-  }
-
   get featureLevel(): number {
     return this.#featureLevel;
-  }
-
-  /** Accounted size of all keys and values (rule S17); the same on every member. */
-  get dataBytes(): number {
-    return this.#keyspace.dataBytes;
-  }
-
-  /** Number of keys in all databases, including expired keys that weren't removed yet. */
-  get keys(): number {
-    return this.#keyspace.size;
-  }
-
-  get keysWithDeadline(): number {
-    return this.#keyspace.keysWithDeadline;
-  }
-
-  /** The databases with keys. */
-  get databases(): readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[] {
-    const used = this.#keyspace.databases.filter(({ records }) => records.size > 0);
-    return used.map(({ number, records, deadlines }) => ({
-      number,
-      keys: records.size,
-      keysWithDeadline: deadlines.size,
-    }));
-  }
-
-  /** What the last entry announced to other clients. */
-  get announcements(): readonly Announcement[] {
-    return this.#keyspace.announcements;
-  }
-
-  /** The value of `notify-keyspace-events`. */
-  get notifiedEvents(): NotifiedEvents {
-    return this.#keyspace.notifiedEvents;
-  }
-
-  /** Whether a blocked command is still waiting. */
-  isWaiting(waiter: WaiterId): boolean {
-    return this.#keyspace.waiters.get(waiter) !== undefined;
-  }
-
-  /** Whether commands are blocked that clients of an earlier process of this member have sent. */
-  hasEarlierWaiters(member: string, process: number): boolean {
-    for (const { id } of this.#keyspace.waiters.all()) if (id.member === member && id.process !== process) return true;
-    return false;
-  }
-
-  /** The members whose clients have blocked commands. */
-  get waitingMembers(): ReadonlySet<string> {
-    return new Set([...this.#keyspace.waiters.all()].map(({ id }) => id.member));
   }
 
   /** Statistics since this state was created, restored or cloned. They may differ between members. */
@@ -202,6 +142,8 @@ export class StateMachine {
   #run(operation: Operation): Reply {
     this.#keyspace.beginOperation();
     this.#scriptWalk = null;
+    const refusal = this.#enterSlotOf(operation);
+    if (refusal) return refusal;
     switch (operation.type) {
       case 'command':
         return this.#runCommand(operation);
@@ -228,7 +170,34 @@ export class StateMachine {
       case 'notify-events':
         this.#keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? this.#keyspace.notifiedEvents;
         return OK;
+      case 'shard':
+        return this.#runShardStep(operation);
     }
+  }
+
+  /** Returns the reply if this shard must not run the operation (rule S25). */
+  #enterSlotOf(operation: Operation): Reply | null {
+    const { shard } = this.#keyspace;
+    if (!shard?.isSharded) return null;
+    this.#slot = slotOfOperation(operation);
+    return slotRefusal(shard, this.#slot);
+  }
+
+  /** Whether the command's slot is no longer served here, or it has several. */
+  refuses(command: Command): boolean {
+    return this.#enterSlotOf(command) !== null;
+  }
+
+  #runShardStep({ step, payload }: ShardOperation): Reply {
+    const before = this.shard;
+    const reply = applyShardStep(this.#keyspace, step, payload);
+    if (this.shard?.served === before?.served && this.shard?.isSharded === before?.isSharded) return reply;
+    for (const waiter of [...this.#keyspace.waiters.all()]) {
+      const refusal = this.#enterSlotOf(waiter.command);
+      if (refusal) this.#serve(waiter, refusal);
+    }
+    this.#keyspace.announce({ type: 'slots' });
+    return reply;
   }
 
   #runBlocking(command: Command, id: WaiterId): Reply {
@@ -271,6 +240,8 @@ export class StateMachine {
   #runCommand(command: Command, mayWait = false): Reply {
     const { action, keys, definition } = command;
     if (action.type === 'invalid') return action.reply;
+    const refusal = this.#keyspace.shard?.isSharded && commandRefusal(command);
+    if (refusal) return refusal;
     if (action.type === 'read' && action.wholeKeyspace) return this.#runWalk(action, command);
     this.#keyspace.removeExpiredAmong(keys);
     if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
@@ -291,10 +262,11 @@ export class StateMachine {
     // Other blocking commands reply as if they had timed out.
     if (prepared.definition.name.startsWith('xread') && mayWait(prepared))
       return errorReply(`ERR ${words[0]?.toString('latin1')} command is not allowed with BLOCK option from scripts`);
-    const wasInScript = this.#isInScript;
-    this.#isInScript = true;
+    const refusal = this.#keyspace.shard?.isSharded && scriptRefusal(prepared, this.#slot);
+    if (refusal) return refusal;
+    this.#keyspace.isInScript = true;
     const reply = run(prepared);
-    this.#isInScript = wasInScript;
+    this.#keyspace.isInScript = false;
     return reply;
   }
 
@@ -316,9 +288,10 @@ export class StateMachine {
 
   /** Uses a separate view, so that what the command reads doesn't count towards the limits of the commands after it. */
   #runWalk({ run }: ScanAction, command: Command): Reply {
-    const walk = this.#isInScript ? (this.#scriptWalk ??= new ScanBudget(WALK_STEPS_PER_ENTRY_MAX)) : this.#walk;
+    const { isInScript } = this.#keyspace;
+    const walk = isInScript ? (this.#scriptWalk ??= new ScanBudget(WALK_STEPS_PER_ENTRY_MAX)) : this.#walk;
     if (!walk) return NULL;
-    const tooLong = this.#isInScript ? SCRIPT_WALK_TOO_LONG : WALK_TOO_LONG;
+    const tooLong = isInScript ? SCRIPT_WALK_TOO_LONG : WALK_TOO_LONG;
     // Preparing a pattern takes time even if no key is compared with it.
     for (const argument of command.arguments) if (!walk.step(argument.length * KEY_STEPS)) return tooLong;
     const counts = { answered: 0, found: 0, missed: 0, sharedBytes: 0 };
@@ -342,9 +315,12 @@ export class StateMachine {
    * @param nowMs the current time, from which TTL is computed
    * @param replyBytesMax a longer reply is replaced by REPLY_TOO_LONG; scripts ignore it
    */
-  read({ action, keys, definition, database }: Command, nowMs: number, replyBytesMax?: number): Reply {
+  read(command: Command, nowMs: number, replyBytesMax?: number): Reply {
+    const { action, keys, definition, database } = command;
     if (action.type === 'invalid') return action.reply;
     if (action.type === 'write') return NOT_A_READ;
+    const refusal = this.#keyspace.shard?.isSharded && (this.#enterSlotOf(command) ?? commandRefusal(command));
+    if (refusal) return refusal;
     if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
     this.#reads.answered += 1;
     const walk = new ScanBudget();
@@ -363,54 +339,6 @@ export class StateMachine {
     const view = this.#viewOf(database, this.timeMs, new ScanBudget(), this.#reads);
     const words = readWaitOf(command).repeated(view);
     return Command.arrived(definition, words, database).kept();
-  }
-
-  /**
-   * Whether the read involves a key that has expired by now. If so, log time must advance before the read is answered (rule S13).
-   */
-  mustTickFirst({ action, keys, definition }: Command, nowMs: number): boolean {
-    const next = this.#keyspace.deadlineAfter(this.timeMs);
-    if (next === null || next > nowMs) return false;
-    if (action.type !== 'read') return false;
-    // A script can read keys that it doesn't name.
-    return (
-      action.wholeKeyspace ||
-      definition.categories.includes('scripting') ||
-      keys.some((key) => this.#keyspace.expiresBefore(key, nowMs))
-    );
-  }
-
-  /**
-   * For WATCH: whether one of the keys has expired and wasn't removed yet. It must be removed before WATCH records the keys'
-   * revisions. Otherwise its later removal would count as a change.
-   */
-  mustTickBeforeWatch(keys: readonly Key[], nowMs: number): boolean {
-    return keys.some((key) => this.#keyspace.containsExpired(key, nowMs));
-  }
-
-  /** Whether EVALSHA can run this script like EVALSHA_RO. */
-  onlyReads(sha: string): boolean {
-    return onlyReads(this.#keyspace.scripts, sha);
-  }
-
-  /** The earliest deadline of all keys and blocked commands, which may be in the past. */
-  nextDeadlineMs(): number | null {
-    const [key, waiter] = [this.#keyspace.deadlineAfter(-1), this.#keyspace.waiters.nextDeadlineMs()];
-    return key === null || waiter === null ? (key ?? waiter) : Math.min(key, waiter);
-  }
-
-  /** For WATCH: the revision of the key's last write, deletion, expiry or flush, whether or not the key exists (rule S14). */
-  modRevision(key: Key): number {
-    return this.#keyspace.modRevision(key);
-  }
-
-  /** All keys with their values, except those that had expired by the last entry. */
-  *contents(): Generator<KeyContent, void, undefined> {
-    const copy = this.#keyspace.clone();
-    for (const { number } of copy.databases) {
-      for (const { key, value, deadlineMs } of copy.entriesFrom(number, 0, new ScanBudget()))
-        yield { database: number, key, value, deadlineMs };
-    }
   }
 
   /** Returns an independent state with the same content, in constant time. */

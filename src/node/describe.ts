@@ -48,6 +48,7 @@ export function describeNode(node: StorageNode, confirmed: boolean, clients: num
     healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
     writeGaps: node.writeGaps.latest,
     clients,
+    shard: serving?.shards.report() ?? null,
     startedAt: new Date(node.startedAtMs).toISOString(),
   };
 }

@@ -16,6 +16,9 @@ import type {
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
+import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import type { ShardStep } from '../keyspace/shard/steps.ts';
+import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import type { MembershipRefusal } from '../wal/data-folder.ts';
 import type { AdminOutcome, HttpBackend, SnapshotOutcome } from '../wire/http/server.ts';
@@ -24,6 +27,7 @@ import type { CommandTotals } from './clients/command-statistics.ts';
 import { describeNode } from './describe.ts';
 import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
+import type { ShardPart } from './shards/shard-part.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import type { UsersWatch } from './users/users-watch.ts';
@@ -62,6 +66,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'transfer-failed': 'the other member did not become the leader in time',
   'feature-level-unsupported': 'a member does not support this feature level or is not connected (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
+  'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   unknown: 'leadership was lost before the outcome was known; check the state before you retry',
 };
 
@@ -94,6 +99,7 @@ export class NodeHttpBackend implements HttpBackend {
     if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
     return {
       ...describeNode(node, confirmed, clients()),
+      crossSlotCommands: this.#parts.commands().crossSlot,
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };
@@ -145,6 +151,36 @@ export class NodeHttpBackend implements HttpBackend {
       () => this.#parts.node.raiseFeatureLevel(level),
       () => ({ level }),
     );
+  }
+
+  async storeDirectory({ id, shards, slots }: DirectoryRequest): Promise<AdminOutcome> {
+    return this.#shardStep(({ number }) => ({ type: 'directory', number, directory: { id, shards }, claims: slots }));
+  }
+
+  async moveSlots({ target, slots }: MoveSlotsRequest): Promise<AdminOutcome> {
+    return this.#shardStep(() => ({ type: 'start', target, slots }));
+  }
+
+  async cancelMove({ target }: CancelMoveRequest): Promise<AdminOutcome> {
+    // No move has epoch 0, so the step is rejected if there is no such move.
+    return this.#shardStep(({ state }) => {
+      const epoch = state?.outgoing?.target === target ? state.outgoing.epoch : 0;
+      return { type: 'phase', epoch, phase: 'cancelling' };
+    });
+  }
+
+  async #shardStep(stepFor: (shards: ShardPart) => ShardStep): Promise<AdminOutcome> {
+    let message: string | null = null;
+    const outcome = await this.#ask(
+      async ({ shards }) => {
+        const result = shards.isLeader ? await shards.commitStep(stepFor(shards)) : null;
+        if (result?.type !== 'replied') return refuse(result?.type === 'unknown' ? 'unknown' : 'not-leader');
+        if (result.reply.type === 'error') ({ message } = result.reply);
+        return message === null ? succeed(null) : refuse('shard-step-rejected');
+      },
+      () => ({}),
+    );
+    return outcome.ok ? outcome : { ...outcome, message: message ?? outcome.message };
   }
 
   async podDeleted({ id }: PodDeletedRequest): Promise<AdminOutcome> {

@@ -4,6 +4,7 @@ import { NODE_SETTINGS, nodeSettings } from '../api/node-settings.ts';
 import type { NodeLimits, NodeSettingKey, NodeSettings } from '../api/node-settings.ts';
 import { issuesText, settingsIn, variableOf } from '../api/settings.ts';
 import type { Environment } from '../api/settings.ts';
+import type { Address } from '../shared/address-book.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
@@ -46,4 +47,12 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
 function configOf({ memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
   return { ...settings, memoryLimitBytes, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+}
+
+/** Where clients of Redis Cluster reach a member; null if that isn't known. */
+export function clusterAddressOf({ peers, clusterPort }: NodeConfig, member: string): Address | null {
+  const peer =
+    typeof peers === 'string' ? { host: peers.replaceAll('{name}', member) } : peers.find(({ name }) => name === member);
+  const port = (peer && 'clusterPort' in peer ? peer.clusterPort : undefined) ?? clusterPort;
+  return peer && port !== undefined ? { host: peer.host, port } : null;
 }

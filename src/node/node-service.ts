@@ -13,10 +13,13 @@ import type { WriteGaps } from './clients/write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './clients/client-calls.ts';
 import type { ClientRequest, RequestTarget } from './clients/client-calls.ts';
 import { describeHalt } from './clients/outcome-reply.ts';
-import type { CommandFacts, CommandService, NodeFacts, OutcomeCallback } from './clients/command-service.ts';
+import type { CommandFacts, CommandService, NodeFacts, OutcomeCallback, ShardService } from './clients/command-service.ts';
+import { RoutedCalls } from './shards/routed-calls.ts';
+import type { ShardPart } from './shards/shard-part.ts';
+import type { ShardTarget } from './shards/target.ts';
 import type { StorageNode } from './storage-node.ts';
 
-export class NodeService implements RequestTarget {
+export class NodeService implements RequestTarget, ShardTarget {
   readonly clock: Clock;
   readonly admission: Admission;
   readonly writeGaps: WriteGaps;
@@ -34,8 +37,16 @@ export class NodeService implements RequestTarget {
   }
 
   /** Creates the service for one connection. */
-  connect(): CommandService {
+  connect(isClusterClient = false): CommandService {
+    return new RoutedCalls(this, isClusterClient);
+  }
+
+  connectLocally(): ShardService {
     return new ClientCalls(this, this.#holding);
+  }
+
+  shards(): ShardPart | null {
+    return this.#node.serving?.shards ?? null;
   }
 
   leaderTerm(): number | null {

@@ -18,7 +18,7 @@ import type { LogDamage, Membership } from '../wal/types.ts';
 import { openLog } from '../wal/write-ahead-log.ts';
 import { TICK_MS } from './limits.ts';
 import { RunningMember } from './serving.ts';
-import type { RunningMemberParts } from './serving.ts';
+import type { RunningMemberParts } from './serving-parts.ts';
 import { restoreState } from './snapshots/state.ts';
 import type { CreateCore } from './membership/protocol-switch.ts';
 

@@ -32,5 +32,7 @@ export function readinessOf({ state, halt, serving, dataFolder }: StorageNode): 
   }
   if (status.term === 0 || (!status.leader && appliedIndex === 0))
     return { ready: false, reason: 'no leader has been elected yet' };
+  const { problem } = serving.shards;
+  if (problem !== null) return { ready: false, reason: problem };
   return { ready: true, reason: status.leader ? `${status.leader.name} is the leader` : 'election in progress' };
 }

@@ -9,6 +9,7 @@ import { openNodeDisk } from '../wal/node-disk.ts';
 import { NodeHttpServer } from '../wire/http/server.ts';
 import type { MemberNetwork } from '../wire/peer/network.ts';
 import { openTcpNetwork } from '../wire/peer/tcp-network.ts';
+import { clientLine } from './clients/client-command.ts';
 import { ClientServer } from './clients/client-server.ts';
 import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from './log.ts';
@@ -26,6 +27,9 @@ import { UsersWatch } from './users/users-watch.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
+
+const CLIENT_ID_PREFIXES = 1_000_000;
+const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
 
 export interface RunningNode {
   readonly node: StorageNode;
@@ -79,7 +83,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const { clientPasswordFile } = config;
   const clients = new ClientServer({
     ...addresses({ host: config.host, port: config.clientPort }),
-    connect: () => service.connect(),
+    cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
+    // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
+    idOffset: systemRandom.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
+    connect: (isClusterClient) => service.connect(isClusterClient),
     limits: config.limits,
     tlsGate: tls?.gates.clients,
     passwords: clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null,
@@ -89,6 +96,12 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       failed: (error) => log.error({ event: 'client-server-failed', error: error.message }, 'the client server failed'),
     },
   });
+  const { registry } = clients;
+  node.subscriptions.listClients = () =>
+    registry
+      .all()
+      .map((client) => `${clientLine(registry, client, [])}\n`)
+      .join('');
   const http = new NodeHttpServer(
     new NodeHttpBackend({
       node,

@@ -5,29 +5,23 @@
 import type { SnapshotToSend } from '../consensus/core.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../shared/build.ts';
 import type { MemberId } from '../shared/ids.ts';
-import type { Identity, Membership, WriteAheadLog } from '../wal/types.ts';
-import type { SnapshotFiles } from '../wal/snapshot-files.ts';
+import type { WriteAheadLog } from '../wal/types.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
 import type { PeerIdentity, RefusalCode } from '../wire/peer/handshake.ts';
-import type { CoreInForce } from './core-host.ts';
 import { AdminHandler } from './membership/admin-part.ts';
 import { FullHandover } from './membership/full-handover.ts';
-import type { Admission } from './writes/admission.ts';
 import { ChannelPart } from './channels/channel-part.ts';
-import type { Subscriptions } from './channels/subscriptions.ts';
 import { BlockedPart } from './writes/blocked-part.ts';
 import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-part.ts';
 import { CommitTimes } from './writes/commit-times.ts';
 import { DiskWatch } from './integrity/disk-watch.ts';
-import type { Log } from './log.ts';
 import { TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
 import { ProtocolSwitch } from './membership/protocol-switch.ts';
-import type { CreateCore, ProtocolEvents } from './membership/protocol-switch.ts';
-import type { NodePorts, PeerAddress, PeerHandler } from './ports.ts';
+import type { PeerAddress, PeerHandler } from './ports.ts';
 import { ReadHandler } from './reads/read-part.ts';
 import { WaitingReads } from './reads/waiting-reads.ts';
 import { WaitHandler } from './membership/replicas-part.ts';
@@ -35,53 +29,17 @@ import { Replica } from './replica.ts';
 import { RequestNumbers } from './writes/request-numbers.ts';
 import { Scrubber } from './integrity/scrubber.ts';
 import { StateHashes } from './integrity/state-hashes.ts';
-import type { Divergence } from './integrity/state-hashes.ts';
 import { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 import { SnapshotSaver } from './snapshots/save.ts';
 import { SnapshotSender } from './snapshots/sender.ts';
 import { SnapshotTaker } from './snapshots/taker.ts';
-import type { NodeConfig } from './node-config.ts';
 import { WriteThrottleLog } from './writes/write-pace.ts';
 import { LogTail } from './archiving/log-tail.ts';
-
-/** Events that the storage node must handle immediately. */
-export interface RunningMemberEvents extends ProtocolEvents {
-  /** A confirmed leader reports that this id was removed (rule S3). May be called more than once. */
-  removed(id: MemberId, removedAt: number): void;
-  outdatedVolume(message: string): void;
-  higherGeneration(message: string): void;
-  poisoned(index: number, error: unknown): void;
-  /** The states of members differ (rule S15). */
-  diverged(divergence: Divergence): void;
-  /** The entries that a damaged disk had lost are on disk again (rule S11). */
-  healed(): void;
-  /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
-  rolledBack(): void;
-}
-
-export interface RunningMemberParts {
-  readonly config: NodeConfig;
-  readonly identity: Identity;
-  readonly membership: Membership;
-  readonly folder: string;
-  readonly ports: NodePorts;
-  readonly admission: Admission;
-  readonly subscriptions: Subscriptions;
-  readonly log: Log;
-  readonly events: RunningMemberEvents;
-}
-
-/** The result of opening the log and the newest snapshot (open-serving.ts). */
-export interface OpenedParts {
-  readonly inForce: CoreInForce;
-  readonly createCore: CreateCore;
-  readonly state: ConstructorParameters<typeof Replica>[0]['state'];
-  readonly log: WriteAheadLog;
-  readonly files: SnapshotFiles;
-  readonly appliedIndex: number;
-  readonly peerMemory: ConstructorParameters<typeof Replica>[0]['peerMemory'];
-}
+import type { OpenedParts, RunningMemberParts } from './serving-parts.ts';
+import { Relay } from './shards/relay.ts';
+import { ShardPart } from './shards/shard-part.ts';
+import type { ShardLink, ShardLinkEvents } from '../wire/peer/shard-link.ts';
 
 export class RunningMember implements PeerHandler {
   readonly replica: Replica;
@@ -93,6 +51,7 @@ export class RunningMember implements PeerHandler {
   readonly waitingReads: WaitingReads;
   readonly replicas: WaitHandler;
   readonly admin: AdminHandler;
+  readonly shards: ShardPart;
   readonly membership: MembershipWatch;
   readonly saver: SnapshotSaver;
   readonly tail: LogTail;
@@ -151,7 +110,10 @@ export class RunningMember implements PeerHandler {
     this.admin = new AdminHandler(this.replica, numbers);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
-    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions);
+    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target));
+    const { replica, commands, waitingReads } = this;
+    this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
+    this.replica.register(this.shards);
     // In this order, so that the blocked commands of failed members are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin);
@@ -327,6 +289,10 @@ export class RunningMember implements PeerHandler {
     this.replica.enqueue({ type: 'leader-exited', id });
   }
 
+  onShardLink(link: ShardLink): ShardLinkEvents {
+    return this.shards.accept(link);
+  }
+
   onRefused(peer: { readonly name: string; readonly id: MemberId | null }, code: RefusalCode, message: string): void {
     if (this.#stopped) return;
     this.peerRefusals += 1;
@@ -337,7 +303,7 @@ export class RunningMember implements PeerHandler {
   /** Waits until all calls are answered, including those forwarded by other members, for at most `graceMs`. */
   async drain(graceMs: number): Promise<void> {
     const deadlineMs = this.#parts.ports.clock.monotonicMs() + graceMs;
-    while (this.#parts.admission.calls > 0 && this.#parts.ports.clock.monotonicMs() < deadlineMs) {
+    while ((this.shards.release() || this.#parts.admission.calls > 0) && this.#parts.ports.clock.monotonicMs() < deadlineMs) {
       await new Promise<void>((resolve) => this.#parts.ports.clock.schedule(TICK_MS, resolve));
     }
   }
@@ -354,6 +320,7 @@ export class RunningMember implements PeerHandler {
     this.waitingReads.abandon('this member is stopping');
     this.replicas.abandon();
     this.admin.abandon();
+    this.shards.abandon();
     this.#sender.stop();
     await this.#receiver.stop();
     await this.scrubber.stop();
@@ -381,6 +348,7 @@ export class RunningMember implements PeerHandler {
     this.channels.expire(nowMs);
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);
+    this.shards.expire(nowMs);
     if (this.#ticks % TICKS_PER_SECOND !== 0) return;
     this.membership.check(this.leaderlessMs);
     this.#checkHealed();
@@ -425,6 +393,7 @@ export class RunningMember implements PeerHandler {
     if (role === 'candidate') this.#electionsStarted += 1;
     if (role === 'leader') this.#leadershipsWon += 1;
     this.#parts.log.info({ event: 'role-changed', role, term, leader: leader?.name ?? null }, 'role changed');
+    this.shards.notify();
     this.commands.roleChanged(this.replica.status, this.#parts.ports.clock.monotonicMs());
   }
 

@@ -24,6 +24,7 @@ import type { AdminRefusalReason } from './membership/admin-part.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
+import { NodeService } from './node-service.ts';
 import { recordPoison, POISON_STARTS_MAX, readPoison } from './integrity/poison.ts';
 import type { Poison } from './integrity/poison.ts';
 import { haltOf, haltOfFence } from './integrity/halts.ts';
@@ -35,7 +36,8 @@ import type { UnopenedLog } from './open-serving.ts';
 import { keepEvidence } from './integrity/evidence.ts';
 import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
-import type { RunningMember, RunningMemberEvents } from './serving.ts';
+import type { RunningMember } from './serving.ts';
+import type { RunningMemberEvents } from './serving-parts.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { acceptsRestore, installRestored } from './archiving/restore-upload.ts';
 
@@ -280,6 +282,7 @@ export class StorageNode {
       ports: this.ports,
       admission: this.admission,
       subscriptions: this.subscriptions,
+      target: new NodeService(this, 0),
       log: this.#log,
     };
     let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);

@@ -17,7 +17,7 @@ export type { ScriptHost } from './machine.ts';
 export type { ScriptFlag } from './shebang.ts';
 
 /** The value of `redis.REDIS_VERSION`. */
-const REDIS_VERSION = '7.0.15';
+const REDIS_VERSION = '7.2.6';
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** A machine that has grown beyond this is replaced, because its memory never shrinks. */
 const MACHINE_BYTES_MAX = 32 * 1024 * 1024;

@@ -85,7 +85,7 @@ export class Machine {
   #memory: Buffer;
   #host: ScriptHost | null = null;
 
-  /** @param version of Redis that scripts see, such as `7.0.15` */
+  /** @param version of Redis that scripts see, such as `7.2.6` */
   constructor(version: string) {
     const { Module, Instance } = (globalThis as { WebAssembly?: WebAssemblyApi }).WebAssembly ?? missing();
     compiled ??= new Module(brotliDecompressSync(Buffer.from(PROGRAM, 'base64')));

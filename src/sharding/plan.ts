@@ -1,6 +1,6 @@
 /**
  * Decides what the shards of a cluster have to do next: store a directory, move slots, or be removed. It keeps no state, so the operator
- * and `quorate shards` can stop at any time. Members complete a move by themselves.
+ * can stop at any time. Members complete a move by themselves.
  */
 import { createHash } from 'node:crypto';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest, ShardReport } from '../api/shards.ts';

@@ -213,3 +213,14 @@ export class ByteReader {
     if (this.remaining !== 0) throw new MalformedBytesError(`${this.remaining} unexpected bytes at the end`);
   }
 }
+
+/** @throws MalformedBytesError unless the bytes are a JSON object or array */
+export function parseJson(bytes: Buffer): object {
+  try {
+    const value: unknown = JSON.parse(bytes.toString());
+    if (typeof value === 'object' && value !== null) return value;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  throw new MalformedBytesError('expected a JSON object');
+}

@@ -26,11 +26,16 @@ export interface LocalMember {
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
+  readonly clusterPort: number;
+  readonly shard: number;
   readonly folder: string;
 }
 
 export interface LocalClusterOptions {
+  /** For each shard. */
   readonly members?: number;
+  /** Several shards are separate groups until LocalShards connects them. */
+  readonly shards?: number;
   /** Members are called `<prefix><number>`, counted from `firstNumber`. */
   readonly namePrefix?: string;
   readonly firstNumber?: number;
@@ -78,13 +83,23 @@ export class LocalCluster {
 
   /** Creates the folders and files without starting any process. */
   static async prepare(options: LocalClusterOptions): Promise<LocalCluster> {
-    const count = options.members ?? 3;
+    const size = options.members ?? 3;
+    const count = size * (options.shards ?? 1);
     const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
-    const ports = await freePorts(count * 3);
+    const ports = await freePorts(count * 4);
     const members = Array.from({ length: count }, (_, index): LocalMember => {
-      const port = (offset: number): number => present(ports[index * 3 + offset], 'three ports a member');
+      const port = (offset: number): number => present(ports[index * 4 + offset], 'four ports a member');
       const name = `${options.namePrefix ?? 'member-'}${index + (options.firstNumber ?? 1)}`;
-      return { name, clientPort: port(0), peerPort: port(1), httpPort: port(2), folder: join(folder, `data-${index + 1}`) };
+      const shard = Math.floor(index / size);
+      return {
+        name,
+        shard,
+        clientPort: port(0),
+        peerPort: port(1),
+        httpPort: port(2),
+        clusterPort: port(3),
+        folder: join(folder, `data-${index + 1}`),
+      };
     });
     const peerPorts = members.map(({ peerPort }) => peerPort);
     const peers = (await options.link?.(peerPorts)) ?? peerPorts;
@@ -156,9 +171,11 @@ export class LocalCluster {
 
   async createCluster(): Promise<void> {
     const all = await Promise.all(this.members.map(async (member) => present(await this.status(member), 'the member answers')));
-    const members = all.map(({ memberId, name }) => ({ id: memberId, name }));
-    const body = { clusterId: 'local-test', generation: { number: 1, id: '0'.repeat(16) }, epoch: 1, members };
     for (const member of this.members) {
+      const own = all.filter((_, index) => this.members[index]?.shard === member.shard);
+      const members = own.map(({ memberId, name }) => ({ id: memberId, name }));
+      const clusterId = member.shard === 0 ? 'local-test' : `local-test-${member.shard}`;
+      const body = { clusterId, generation: { number: 1, id: '0'.repeat(16) }, epoch: 1, members };
       const answer = await this.admin(member, ADMIN_PATHS.bootstrap, body);
       assert(answer.status === 200, `bootstrap of ${member.name}: ${JSON.stringify(answer.body)}`);
     }
@@ -205,11 +222,11 @@ export class LocalCluster {
   }
 
   /** Waits for a member that reports itself as leader and has this confirmed by a quorum. */
-  async leader(): Promise<LocalMember> {
+  async leader(shard = 0): Promise<LocalMember> {
     let found: LocalMember | null = null;
     await eventually('a confirmed leader', async () => {
       const statuses = await Promise.all(this.members.map((member) => this.status(member, true)));
-      found = this.members.find((_, index) => statuses[index]?.confirmed) ?? null;
+      found = this.members.find((member, index) => member.shard === shard && statuses[index]?.confirmed) ?? null;
       return found !== null;
     });
     return present(found as LocalMember | null, 'just found');
@@ -226,10 +243,17 @@ export class LocalCluster {
       name: member.name,
       dataFolder: member.folder,
       host: '127.0.0.1',
+      shard: member.shard,
       clientPort: member.clientPort,
+      clusterPort: member.clusterPort,
       peerPort: member.peerPort,
       httpPort: member.httpPort,
-      peers: this.members.map(({ name }, index) => ({ name, host: '127.0.0.1', port: peerPorts[index] })),
+      peers: this.members.map(({ name, clusterPort }, index) => ({
+        name,
+        host: '127.0.0.1',
+        port: peerPorts[index],
+        clusterPort,
+      })),
       peerSecretFile: join(this.folder, 'peer-secret'),
       adminTokenFile: join(this.folder, 'admin-token'),
       clientPasswordFile: this.#options.hasPassword === false ? undefined : join(this.folder, 'client-password'),

@@ -229,6 +229,7 @@ export class NodeGroup {
     const isOpen = (): boolean => member.handler === handler;
     return {
       send: (to, lane, frame) => isOpen() && this.#send(member, to, lane, frame),
+      dialShard: () => null,
       supportedLevels: () => ({ min: 1, max: 1 }),
       setPeers: (peers) => {
         for (const peer of peers) this.time.schedule(LATENCY_MS, () => isOpen() && this.#meet(member, peer));

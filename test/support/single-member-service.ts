@@ -31,6 +31,8 @@ type Call = () => void;
 const MEMBER = '0'.repeat(16);
 
 export class SingleMemberService implements CommandService {
+  readonly cluster = null;
+  readonly forgetWatches = (): void => undefined;
   readonly state = new StateMachine();
   readonly subscriptions = new Subscriptions();
   /** Tests can replace it to fix the time. */

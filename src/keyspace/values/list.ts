@@ -99,6 +99,8 @@ export class ListValue extends Collection {
   removeEqual(element: Buffer, countMax: number, end: End): number {
     const isBackwards = end === 'right';
     if (this.packed) {
+      // Queues such as BullMQ mostly remove elements that aren't there.
+      if (this.packed.indexOf(element) < 0) return 0;
       const found: number[] = [];
       for (const [at, each] of [...this.packed.from()].entries()) if (each.equals(element)) found.push(at);
       const removed = isBackwards ? found.toReversed().slice(0, countMax) : found.slice(0, countMax).toReversed();
@@ -108,13 +110,7 @@ export class ListValue extends Collection {
       if (removed.length > 0) this.repack(packed);
       return removed.length;
     }
-    const removed: number[] = [];
-    let index = isBackwards ? this.size - 1 : 0;
-    for (const { value } of this.#tree.from(index, isBackwards)) {
-      if (value.equals(element)) removed.push(index);
-      if (removed.length === countMax) break;
-      index += isBackwards ? -1 : 1;
-    }
+    const removed = this.#tree.ranksOf(element, countMax, isBackwards);
     // From the highest index down, so that the others stay valid.
     for (const at of isBackwards ? removed : removed.toReversed()) this.#tree.deleteAt(at);
     return removed.length;

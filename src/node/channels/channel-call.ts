@@ -10,14 +10,18 @@ export type ChannelCall =
   /** Returns the channels with subscribers. */
   | { readonly type: 'channels'; readonly isSharded: boolean; readonly pattern: Buffer | null }
   /** Returns the patterns with subscribers. */
-  | { readonly type: 'patterns' };
+  | { readonly type: 'patterns' }
+  /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
+  | { readonly type: 'event'; readonly channel: Buffer; readonly message: Buffer }
+  /** Returns the lines of CLIENT LIST, as one name for each member. */
+  | { readonly type: 'clients' };
 
 export interface ChannelResult {
   readonly counts: readonly number[];
   readonly names: readonly Buffer[];
 }
 
-const TYPES = ['publish', 'count', 'channels', 'patterns'] as const;
+const TYPES = ['publish', 'count', 'channels', 'patterns', 'event', 'clients'] as const;
 
 export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
   const writer = new ByteWriter(1024).uint32(calls.length);
@@ -33,12 +37,14 @@ export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
 function partsOf(call: ChannelCall): readonly Buffer[] {
   switch (call.type) {
     case 'publish':
+    case 'event':
       return [call.channel, call.message];
     case 'count':
       return call.channels;
     case 'channels':
       return call.pattern ? [call.pattern] : [];
     case 'patterns':
+    case 'clients':
       return [];
   }
 }
@@ -56,7 +62,8 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
     if (type === 'publish' && first && second) calls.push({ type, isSharded, channel: first, message: second });
     else if (type === 'count') calls.push({ type, isSharded, channels: parts });
     else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
-    else if (type === 'patterns') calls.push({ type });
+    else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
+    else if (type === 'patterns' || type === 'clients') calls.push({ type });
     else throw new MalformedBytesError('a call about channels is of an unknown kind');
   }
   reader.end();
@@ -102,6 +109,10 @@ export function answerCall(subscriptions: Subscriptions, call: ChannelCall): Cha
       return { counts: [], names: subscriptions.names(call.isSharded ? 'shard' : 'channel', call.pattern) };
     case 'patterns':
       return { counts: [], names: subscriptions.names('pattern') };
+    case 'event':
+      return { counts: [subscriptions.publish(call.channel, call.message, false, true)], names: [] };
+    case 'clients':
+      return { counts: [], names: [Buffer.from(subscriptions.listClients())] };
   }
 }
 

@@ -13,6 +13,7 @@ import { CHANNEL_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
+import type { Relay } from '../shards/relay.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import { answerCall, decodeCalls, decodeResults, encodeCalls, encodeResults, mergeResults } from './channel-call.ts';
 import type { ChannelCall, ChannelResult } from './channel-call.ts';
@@ -38,10 +39,12 @@ export class ChannelPart implements ReplicaComponent {
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
   readonly #subscriptions: Subscriptions;
+  readonly #relay: Relay;
   #waiting: Waiting[] = [];
   readonly #rounds = new Map<number, Round>();
 
-  constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions) {
+  constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions, relay: Relay) {
+    this.#relay = relay;
     this.#replica = replica;
     this.#numbers = numbers;
     this.#clock = clock;
@@ -79,20 +82,26 @@ export class ChannelPart implements ReplicaComponent {
       if (nowMs - round.askedAtMs >= CHANNEL_TIMEOUT_MS) this.#finish(request, round);
   }
 
-  applied({ kind, index }: Entry): void {
+  applied({ kind, index, term }: Entry): void {
     if (kind !== 'command' || index <= this.#subscriptions.publishedThrough) return;
     const { announcements, notifiedEvents } = this.#replica.state;
     for (const announcement of announcements) {
-      if (announcement.type === 'message') {
-        this.#subscriptions.publish(announcement.channel, announcement.message, announcement.isSharded);
-      } else if (announcement.type === 'event') {
+      if (announcement.type === 'message') this.#publish({ ...announcement, type: 'publish' }, term);
+      else if (announcement.type === 'event') {
         const { database, event, key } = announcement;
-        const name = Buffer.from(event);
+        const keyChannel = Buffer.concat([Buffer.from(`__keyspace@${database}__:`), key]);
         if (notifiedEvents.onKeyChannels)
-          this.#subscriptions.publish(Buffer.concat([Buffer.from(`__keyspace@${database}__:`), key]), name);
-        if (notifiedEvents.onEventChannels) this.#subscriptions.publish(Buffer.from(`__keyevent@${database}__:${event}`), key);
+          this.#publish({ type: 'event', channel: keyChannel, message: Buffer.from(event) }, term);
+        if (notifiedEvents.onEventChannels)
+          this.#publish({ type: 'event', channel: Buffer.from(`__keyevent@${database}__:${event}`), message: key }, term);
       }
     }
+  }
+
+  #publish(call: ChannelCall & { readonly type: 'publish' | 'event' }, term: number): void {
+    this.#subscriptions.publish(call.channel, call.message, call.type === 'publish' && call.isSharded);
+    // The leader of an earlier term may have relayed it already.
+    if (term === this.#replica.status.term) this.#relay.send(call);
   }
 
   settle({ id, configuration }: CoreStatus): void {

@@ -9,6 +9,7 @@ export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
 export interface Subscriber {
   /** Called for each message. */
   push(items: readonly Reply[]): void;
+  readonly isClusterClient?: boolean;
 }
 
 interface Topic {
@@ -26,6 +27,9 @@ export class Subscriptions {
 
   /** Entries up to this one were already published to these subscribers, although the member applies them again. */
   publishedThrough = 0;
+
+  /** The lines of CLIENT LIST for the clients of this member. */
+  listClients = (): string => '';
 
   add(kind: SubscriptionKind, name: Buffer, subscriber: Subscriber): void {
     const text = name.toString('latin1');
@@ -45,12 +49,12 @@ export class Subscriptions {
   }
 
   /** Sends a message to the clients of this member. Returns how many received it; a client may count more than once. */
-  publish(channel: Buffer, message: Buffer, isSharded = false): number {
+  publish(channel: Buffer, message: Buffer, isSharded = false, skipsClusterClients = false): number {
     const topic = this.#topics[isSharded ? 'shard' : 'channel'].get(channel.toString('latin1'));
     let count = 0;
     const deliver = (subscribers: ReadonlySet<Subscriber>, items: readonly Reply[]): void => {
       // A slow client may be disconnected, and then removed from the set.
-      for (const subscriber of [...subscribers]) subscriber.push(items);
+      for (const subscriber of [...subscribers]) if (!skipsClusterClients || !subscriber.isClusterClient) subscriber.push(items);
       count += subscribers.size;
     };
     if (topic) deliver(topic.subscribers, [isSharded ? SHARD_MESSAGE : MESSAGE, bulkReply(channel), bulkReply(message)]);

@@ -18,7 +18,7 @@ import { shown } from '../users/user.ts';
 import type { User } from '../users/user.ts';
 
 /** The Redis version whose protocol, commands and messages we follow. Clients enable features based on it. */
-export const COMPATIBLE_REDIS_VERSION = '7.0.15';
+export const COMPATIBLE_REDIS_VERSION = '7.2.6';
 
 const NOT_AUTHENTICATED = errorReply('NOAUTH Authentication required.');
 const HELLO_NOT_AUTHENTICATED = errorReply(
@@ -87,7 +87,7 @@ export const hello: Handler = (context, words) => {
   }
   if (!client.authenticated) return HELLO_NOT_AUTHENTICATED;
   client.protocol = protocol;
-  return greeting(client.id, protocol);
+  return greeting(client.id, protocol, context.environment.service.cluster !== null);
 };
 
 function parseProtocol(word: Buffer): 2 | 3 | Reply {
@@ -97,11 +97,8 @@ function parseProtocol(word: Buffer): 2 | 3 | Reply {
   return text === '3' ? 3 : UNSUPPORTED_PROTOCOL;
 }
 
-/**
- * Every member accepts all commands, and followers forward writes. So each member reports itself as a master, and the mode
- * `standalone`, because clients are never redirected.
- */
-function greeting(clientId: number, protocol: 2 | 3): Reply {
+/** Every member accepts all commands of plain clients, so each one reports itself as a master. */
+function greeting(clientId: number, protocol: 2 | 3, isClusterClient: boolean): Reply {
   const bulk = (text: string): Reply => ({ type: 'bulk', bytes: Buffer.from(text) });
   return {
     type: 'map',
@@ -110,7 +107,7 @@ function greeting(clientId: number, protocol: 2 | 3): Reply {
       [bulk('version'), bulk(COMPATIBLE_REDIS_VERSION)],
       [bulk('proto'), { type: 'integer', value: protocol }],
       [bulk('id'), { type: 'integer', value: clientId }],
-      [bulk('mode'), bulk('standalone')],
+      [bulk('mode'), bulk(isClusterClient ? 'cluster' : 'standalone')],
       [bulk('role'), bulk('master')],
       [bulk('modules'), { type: 'array', items: [] }],
     ],

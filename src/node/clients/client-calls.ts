@@ -21,7 +21,7 @@ import type { Admission } from '../writes/admission.ts';
 import { keysBytes, operationBytes, partsBytes } from '../writes/batching.ts';
 import type {
   CommandFacts,
-  CommandService,
+  ShardService,
   NodeFacts,
   Outcome,
   OutcomeCallback,
@@ -36,7 +36,7 @@ export type ClientRequest = Write | ReadAfterWrite | ReadCall;
 
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
-  CommandService,
+  ShardService,
   'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
@@ -70,7 +70,7 @@ interface Call {
 const OVERTAKEN = 'a later command of this connection was executed first';
 const BEHIND = 'an earlier command of this connection has no outcome yet';
 
-export class ClientCalls implements CommandService {
+export class ClientCalls implements ShardService {
   readonly #target: RequestTarget;
   readonly #holding: HeldCallsTimer;
   /** In order of `number`. */
@@ -120,11 +120,11 @@ export class ClientCalls implements CommandService {
     return this.#target.waitForReplicas(count, timeoutMs, done);
   }
 
-  get subscriptions(): CommandService['subscriptions'] {
+  get subscriptions(): ShardService['subscriptions'] {
     return this.#target.subscriptions;
   }
 
-  callChannels(...call: Parameters<CommandService['callChannels']>): boolean {
+  callChannels(...call: Parameters<ShardService['callChannels']>): boolean {
     return this.#target.callChannels(...call);
   }
 

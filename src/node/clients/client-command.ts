@@ -15,7 +15,7 @@ import {
   helpReply,
   parseInteger,
 } from './local-command.ts';
-import type { Container, Handler, LocalContext } from './local-command.ts';
+import type { Container, Handler, LocalCommand, LocalContext } from './local-command.ts';
 
 const NAME_BYTES_MAX = 64 * 1024;
 const clientTypes = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
@@ -82,6 +82,21 @@ const list: Handler = (context, words) => {
     if (client) clients.push(client);
   }
   return linesReply(context, clients, words);
+};
+
+/** Adds the clients of the other members. Libraries such as BullMQ find their workers this way, and the Service spreads those over all members. */
+export const listAllClients: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
+  if (words.length !== 2 || words[1]?.toString('latin1', 0, 8).toLowerCase() !== 'list') return null;
+  return (own, done) => {
+    if (own.type !== 'verbatim') return done(own);
+    const idOf = (line: string): string => line.slice(0, line.indexOf(' fd='));
+    const known = new Set(own.text.split('\n').map(idOf));
+    const isCalled = service.callChannels({ type: 'clients' }, ({ names }) => {
+      const others = names.flatMap((lines) => lines.toString().split('\n')).filter((line) => !known.has(idOf(line)));
+      done({ type: 'verbatim', text: own.text + others.map((line) => `${line}\n`).join('') });
+    });
+    return isCalled ? undefined : done(own);
+  };
 };
 
 /** @param words the running command, which Redis counts in the buffer of its client */

@@ -5,6 +5,7 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { NodeLimits } from '../../api/node-settings.ts';
+import type { Address } from '../../shared/address-book.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { KeptInput, readBorrowed } from '../../system/socket-input.ts';
@@ -39,8 +40,12 @@ export interface ClientServerOptions {
   readonly host: string;
   /** 0 selects any free port. */
   readonly port: number;
+  /** The address for clients of Redis Cluster, if there is one. */
+  readonly cluster?: Address | undefined;
+  /** See ClientRegistry. */
+  readonly idOffset?: number;
   /** Creates the service for a new connection. */
-  readonly connect: () => CommandService;
+  readonly connect: (isClusterClient: boolean) => CommandService;
   readonly clock: Clock;
   /** Called for each connection and each AUTH; null if clients need no password. If it throws, authentication fails. */
   readonly passwords: () => readonly string[] | null;
@@ -54,6 +59,7 @@ export class ClientServer {
   readonly #options: ClientServerOptions;
   readonly #environment: Omit<SessionEnvironment, 'service'>;
   readonly #server: Server;
+  readonly #clusterServer: Server;
   readonly #connections = new Set<Connection>();
   readonly #unauthenticated: UnauthenticatedClients;
   #cancelCheck: () => void = () => undefined;
@@ -64,7 +70,7 @@ export class ClientServer {
 
   constructor(options: ClientServerOptions) {
     this.#options = options;
-    this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax);
+    this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax, options.idOffset);
     this.#unauthenticated = new UnauthenticatedClients(options.clock, options.limits.clientsMax);
     this.#environment = {
       registry: this.registry,
@@ -78,6 +84,8 @@ export class ClientServer {
     const sockets = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
     this.#server = createServer(sockets, (socket) => this.#accept(socket));
     options.tlsGate?.guard(this.#server);
+    // Its sockets take the same path, and are recognized by their port.
+    this.#clusterServer = createServer(sockets, (socket) => this.#server.emit('connection', socket));
   }
 
   /** Number of open connections. */
@@ -94,22 +102,27 @@ export class ClientServer {
 
   /** Rejects with the system error, for example `EADDRINUSE`. */
   async listen(): Promise<void> {
-    const { host, port } = this.#options;
+    await this.#listenOn(this.#server, this.#options);
+    if (this.#options.cluster) await this.#listenOn(this.#clusterServer, this.#options.cluster);
+    this.#checkUnread();
+  }
+
+  async #listenOn(server: Server, { host, port }: Address): Promise<void> {
     await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ host, port, backlog: LISTEN_BACKLOG }, () => {
-        this.#server.off('error', reject);
-        this.#server.on('error', (error) => this.#options.events.failed(error));
+      server.once('error', reject);
+      server.listen({ host, port, backlog: LISTEN_BACKLOG }, () => {
+        server.off('error', reject);
+        server.on('error', (error) => this.#options.events.failed(error));
         resolve();
       });
     });
-    this.#checkUnread();
   }
 
   /** Stops accepting connections and commands, and closes each connection after its last reply, or after `graceMs`. */
   async close(graceMs: number): Promise<void> {
     if (this.#closing) return;
     this.#closing = true;
+    if (this.#clusterServer.listening) this.#clusterServer.close();
     const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     const emptied = new Promise<void>((resolve) => {
       this.#whenEmpty = resolve;
@@ -165,7 +178,10 @@ export class ClientServer {
       this.#options.events.disconnected(address, 'too-many-clients');
       this.#reject(socket);
     } else {
-      const environment = { ...this.#environment, service: this.#options.connect() };
+      const environment = {
+        ...this.#environment,
+        service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
+      };
       const connection = new Connection(socket, address, environment, this.#options.clock, {
         authenticated: () => this.#unauthenticated.left(connection),
         ready: () => this.#flushSoon(connection),

@@ -86,7 +86,7 @@ export class ClientRegistry {
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
   #users: ReadonlyMap<string, User> = new Map();
-  #opened = 0;
+  #lastId: number;
   connectionsOpened = 0;
   commandsBegun = 0;
   /** Size of the commands that wait for EXEC, over all connections. */
@@ -97,7 +97,9 @@ export class ClientRegistry {
   bytesReceived = 0;
   bytesSent = 0;
 
-  constructor(clock: Clock, unreadBytesMax = Infinity) {
+  /** @param idOffset distinguishes the IDs from those of other members */
+  constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0) {
+    this.#lastId = idOffset;
     this.#clock = clock;
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
     this.#startedAtMs = clock.monotonicMs();
@@ -139,11 +141,11 @@ export class ClientRegistry {
   }
 
   open(address: string, localAddress: string, authenticated: boolean): ClientState {
-    this.#opened += 1;
+    this.#lastId += 1;
     this.connectionsOpened += 1;
     const nowMs = this.nowMs();
     const client: ClientState = {
-      id: this.#opened,
+      id: this.#lastId,
       address,
       localAddress,
       openedAtMs: nowMs,

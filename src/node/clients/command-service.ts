@@ -6,6 +6,7 @@ import type { Halt } from '../../api/node-status.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
+import type { ClusterClient } from '../shards/topology.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { REPLY_TOO_LONG } from '../../keyspace/errors.ts';
 import type { Key } from '../../keyspace/key.ts';
@@ -83,11 +84,19 @@ export interface ReadAfterWrite {
   readonly command: Command;
 }
 
+/** The calls of one connection to the whole cluster. Those for different shards may take effect in any order. */
+export interface CommandService extends ShardService {
+  /** Null for a plain client. */
+  readonly cluster: ClusterClient | null;
+  /** Call before the first key of a transaction is watched. */
+  forgetWatches(): void;
+}
+
 /**
- * The calls of one connection. They take effect in the order in which they were made (rule S14), but may complete in any order.
+ * The calls of one connection to one shard. They take effect in the order in which they were made (rule S14), but may complete in any order.
  * They never complete synchronously.
  */
-export interface CommandService {
+export interface ShardService {
   /** Executes a write command that `prepareCommand` has checked, a transaction, or a read that follows them. */
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void;
   /**

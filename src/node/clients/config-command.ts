@@ -9,9 +9,9 @@ import { NotifiedEvents } from '../../keyspace/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { BULK_BYTES_MAX } from '../../wire/resp/parser.ts';
-import type { CommandService, OutcomeCallback, Write } from './command-service.ts';
 import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, parseInteger, wrongArity } from './local-command.ts';
-import type { Container, Handler, SessionEnvironment } from './local-command.ts';
+import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import { outcomeReply } from './outcome-reply.ts';
 import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
 const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
@@ -25,7 +25,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
     ['client-output-buffer-limit', `normal ${limits.clientUnreadBytesMax} 0 0`],
-    ['cluster-enabled', 'no'],
+    ['cluster-enabled', service.cluster ? 'yes' : 'no'],
     ['daemonize', 'no'],
     ['databases', String(DATABASES)],
     ['maxclients', String(limits.clientsMax)],
@@ -96,21 +96,21 @@ const set: Handler = ({ environment }, words): Reply => {
 /** The only setting that is part of the replicated state: applications such as Spring Session set it when they start. */
 const NOTIFIED_EVENTS = 'notify-keyspace-events';
 
-export function configChange(words: readonly Buffer[]): Write | null {
+/** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
+export const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
   const given = words.map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
-  if (given[1]?.toLowerCase() !== 'set') return null;
-  for (let at = 2; at + 1 < given.length; at += 2)
-    if (given[at]?.toLowerCase() === NOTIFIED_EVENTS) return { type: 'notify-events', flags: given[at + 1] ?? '' };
-  return null;
-}
-
-/** A follower gets the leader's reply before it applies a change itself. An empty read waits until it has. */
-export function writeAndAwait(service: CommandService, change: Write, done: OutcomeCallback): void {
-  service.write(change, (outcome) => {
-    if (outcome.type === 'replied') service.lastTouches([], () => done(outcome));
-    else done(outcome);
-  });
-}
+  const at = given.findIndex((word, index) => index > 0 && index % 2 === 0 && word.toLowerCase() === NOTIFIED_EVENTS);
+  const flags = given[at + 1];
+  if (given[1]?.toLowerCase() !== 'set' || at < 0 || flags === undefined) return null;
+  return (own, done) => {
+    if (own !== OK) return done(own);
+    return service.write({ type: 'notify-events', flags }, (outcome) => {
+      // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
+      if (outcome.type === 'replied') service.lastTouches([], () => done(outcome.reply));
+      else done(outcomeReply(outcome));
+    });
+  };
+};
 
 const resetStatistics: Handler = ({ environment }) => {
   environment.registry.resetStatistics();

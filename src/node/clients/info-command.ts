@@ -17,11 +17,11 @@ import type { Handler } from './local-command.ts';
 type Field = readonly [name: string, value: string | number];
 type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => readonly Field[];
 
-function serverFields({ registry }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
+function serverFields({ registry, service }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const uptimeSeconds = facts?.uptimeSeconds ?? Math.floor(registry.uptimeMs / 1000);
   return [
     ['redis_version', COMPATIBLE_REDIS_VERSION],
-    ['redis_mode', 'standalone'],
+    ['redis_mode', service.cluster ? 'cluster' : 'standalone'],
     ['quorate_version', facts?.version ?? ''],
     ['os', `${process.platform} ${process.arch}`],
     ['arch_bits', 64],
@@ -221,7 +221,7 @@ const sections = new Map([
   section('CPU', processorFields),
   section('Commandstats', commandFields, false),
   section('Errorstats', errorFields),
-  section('Cluster', () => [['cluster_enabled', 0]]),
+  section('Cluster', ({ service }) => [['cluster_enabled', service.cluster ? 1 : 0]]),
   section('Keyspace', keyspaceFields),
   section('Quorate', quorateFields),
 ]);

@@ -4,7 +4,7 @@ import { fitsArity } from '../../keyspace/command.ts';
 import type { CommandInformation } from '../../keyspace/command.ts';
 import { errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import type { CommandService, Write } from './command-service.ts';
+import type { CommandService } from './command-service.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
 
 /** The service of one connection, and what all sessions of a server share. */
@@ -36,9 +36,11 @@ export interface LocalCommand {
   readonly waits: boolean;
   /** `words` starts with the name of the command. */
   readonly run: (context: LocalContext, words: readonly Buffer[]) => Reply;
-  /** What the command changes for the whole cluster, if `run` accepts it; null if nothing. */
-  readonly change?: (words: readonly Buffer[]) => Write | null;
+  /** Null unless the command needs other members. The returned function gets the reply of `run`, and calls back with the complete one. */
+  readonly ask?: (context: LocalContext, words: readonly Buffer[]) => AskOthers | null;
 }
+
+export type AskOthers = (own: Reply, done: (reply: Reply) => void) => void;
 
 export type Handler = LocalCommand['run'];
 

@@ -4,14 +4,15 @@
  */
 import { commandTable } from '../../keyspace/command-table.ts';
 import type { CommandInformation } from '../../keyspace/command.ts';
-import { arrayReply, bulkReply, errorReply } from '../../shared/reply.ts';
+import { arrayReply, bulkReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { aclCommand } from '../users/acl-command.ts';
 import { authenticate, hello, select } from './authentication.ts';
-import { clientCommand } from './client-command.ts';
+import { clientCommand, listAllClients } from './client-command.ts';
+import { allowFollowerReads, askShards, clusterCommand, NO_CLUSTER } from './cluster-command.ts';
 import { commandCommand } from './command-command.ts';
 import type { CommandCatalogue } from './command-command.ts';
-import { configChange, configCommand } from './config-command.ts';
+import { changeConfig, configCommand } from './config-command.ts';
 import { dataSubcommandsOf } from './data-subcommands.ts';
 import { infoCommand } from './info-command.ts';
 import { ADMIN_FLAGS, CONNECTION, information, wrongArity } from './local-command.ts';
@@ -39,7 +40,6 @@ export type SessionCommand =
   | { readonly type: 'control'; readonly control: Control; readonly information: CommandInformation };
 
 const PONG: Reply = { type: 'simple', text: 'PONG' };
-const NO_CLUSTER = errorReply('ERR This instance has cluster support disabled');
 
 const ping: Handler = ({ client }, words) => {
   if (words.length > 2) return wrongArity('ping');
@@ -63,9 +63,10 @@ function local(command: CommandInformation, run: Handler, waits = false): Sessio
 function containerOf(
   command: CommandInformation,
   { subcommands, run }: Container,
-  change?: LocalCommand['change'],
+  ask?: LocalCommand['ask'],
+  waits = false,
 ): SessionCommand {
-  return { type: 'local', information: command, subcommands, waits: change !== undefined, run, ...(change ? { change } : {}) };
+  return { type: 'local', information: command, subcommands, waits, run, ...(ask ? { ask } : {}) };
 }
 
 function control(
@@ -96,19 +97,22 @@ const commands: readonly SessionCommand[] = [
     information('acl', -2, []),
     aclCommand(() => catalogue),
   ),
-  containerOf(information('client', -2, []), clientCommand),
+  containerOf(information('client', -2, []), clientCommand, listAllClients),
   containerOf(
     information('command', -1, ['loading', 'stale'], CONNECTION),
     commandCommand(() => catalogue),
   ),
   local(information('info', -1, ['loading', 'stale'], DANGEROUS), infoCommand, true),
-  containerOf(information('config', -2, []), configCommand, configChange),
+  containerOf(information('config', -2, []), configCommand, changeConfig, true),
   containerOf(information('slowlog', -2, []), slowlogCommand),
   containerOf(information('latency', -2, []), latencyCommand),
   containerOf(information('memory', -2, []), memoryCommand),
   local(information('time', 1, always), time, true),
-  local(information('readonly', 1, always, CONNECTION), () => NO_CLUSTER),
-  local(information('readwrite', 1, always, CONNECTION), () => NO_CLUSTER),
+  local(information('readonly', 1, always, CONNECTION), allowFollowerReads(true)),
+  local(information('readwrite', 1, always, CONNECTION), allowFollowerReads(false)),
+  // Slots move whole, so no client is ever sent here with ASK.
+  local(information('asking', 1, ['fast'], CONNECTION), ({ environment }) => (environment.service.cluster ? OK : NO_CLUSTER)),
+  containerOf(information('cluster', -2, []), clusterCommand, askShards),
   ...[...subscriptionCommands].map(([name, { ends, kind }]): SessionCommand => {
     const keys = kind === 'shard' ? ([1, -1, 1] as const) : undefined;
     return {

@@ -7,16 +7,20 @@
 import type { Command } from '../../keyspace/command.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
+import { concernsAllShards } from '../shards/all-shards.ts';
 import type { Outcome } from './command-service.ts';
 import type { SessionLimits } from './local-command.ts';
 
 /** `alone`: no other command may be open. `message`: subscribers get it after the effects of earlier writes. */
 export type Phase = 'read' | 'write' | 'message' | 'alone';
 
-/** A read that scans the keyspace can take a long time. It runs alone, so that other clients are served before the next one. */
-export function phaseOf({ action }: Command): Phase {
-  if (action.type === 'write') return 'write';
-  return action.type === 'read' && action.wholeKeyspace ? 'alone' : 'read';
+/**
+ * A command for all shards runs alone, so that it keeps its place among those for any shard. That also applies to one shard: a scan can take
+ * a long time, and other clients are then served before the next one.
+ */
+export function phaseOf(command: Command): Phase {
+  if (command.keys.length === 0 && concernsAllShards(command)) return 'alone';
+  return command.action.type === 'write' ? 'write' : 'read';
 }
 
 /** The maximum size of a value. */

@@ -37,7 +37,10 @@ export class SessionChannels {
     this.#client = client;
     this.#service = service;
     this.#calls = calls;
-    this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, { push });
+    this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
+      push,
+      isClusterClient: service.cluster !== null,
+    });
   }
 
   get isSubscribed(): boolean {

@@ -166,6 +166,7 @@ export class SessionTransactions {
   #readRevisions(words: readonly Buffer[]): void {
     const keys = words.map((word) => new Key(word, this.#client.database));
     const { epoch } = this.#watches;
+    if (this.#watches.size === 0) this.#service.forgetWatches();
     const reply = (outcome: Outcome): Reply => this.#watched(keys, epoch, outcome);
     this.#service.lastTouches(keys, this.#calls.begin('read', commandBytes(words), 0, reply));
   }

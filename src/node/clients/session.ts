@@ -18,9 +18,8 @@ import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
 import { CommandReporter } from './command-reporter.ts';
-import { writeAndAwait } from './config-command.ts';
 import { wrongArity } from './local-command.ts';
-import type { LocalContext, SessionEnvironment } from './local-command.ts';
+import type { AskOthers, LocalContext, SessionEnvironment } from './local-command.ts';
 import { sessionCommand } from './local-commands.ts';
 import type { Control, SessionCommand } from './local-commands.ts';
 import { outcomeReply } from './outcome-reply.ts';
@@ -272,11 +271,12 @@ export class ClientSession {
 
   #executeOwn(command: SessionCommand, words: Words): void {
     const { name, arity, flags } = command.information;
+    const ask = command.type === 'local' && command.ask?.(this.#context, words);
     if (!fitsArity(arity, words.length)) this.#rejectArity(command, name);
     else if (!this.client.authenticated && !flags.includes('no_auth')) this.#reject(NOT_AUTHENTICATED);
     else if (command.type === 'control') this.#control(command.control, words);
     else if (this.#transactions.isOpen) this.#transactions.queueLocal(() => command.run(this.#context, words), words);
-    else if (command.change?.(words)) this.#changeCluster(command, words);
+    else if (ask) this.#runWithOthers(command, words, ask);
     else if (command.waits) this.#inOrder('alone', 0, 0, () => this.#runLocal(command, words));
     else this.#runLocal(command, words);
   }
@@ -288,15 +288,13 @@ export class ClientSession {
     } else this.#reject(wrongArity(name));
   }
 
-  /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
-  #changeCluster(command: SessionCommand & { readonly type: 'local' }, words: Words): void {
-    const reply = command.run(this.#context, words);
-    const change = command.change?.(words);
-    if (reply !== OK || !change) this.#answerRun(reply);
-    else
-      this.#inOrder('write', 0, 0, () =>
-        writeAndAwait(this.#environment.service, change, this.#begin('write', 0, 0, outcomeReply)),
-      );
+  /** Runs a command here, and completes it with other members. */
+  #runWithOthers(command: SessionCommand & { readonly type: 'local' }, words: Words, ask: AskOthers): void {
+    this.#inOrder('alone', 0, 0, () => {
+      const own = command.run(this.#context, words);
+      const done = this.#begin('alone', 0, 0, outcomeReply);
+      ask(own, (reply) => done({ type: 'replied', reply }));
+    });
   }
 
   #runLocal(command: SessionCommand & { readonly type: 'local' }, words: Words): void {

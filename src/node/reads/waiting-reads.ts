@@ -39,6 +39,9 @@ export class WaitingReads implements ReplicaComponent {
   /** Waiting reads by the keys of their streams. */
   readonly #byKey = new Map<string, Set<WaitingRead>>();
 
+  /** For commands that have begun to wait: the same with `$` replaced. */
+  readonly #repeated = new WeakMap<Command, Command>();
+
   constructor(replica: Replica, reads: ReadHandler, clock: Clock) {
     this.#replica = replica;
     this.#reads = reads;
@@ -62,10 +65,15 @@ export class WaitingReads implements ReplicaComponent {
     };
   }
 
+  repeatedOf(command: Command): Command | undefined {
+    return this.#repeated.get(command);
+  }
+
   applied(entry: Entry): void {
     if (entry.kind !== 'command' || this.#byKey.size === 0) return;
     const { state } = this.#replica;
     for (const announcement of state.announcements) {
+      if (announcement.type === 'slots') this.#repeatAll();
       if (announcement.type !== 'stream') continue;
       const { database, key } = announcement;
       if (!key) this.#repeatAll();
@@ -86,7 +94,7 @@ export class WaitingReads implements ReplicaComponent {
   #repeatAll(): void {
     const { state } = this.#replica;
     const hasStream = ({ command, isWaiting }: WaitingRead): boolean =>
-      isWaiting && command.keys.some((key) => state.isStream(key));
+      isWaiting && (state.refuses(command) || command.keys.some((key) => state.isStream(key)));
     this.#repeat([...this.#open].filter(hasStream));
   }
 
@@ -97,7 +105,9 @@ export class WaitingReads implements ReplicaComponent {
     }
     const { timeoutMs } = readWaitOf(read.command);
     read.isWaiting = true;
-    read.command = this.#replica.state.repeated(read.command);
+    const repeated = this.#replica.state.repeated(read.command);
+    this.#repeated.set(read.command, repeated);
+    read.command = repeated;
     for (const key of read.command.keys) {
       const place = keyId(key);
       this.#byKey.set(place, (this.#byKey.get(place) ?? new Set()).add(read));

@@ -36,6 +36,8 @@ export function operationBytes(operation: OrderedOperation): number {
     case 'forget-waiters':
     case 'notify-events':
       return 32;
+    case 'shard':
+      return 256 + operation.payload.length;
   }
 }
 
@@ -47,6 +49,8 @@ export function addsData(operation: OrderedOperation): boolean {
       return (
         operation.action.type === 'write' && (operation.action.grows || operation.definition.categories.includes('scripting'))
       );
+    case 'shard':
+      return operation.step.type === 'chunk';
     case 'blocking':
       return addsData(operation.command);
     case 'transaction':

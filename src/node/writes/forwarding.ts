@@ -60,22 +60,14 @@ export function decodeForwardRequests(bytes: Uint8Array): {
 
 export function encodeForwardAnswers(answers: readonly ForwardedAnswer[]): Buffer {
   const writer = new ByteWriter(1024).uint32(answers.length);
-  for (const { request, outcome } of answers) {
-    writer.uint53(request);
-    switch (outcome.type) {
-      case 'replied':
-        writer.uint8(0);
-        writeReply(writer, outcome.reply);
-        break;
-      case 'refused':
-        writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
-        break;
-      case 'unknown':
-        writer.uint8(2).text(outcome.message);
-        break;
-    }
-  }
+  for (const { request, outcome } of answers) writeOutcome(writer.uint53(request), outcome);
   return writer.view();
+}
+
+export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
+  if (outcome.type === 'replied') writeReply(writer.uint8(0), outcome.reply);
+  else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
+  else writer.uint8(2).text(outcome.message);
 }
 
 /** Approximate size of answers that are encoded together. A single answer may be longer. */
@@ -165,7 +157,8 @@ export function decodeForwardAnswers(bytes: Uint8Array): ForwardedAnswer[] {
   return answers;
 }
 
-function readOutcome(reader: ByteReader): Outcome {
+/** @throws MalformedBytesError */
+export function readOutcome(reader: ByteReader): Outcome {
   const type = reader.uint8();
   if (type === 0) return { type: 'replied', reply: readReply(reader) };
   if (type === 2) return { type: 'unknown', message: reader.text() };

@@ -38,6 +38,8 @@ import type {
   TransferLeadershipRequest,
 } from '../../api/admin-calls.ts';
 import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
+import { cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../../api/shards.ts';
+import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../../api/shards.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import { createHttpServer } from '../../system/http-server.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -78,6 +80,9 @@ export interface HttpBackend {
   changeConfiguration(request: ChangeConfigurationRequest): Promise<AdminOutcome>;
   transferLeadership(request: TransferLeadershipRequest): Promise<AdminOutcome>;
   raiseFeatureLevel(request: RaiseFeatureLevelRequest): Promise<AdminOutcome>;
+  storeDirectory(request: DirectoryRequest): Promise<AdminOutcome>;
+  moveSlots(request: MoveSlotsRequest): Promise<AdminOutcome>;
+  cancelMove(request: CancelMoveRequest): Promise<AdminOutcome>;
   podDeleted(request: PodDeletedRequest): Promise<AdminOutcome>;
   folder(): Promise<AdminOutcome>;
   recover(request: RecoverRequest): Promise<AdminOutcome>;
@@ -89,6 +94,8 @@ export interface HttpBackend {
 }
 
 export const BODY_BYTES_MAX = 256 * 1024;
+/** Enough for the largest number of shards, with a separate claim for each slot. */
+const DIRECTORY_BYTES_MAX = 2 * 1024 * 1024;
 /** Timeout for receiving a complete request. The response may take longer. */
 const REQUEST_MS = 10_000;
 /** A download is aborted if the client reads nothing for this long. */
@@ -181,6 +188,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
     await sendSnapshot(response, outcome);
   });
+  admin.use(ADMIN_PATHS.directory, express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
     if (outcome.ok) response.json(outcome.body);
@@ -203,6 +211,9 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.changeConfiguration, changeConfigurationRequest, (body) => backend.changeConfiguration(body));
   call(ADMIN_PATHS.transferLeadership, transferLeadershipRequest, (body) => backend.transferLeadership(body));
   call(ADMIN_PATHS.raiseFeatureLevel, raiseFeatureLevelRequest, (body) => backend.raiseFeatureLevel(body));
+  call(ADMIN_PATHS.directory, directoryRequest, (body) => backend.storeDirectory(body));
+  call(ADMIN_PATHS.moveSlots, moveSlotsRequest, (body) => backend.moveSlots(body));
+  call(ADMIN_PATHS.cancelMove, cancelMoveRequest, (body) => backend.cancelMove(body));
   call(ADMIN_PATHS.podGone, podDeletedRequest, (body) => backend.podDeleted(body));
   call(ADMIN_PATHS.recover, recoverRequest, (body) => backend.recover(body));
   call(ADMIN_PATHS.log, logRequest, (body) => backend.log(body));

@@ -20,6 +20,8 @@ import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { LinkEvents, PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { PeerAddress, PeerHandler } from './peer-network.ts';
+import { acceptShard, SHARD_HELLO } from './shard-link.ts';
+import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
 
 /** A connection that does not complete the handshake is closed after this time. */
 export const HANDSHAKE_TIMEOUT_MS = 3000;
@@ -40,10 +42,14 @@ export function acceptPeer(
   events: PeerHandler,
   /** The dialer has proved its identity. */
   accepted: (identity: PeerIdentity, lane: Lane) => void,
+  /** The same for a member of another shard. */
+  acceptedShard: (link: ShardLink) => ShardLinkEvents,
 ): LinkEvents {
   let splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
   let pending: Pending | null = null;
   let peer: PeerAddress | null = null;
+  /** Takes over if the dialer belongs to another shard. */
+  let shard: LinkEvents | null = null;
   const cancelTimeout = options.clock.schedule(HANDSHAKE_TIMEOUT_MS, () => link.destroy());
 
   const refuse = ({ identity: { name, id } }: Hello, refusal: HandshakeRefusal): void => {
@@ -105,7 +111,14 @@ export function acceptPeer(
           const { frame, sentAtMs } = decodeFrame(unit);
           events.onFrame(peer, frame, sentAtMs);
         } else if (pending) onProof(unit, pending);
-        else onHello(unit);
+        else if (unit[0] !== SHARD_HELLO) onHello(unit);
+        else {
+          shard = acceptShard(link, unit, options, events.identity().name, (opened) => {
+            cancelTimeout();
+            return acceptedShard(opened);
+          });
+          return;
+        }
       }
     } catch (error) {
       if (!(error instanceof MalformedBytesError)) throw error;
@@ -117,9 +130,13 @@ export function acceptPeer(
     onConnected: () => undefined,
     onData: (chunk) => {
       // A rejected peer can keep sending until its connection times out (rule S19).
-      if (!link.isDestroyed) onData(chunk);
+      if (shard) shard.onData(chunk);
+      else if (!link.isDestroyed) onData(chunk);
     },
-    onClosed: cancelTimeout,
+    onClosed: (refused) => {
+      cancelTimeout();
+      shard?.onClosed(refused);
+    },
   };
 }
 

@@ -11,6 +11,8 @@ import type { Lane, PeerFrame } from './frame.ts';
 import type { PeerIdentity } from './handshake.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 import type { PeerAddress, PeerHandler, PeerNetwork } from './peer-network.ts';
+import { dialShard } from './shard-link.ts';
+import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
 
 export interface MemberNetworkOptions {
   readonly transport: PeerTransport;
@@ -39,6 +41,8 @@ export class MemberNetwork implements PeerNetwork {
   /** Oldest first. */
   readonly #unauthenticated = new Set<PeerLink>();
   readonly #authenticated = new Set<PeerLink>();
+  /** Incoming connections from other shards. */
+  readonly #shardLinks = new Set<PeerLink>();
   /** The newest connection of each member and lane. */
   readonly #latestInbound = new Map<string, PeerLink>();
   readonly #outbound: Record<Lane, Map<MemberId, PeerConnection>> = { control: new Map(), bulk: new Map() };
@@ -88,10 +92,14 @@ export class MemberNetwork implements PeerNetwork {
     for (const member of members) for (const lane of LANES) this.#connection(member, lane);
   }
 
+  dialShard(name: string, events: ShardLinkEvents): ShardLink | null {
+    return this.#closed ? null : dialShard(this.#options, { own: this.#events.identity().name, other: name }, events);
+  }
+
   async close(): Promise<void> {
     this.#closed = true;
     for (const lane of LANES) for (const connection of this.#outbound[lane].values()) connection.close();
-    for (const link of [...this.#unauthenticated, ...this.#authenticated]) link.destroy();
+    for (const link of [...this.#unauthenticated, ...this.#authenticated, ...this.#shardLinks]) link.destroy();
     await this.#options.transport.close();
   }
 
@@ -148,7 +156,7 @@ export class MemberNetwork implements PeerNetwork {
     }
     this.#addUnauthenticated(link);
     let forget = (): void => undefined;
-    const events = acceptPeer(link, this.#options, this.#events, (identity, lane) => {
+    const accepted = (identity: PeerIdentity, lane: Lane): void => {
       this.#unauthenticated.delete(link);
       this.#authenticated.add(link);
       this.#supersede(identity.id, lane, link);
@@ -159,6 +167,12 @@ export class MemberNetwork implements PeerNetwork {
         this.#forgetInbound(identity.id, lane, link);
         this.#reportIfGone(identity.id);
       };
+    };
+    const events = acceptPeer(link, this.#options, this.#events, accepted, (opened) => {
+      this.#unauthenticated.delete(link);
+      this.#shardLinks.add(link);
+      forget = () => this.#shardLinks.delete(link);
+      return this.#events.onShardLink(opened);
     });
     return {
       ...events,

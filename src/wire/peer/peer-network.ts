@@ -2,6 +2,7 @@
 import type { MemberId } from '../../shared/ids.ts';
 import type { Lane, PeerFrame } from './frame.ts';
 import type { PeerIdentity, RefusalCode, AcknowledgedPosition } from './handshake.ts';
+import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
 
 /** The address of a member: its stable name, and the id that must answer there. */
 export interface PeerAddress {
@@ -23,6 +24,8 @@ export interface PeerNetwork {
   supportedLevels(id: MemberId): { readonly min: number; readonly max: number } | null;
   /** Connects to these members before there is a frame to send, and closes the connections to all others. */
   setPeers(members: readonly PeerAddress[]): void;
+  /** Connects to a member of another shard. Null if that is impossible now. */
+  dialShard(name: string, events: ShardLinkEvents): ShardLink | null;
   close(): Promise<void>;
 }
 
@@ -46,6 +49,8 @@ export interface PeerHandler {
    * member is back.
    */
   onExited(id: MemberId): void;
+  /** A member of another shard has connected. */
+  onShardLink(link: ShardLink): ShardLinkEvents;
   /** A connection was rejected by the peer or by us. */
   onRefused(peer: { readonly name: string; readonly id: MemberId | null }, code: RefusalCode, message: string): void;
 }

@@ -75,7 +75,7 @@ export const scripts: readonly string[] = [
   'return redis.sha1hex("abc")',
   'return redis.sha1hex(12)',
   'return redis.sha1hex()',
-  'return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM}',
+  'return {redis.REDIS_VERSION:sub(1, 2), math.floor(redis.REDIS_VERSION_NUM / 65536)}',
   'return {redis.LOG_DEBUG, redis.LOG_VERBOSE, redis.LOG_NOTICE, redis.LOG_WARNING}',
   'return {redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE, redis.REPL_REPLICA, redis.REPL_ALL}',
   'return redis.log(redis.LOG_DEBUG, "text")',

@@ -50,6 +50,7 @@ class Stream {
       files: sending,
       network: () => ({
         send: (_to, _lane, frame) => this.#toReceiver(frame),
+        dialShard: () => null,
         supportedLevels: () => null,
         setPeers: () => undefined,
         close: async () => undefined,

@@ -191,7 +191,7 @@ describe('INFO', () => {
         .map((name) => `# ${name}`),
     );
     for (const line of [
-      'redis_version:7.0.15',
+      'redis_version:7.2.6',
       'quorate_version:1.2.3',
       'tcp_port:6379',
       'db0:keys=7,expires=2,avg_ttl=0',

@@ -42,6 +42,8 @@ export function touches(...indexes: number[]): Outcome {
 }
 
 export class ScriptedService implements CommandService {
+  readonly cluster = null;
+  readonly forgetWatches = (): void => undefined;
   readonly subscriptions = new Subscriptions();
   isOpen = true;
   halted: Halt | null = null;

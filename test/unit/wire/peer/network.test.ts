@@ -35,6 +35,12 @@ class TestPeer implements PeerHandler {
   readonly self: PeerIdentity;
   network: MemberNetwork | null = null;
 
+  readonly shardMessages: string[] = [];
+  readonly onShardLink: PeerHandler['onShardLink'] = (link) => {
+    link.send(Buffer.from('welcome'));
+    return { onMessage: (message) => this.shardMessages.push(message.toString()), onClosed: () => undefined };
+  };
+
   constructor(digit: string, overrides: Partial<PeerIdentity> = {}) {
     const levels = { featureLevelMin: 1, featureLevelMax: 1, featureLevel: 1 };
     this.self = {

@@ -1,0 +1,108 @@
+/**
+ * Where requests enter their shard, from a client of this member or from a member of another shard. The gate lets them in only if the shard
+ * is known to serve their slot. The state machine checks that again, because the slot may be sealed before they are applied (rule S25).
+ */
+import type { Command } from '../../keyspace/command.ts';
+import { isNotServed, NO_SLOT } from '../../keyspace/shard/refusals.ts';
+import { arrayReply, bulkReply, integerReply, OK } from '../../shared/reply.ts';
+import { ALL_SLOTS } from '../../shared/slots.ts';
+import { encodeResults } from '../channels/channel-call.ts';
+import type { ShardService } from '../clients/command-service.ts';
+import { NOT_OPEN } from '../clients/outcome-reply.ts';
+import { DEFERRED, slotOfRequest } from './requests.ts';
+import type { ShardCallback, ShardRequest, Stream } from './requests.ts';
+import type { ShardTarget } from './target.ts';
+
+export class Gate implements Stream {
+  readonly #target: ShardTarget;
+  readonly #service: ShardService;
+  #deferredRound = -1;
+  #cancelWait: () => void = () => undefined;
+
+  constructor(target: ShardTarget, service: ShardService) {
+    this.#target = target;
+    this.#service = service;
+  }
+
+  send(request: ShardRequest, round: number, done: ShardCallback): void {
+    if (round === this.#deferredRound || !this.#admits(request)) this.defer(round, done);
+    else {
+      this.#execute(request, (outcome) => {
+        if (outcome.type !== 'replied' || !isNotServed(outcome.reply)) done(outcome);
+        else done({ type: 'deferred', repeated: this.repeatedOf(request) });
+      });
+    }
+  }
+
+  defer(round: number, done: ShardCallback): void {
+    this.#deferredRound = round;
+    this.#target.clock.schedule(0, () => done(DEFERRED));
+  }
+
+  repeatedOf(request: ShardRequest): Command | undefined {
+    return request.type === 'read' ? this.#target.shards()?.repeatedOf(request.command) : undefined;
+  }
+
+  stopWaiting(reply: 'timeout' | 'error'): void {
+    this.#service.stopWaiting(reply);
+  }
+
+  close(): void {
+    this.#cancelWait();
+    this.#service.close();
+  }
+
+  #admits(request: ShardRequest): boolean {
+    const shards = this.#target.shards();
+    // Without open data, the service holds the request, and reports the reason.
+    if (!shards) return request.type !== 'shard' && request.type !== 'covering';
+    if (request.type === 'shard') return shards.isLeader;
+    if (!shards.isSharded) return true;
+    const slot = slotOfRequest(request);
+    return slot === NO_SLOT || shards.admits(slot, request.type === 'command' || request.type === 'transaction');
+  }
+
+  #execute(request: ShardRequest, done: ShardCallback): void {
+    const service = this.#service;
+    switch (request.type) {
+      case 'read':
+        return service.read(request.command, done, request.replyBytesMax);
+      case 'last-touches':
+        return service.lastTouches(request.keys, done);
+      case 'covering':
+        return this.#cover(request.command, done);
+      case 'replicas':
+        this.#cancelWait = service.waitForReplicas(request.count, request.timeoutMs, (held) =>
+          done({ type: 'replied', reply: integerReply(held) }),
+        );
+        return undefined;
+      case 'channels':
+        if (service.callChannels(request.call, (result) => done({ type: 'replied', reply: bulkReply(encodeResults([result])) })))
+          return undefined;
+        return void this.#target.clock.schedule(0, () => done({ type: 'replied', reply: NOT_OPEN }));
+      case 'describe':
+        return void this.#target.clock.schedule(0, () => done({ type: 'replied', reply: OK }));
+      case 'shard':
+        return this.#target.shards()?.commit(request, done);
+      default:
+        return service.write(request, done);
+    }
+  }
+
+  /** The command covered the slots that this member served both before it began and after it was applied here. */
+  #cover(command: Command, done: ShardCallback): void {
+    const served = (): object | undefined => this.#target.shards()?.state?.served;
+    const before = served();
+    const finish: ShardCallback = (outcome) => {
+      if (outcome.type !== 'replied') done(outcome);
+      else if (served() !== before) done(DEFERRED);
+      else done({ type: 'replied', reply: arrayReply([bulkReply(JSON.stringify(before ?? [ALL_SLOTS])), outcome.reply]) });
+    };
+    if (command.action.type !== 'write') return this.#service.read(command, finish);
+    return this.#service.write(command, (outcome) => {
+      if (outcome.type === 'replied')
+        this.#service.lastTouches([], ({ type }) => finish(type === 'replied' ? outcome : DEFERRED));
+      else done(outcome);
+    });
+  }
+}

@@ -1,0 +1,194 @@
+/**
+ * The calls of one connection to a cluster with any number of shards. For a plain client, this member forwards them to the right shard. A
+ * cluster client is redirected to its leader, as in Redis Cluster.
+ */
+import type { Command } from '../../keyspace/command.ts';
+import type { Key } from '../../keyspace/key.ts';
+import { errorReply, integerReply, NULL_ARRAY } from '../../shared/reply.ts';
+import type { Reply } from '../../shared/reply.ts';
+import { decodeResults, mergeResults } from '../channels/channel-call.ts';
+import type { ChannelCall, ChannelResult } from '../channels/channel-call.ts';
+import type { ChannelCallback } from '../channels/channel-part.ts';
+import type {
+  CommandService,
+  Outcome,
+  OutcomeCallback,
+  ReadAfterWrite,
+  ShardService,
+  Write,
+} from '../clients/command-service.ts';
+import { AllShards, concernsAllShards, countOf } from './all-shards.ts';
+import { Dispatcher } from './dispatcher.ts';
+import type { DispatchRules } from './dispatcher.ts';
+import type { ShardRequest, Stream } from './requests.ts';
+import type { ShardPart } from './shard-part.ts';
+import type { ShardTarget } from './target.ts';
+import { topologyOf } from './topology.ts';
+import type { ClusterClient, Topology } from './topology.ts';
+
+const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains a command that runs on all shards');
+
+export class RoutedCalls implements CommandService, DispatchRules {
+  readonly cluster: ClusterClient | null;
+  readonly #target: ShardTarget;
+  readonly #local: ShardService;
+  readonly #dispatcher: Dispatcher;
+  /** The stream that read the latest watched revisions. They mean nothing to another shard. */
+  #watchedOn: Stream | null = null;
+  /** For WAIT: by shard, the stream of the oldest write that it reports on. */
+  readonly #writtenOn = new Map<number, Stream>();
+  /** WAIT has reported on all writes so far, so the next write starts a new series. */
+  #isReported = false;
+
+  /** @param isClusterClient it is connected to the port for clients of Redis Cluster */
+  constructor(target: ShardTarget, isClusterClient: boolean) {
+    this.#target = target;
+    this.#local = target.connectLocally();
+    this.#dispatcher = new Dispatcher(target, this.#local, this);
+    this.cluster = isClusterClient ? { readsFromFollowers: false, describe: (done) => this.#describe(done) } : null;
+  }
+
+  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
+    const shards = this.#sharded();
+    if (!shards || this.cluster || operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
+    else if (operation.type === 'transaction' && operation.commands.some(concernsAllShards))
+      this.#target.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
+    else if (concernsAllShards(operation)) this.#runOnAll(operation, shards, done);
+    else this.#dispatcher.send(operation, done);
+  }
+
+  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
+    const shards = this.#sharded();
+    if (shards && !this.cluster && concernsAllShards(command)) this.#runOnAll(command, shards, done);
+    else this.#dispatcher.send({ type: 'read', command, replyBytesMax }, done);
+  }
+
+  lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
+    this.#dispatcher.send({ type: 'last-touches', keys }, done);
+  }
+
+  waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void {
+    this.#isReported = true;
+    const shards = this.#sharded();
+    if (!shards || this.#writtenOn.size === 0) return this.#local.waitForReplicas(count, timeoutMs, done);
+    let isCancelled = false;
+    this.#ask({ type: 'replicas', count, timeoutMs }, [...this.#writtenOn.keys()], (outcomes) => {
+      if (!isCancelled) done(Math.min(...outcomes.map((outcome) => (outcome.type === 'replied' ? countOf(outcome.reply) : 0))));
+    });
+    return () => (isCancelled = true);
+  }
+
+  callChannels(call: ChannelCall, done: ChannelCallback): boolean {
+    const shards = this.#sharded();
+    if (!shards || (this.cluster && call.type === 'clients')) return this.#local.callChannels(call, done);
+    this.#ask({ type: 'channels', call }, shards.numbers, (outcomes) => done(resultOf(outcomes)));
+    return true;
+  }
+
+  redirect(request: ShardRequest, slot: number, shards: ShardPart): Reply | 'wait' | null {
+    if (!this.cluster) return null;
+    const shard = shards.ownerOf(slot);
+    const isOwn = shard === shards.number;
+    const isRead = request.type === 'read' || request.type === 'read-after-write';
+    if (isOwn && (shards.isLeader || (isRead && this.cluster.readsFromFollowers))) return null;
+    const leader = isOwn ? shards.leader : (shards.remote(shard).link()?.notice?.leader ?? null);
+    const address = leader === null ? null : shards.clusterAddressOf(leader);
+    if (address) return errorReply(`MOVED ${slot} ${address.host}:${address.port}`);
+    return isOwn ? null : 'wait';
+  }
+
+  sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
+    switch (request.type) {
+      case 'last-touches':
+        // If earlier keys were watched elsewhere, the transaction can't succeed.
+        if (request.keys.length > 0)
+          this.#watchedOn = this.#watchedOn === null || this.#watchedOn === stream ? stream : NO_STREAM;
+        return null;
+      case 'replicas':
+        // Only the member that took the writes knows whether a failover has discarded them.
+        return this.#target.mayDiscardWrites() && this.#writtenOn.get(shard) !== stream ? integerReply(0) : null;
+      case 'transaction':
+        if (request.watches.length > 0 && this.#watchedOn !== stream) return NULL_ARRAY;
+        return this.#wrote(shard, stream);
+      case 'command':
+        return this.#wrote(shard, stream);
+      default:
+        return null;
+    }
+  }
+
+  forgetWatches(): void {
+    this.#watchedOn = null;
+  }
+
+  stopWaiting(reply: 'timeout' | 'error'): void {
+    this.#dispatcher.stopWaiting(reply);
+  }
+
+  close(): void {
+    this.#dispatcher.close();
+  }
+
+  get subscriptions(): CommandService['subscriptions'] {
+    return this.#local.subscriptions;
+  }
+
+  isOverloaded(): boolean {
+    return this.#local.isOverloaded();
+  }
+
+  isReady(): boolean {
+    return this.#local.isReady();
+  }
+
+  facts(): ReturnType<CommandService['facts']> {
+    return this.#local.facts();
+  }
+
+  commandFacts(): ReturnType<CommandService['commandFacts']> {
+    return this.#local.commandFacts();
+  }
+
+  halt(): ReturnType<CommandService['halt']> {
+    return this.#local.halt();
+  }
+
+  /** Null if there is only one shard. */
+  #sharded(): ShardPart | null {
+    const shards = this.#target.shards();
+    return shards?.isSharded ? shards : null;
+  }
+
+  #wrote(shard: number, stream: Stream): null {
+    if (this.#isReported) this.#writtenOn.clear();
+    this.#isReported = false;
+    if (!this.#writtenOn.has(shard)) this.#writtenOn.set(shard, stream);
+    return null;
+  }
+
+  #runOnAll(operation: Write, shards: ShardPart, done: OutcomeCallback): void {
+    void new AllShards(this.#target, this.#dispatcher).run(operation, shards).then(done);
+  }
+
+  #ask(request: ShardRequest, numbers: readonly number[], done: (outcomes: readonly Outcome[]) => void): void {
+    const outcomes: Outcome[] = [];
+    const add = (outcome: Outcome): void => void (outcomes.push(outcome) === numbers.length && done(outcomes));
+    for (const shard of numbers) this.#dispatcher.send(request, add, shard);
+  }
+
+  #describe(done: (topology: Topology | null) => void): void {
+    const shards = this.#target.shards();
+    this.#ask({ type: 'describe' }, shards?.numbers ?? [0], () => done(shards && topologyOf(shards)));
+  }
+}
+
+/** Stands for several streams. */
+const NO_STREAM: Stream = { send: () => undefined, stopWaiting: () => undefined, close: () => undefined };
+
+/** A shard that didn't answer isn't counted. */
+function resultOf(outcomes: readonly Outcome[]): ChannelResult {
+  const results = outcomes.flatMap((each) =>
+    each.type === 'replied' && each.reply.type === 'bulk' ? decodeResults(each.reply.bytes) : [],
+  );
+  return results.length === 0 ? { counts: [], names: [] } : results.reduce(mergeResults);
+}

@@ -1,0 +1,15 @@
+import type { Clock } from '../../shared/clock.ts';
+import type { ShardService } from '../clients/command-service.ts';
+import type { Admission } from '../writes/admission.ts';
+import type { ShardPart } from './shard-part.ts';
+
+/** What routing needs from the storage node. */
+export interface ShardTarget {
+  readonly clock: Clock;
+  readonly admission: Admission;
+  /** Null while the member has no open data. */
+  shards(): ShardPart | null;
+  /** A connection to this member's own shard. */
+  connectLocally(): ShardService;
+  mayDiscardWrites(): boolean;
+}
