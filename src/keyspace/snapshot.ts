@@ -6,8 +6,7 @@
 import { present } from '../shared/assert.ts';
 import { BufferView, ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
 import { Chunks, LENGTH_BYTES } from './chunks.ts';
-import { Collection } from './collection.ts';
-import type { CollectionType } from './collection.ts';
+import type { Collection, CollectionType } from './collection.ts';
 import { collectionOf } from './collections.ts';
 import type { Database } from './database.ts';
 import { DATABASES } from './database.ts';

@@ -170,17 +170,18 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async #shardStep(stepFor: (shards: ShardPart) => ShardStep): Promise<AdminOutcome> {
-    let message: string | null = null;
+    const rejection: { message?: string } = {};
     const outcome = await this.#ask(
       async ({ shards }) => {
         const result = shards.isLeader ? await shards.commitStep(stepFor(shards)) : null;
         if (result?.type !== 'replied') return refuse(result?.type === 'unknown' ? 'unknown' : 'not-leader');
-        if (result.reply.type === 'error') ({ message } = result.reply);
-        return message === null ? succeed(null) : refuse('shard-step-rejected');
+        if (result.reply.type !== 'error') return succeed(null);
+        rejection.message = result.reply.message;
+        return refuse('shard-step-rejected');
       },
       () => ({}),
     );
-    return outcome.ok ? outcome : { ...outcome, message: message ?? outcome.message };
+    return outcome.ok ? outcome : { ...outcome, ...rejection };
   }
 
   async podDeleted({ id }: PodDeletedRequest): Promise<AdminOutcome> {

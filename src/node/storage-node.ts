@@ -275,16 +275,9 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
-    const parts = {
-      config: this.config,
-      membership,
-      folder: CURRENT_FOLDER,
-      ports: this.ports,
-      admission: this.admission,
-      subscriptions: this.subscriptions,
-      target: new NodeService(this, 0),
-      log: this.#log,
-    };
+    const { config, ports, admission, subscriptions } = this;
+    const target = new NodeService(this, 0);
+    const parts = { config, membership, folder: CURRENT_FOLDER, ports, admission, subscriptions, target, log: this.#log };
     let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);
     if (!opened.ok && canRepair(opened.reason)) {
       // Save this before the damaged part is overwritten, so that the next start still knows that acknowledged entries were lost

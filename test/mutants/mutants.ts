@@ -252,7 +252,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   one(
     'M48',
-    'src/keyspace/state-machine.ts',
+    'src/keyspace/state-facts.ts',
     'if (next === null || next > nowMs) return false;',
     'if (next === null || next > 0) return false;',
   ),

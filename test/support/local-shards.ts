@@ -24,7 +24,8 @@ export async function observeShards(cluster: LocalCluster): Promise<readonly Loc
 /** Spreads the slots over the first `count` shards. The others keep running without slots. */
 export async function useShards(cluster: LocalCluster, count: number, timeoutMs = 60_000): Promise<void> {
   let plan: ShardPlan | null = null;
-  for (const endMs = Date.now() + timeoutMs; Date.now() < endMs; await sleep(50)) {
+  for (const endMs = Date.now() + timeoutMs; Date.now() < endMs;) {
+    await sleep(50);
     const shards = await observeShards(cluster);
     plan = planShards(shards, { shards: count, movesMax: 1 });
     const isMoving = shards.some(({ report }) => report?.outgoing);

@@ -88,14 +88,14 @@ const list: Handler = (context, words) => {
 export const listAllClients: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
   if (words.length !== 2 || words[1]?.toString('latin1', 0, 8).toLowerCase() !== 'list') return null;
   return (own, done) => {
-    if (own.type !== 'verbatim') return done(own);
-    const idOf = (line: string): string => line.slice(0, line.indexOf(' fd='));
-    const known = new Set(own.text.split('\n').map(idOf));
+    const text = own.type === 'verbatim' ? own.text : '';
+    const identityOf = (line: string): string => line.slice(0, line.indexOf(' fd='));
+    const known = new Set(text.split('\n').map(identityOf));
     const isCalled = service.callChannels({ type: 'clients' }, ({ names }) => {
-      const others = names.flatMap((lines) => lines.toString().split('\n')).filter((line) => !known.has(idOf(line)));
-      done({ type: 'verbatim', text: own.text + others.map((line) => `${line}\n`).join('') });
+      const others = names.flatMap((lines) => lines.toString().split('\n')).filter((line) => !known.has(identityOf(line)));
+      done({ type: 'verbatim', text: text + others.map((line) => `${line}\n`).join('') });
     });
-    return isCalled ? undefined : done(own);
+    if (!isCalled) done(own);
   };
 };
 

@@ -9,6 +9,7 @@ import { NotifiedEvents } from '../../keyspace/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { BULK_BYTES_MAX } from '../../wire/resp/parser.ts';
+import type { Outcome } from './command-service.ts';
 import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, parseInteger, wrongArity } from './local-command.ts';
 import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
 import { outcomeReply } from './outcome-reply.ts';
@@ -103,12 +104,13 @@ export const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { 
   const flags = given[at + 1];
   if (given[1]?.toLowerCase() !== 'set' || at < 0 || flags === undefined) return null;
   return (own, done) => {
-    if (own !== OK) return done(own);
-    return service.write({ type: 'notify-events', flags }, (outcome) => {
-      // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
+    // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
+    const awaitApplied = (outcome: Outcome): void => {
       if (outcome.type === 'replied') service.lastTouches([], () => done(outcome.reply));
       else done(outcomeReply(outcome));
-    });
+    };
+    if (own === OK) service.write({ type: 'notify-events', flags }, awaitApplied);
+    else done(own);
   };
 };
 

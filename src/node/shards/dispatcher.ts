@@ -78,10 +78,9 @@ export class Dispatcher {
     const shards = this.#target.shards();
     const routes = shards?.routes ?? null;
     this.#ending = null;
-    if (this.#held.length > 0 || (this.#open > 0 && routes !== this.#routes)) return this.#hold(call);
-    this.#routes = routes;
-    if (!this.#start(call, shards)) this.#hold(call);
-    return undefined;
+    const keepsOrder = this.#held.length === 0 && (this.#open === 0 || routes === this.#routes);
+    if (keepsOrder) this.#routes = routes;
+    if (!keepsOrder || !this.#start(call, shards)) this.#hold(call);
   }
 
   stopWaiting(reply: 'timeout' | 'error'): void {

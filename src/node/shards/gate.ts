@@ -5,9 +5,10 @@
 import type { Command } from '../../keyspace/command.ts';
 import { isNotServed, NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import { arrayReply, bulkReply, integerReply, OK } from '../../shared/reply.ts';
+import type { Reply } from '../../shared/reply.ts';
 import { ALL_SLOTS } from '../../shared/slots.ts';
 import { encodeResults } from '../channels/channel-call.ts';
-import type { ShardService } from '../clients/command-service.ts';
+import type { Outcome, ShardService } from '../clients/command-service.ts';
 import { NOT_OPEN } from '../clients/outcome-reply.ts';
 import { DEFERRED, slotOfRequest } from './requests.ts';
 import type { ShardCallback, ShardRequest, Stream } from './requests.ts';
@@ -66,26 +67,29 @@ export class Gate implements Stream {
     const service = this.#service;
     switch (request.type) {
       case 'read':
-        return service.read(request.command, done, request.replyBytesMax);
+        service.read(request.command, done, request.replyBytesMax);
+        break;
       case 'last-touches':
-        return service.lastTouches(request.keys, done);
+        service.lastTouches(request.keys, done);
+        break;
       case 'covering':
-        return this.#cover(request.command, done);
+        this.#cover(request.command, done);
+        break;
       case 'replicas':
-        this.#cancelWait = service.waitForReplicas(request.count, request.timeoutMs, (held) =>
-          done({ type: 'replied', reply: integerReply(held) }),
-        );
-        return undefined;
+        this.#cancelWait = service.waitForReplicas(request.count, request.timeoutMs, (held) => done(replied(integerReply(held))));
+        break;
       case 'channels':
-        if (service.callChannels(request.call, (result) => done({ type: 'replied', reply: bulkReply(encodeResults([result])) })))
-          return undefined;
-        return void this.#target.clock.schedule(0, () => done({ type: 'replied', reply: NOT_OPEN }));
+        if (!service.callChannels(request.call, (result) => done(replied(bulkReply(encodeResults([result]))))))
+          this.#target.clock.schedule(0, () => done(replied(NOT_OPEN)));
+        break;
       case 'describe':
-        return void this.#target.clock.schedule(0, () => done({ type: 'replied', reply: OK }));
+        this.#target.clock.schedule(0, () => done(replied(OK)));
+        break;
       case 'shard':
-        return this.#target.shards()?.commit(request, done);
+        this.#target.shards()?.commit(request, done);
+        break;
       default:
-        return service.write(request, done);
+        service.write(request, done);
     }
   }
 
@@ -96,13 +100,18 @@ export class Gate implements Stream {
     const finish: ShardCallback = (outcome) => {
       if (outcome.type !== 'replied') done(outcome);
       else if (served() !== before) done(DEFERRED);
-      else done({ type: 'replied', reply: arrayReply([bulkReply(JSON.stringify(before ?? [ALL_SLOTS])), outcome.reply]) });
+      else done(replied(arrayReply([bulkReply(JSON.stringify(before ?? [ALL_SLOTS])), outcome.reply])));
     };
-    if (command.action.type !== 'write') return this.#service.read(command, finish);
-    return this.#service.write(command, (outcome) => {
+    const awaitApplied: ShardCallback = (outcome) => {
       if (outcome.type === 'replied')
         this.#service.lastTouches([], ({ type }) => finish(type === 'replied' ? outcome : DEFERRED));
       else done(outcome);
-    });
+    };
+    if (command.action.type === 'write') this.#service.write(command, awaitApplied);
+    else this.#service.read(command, finish);
   }
+}
+
+function replied(reply: Reply): Outcome {
+  return { type: 'replied', reply };
 }

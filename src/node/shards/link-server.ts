@@ -53,14 +53,18 @@ export class LinkServer implements ShardLinkEvents {
     const message = decodeMessage(Buffer.from(bytes));
     switch (message.type) {
       case 'ping':
-        return this.#send(message);
+        this.#send(message);
+        break;
       case 'request':
-        return this.#onRequest(message);
+        this.#onRequest(message);
+        break;
       case 'stop-waiting':
-        return this.#gates.get(message.stream)?.stopWaiting(message.reply);
+        this.#gates.get(message.stream)?.stopWaiting(message.reply);
+        break;
       case 'close':
         this.#gates.get(message.stream)?.close();
-        return void this.#gates.delete(message.stream);
+        this.#gates.delete(message.stream);
+        break;
       default:
         throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
     }

@@ -165,24 +165,30 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   writer.uint8(REQUESTS.indexOf(request.type));
   switch (request.type) {
     case 'read':
-      return writeOperation(writer.uint53(Math.floor(request.replyBytesMax?.() ?? REPLY_BYTES_MAX)), request.command);
+      writeOperation(writer.uint53(Math.floor(request.replyBytesMax?.() ?? REPLY_BYTES_MAX)), request.command);
+      break;
     case 'read-after-write':
     case 'covering':
-      return writeOperation(writer, request.command);
+      writeOperation(writer, request.command);
+      break;
     case 'last-touches':
-      return writeOperation(writer, {
+      writeOperation(writer, {
         type: 'transaction',
         watches: request.keys.map((key) => ({ key, modRevision: 0 })),
         commands: [],
       });
+      break;
     case 'replicas':
-      return void writer.float64(request.count).float64(request.timeoutMs);
+      writer.float64(request.count).float64(request.timeoutMs);
+      break;
     case 'channels':
-      return void writer.bytes(encodeCalls([request.call]));
+      writer.bytes(encodeCalls([request.call]));
+      break;
     case 'describe':
-      return undefined;
+      break;
     default:
-      return writeOperation(writer, request);
+      writeOperation(writer, request);
+      break;
   }
 }
 

@@ -172,7 +172,9 @@ export class RoutedCalls implements CommandService, DispatchRules {
 
   #ask(request: ShardRequest, numbers: readonly number[], done: (outcomes: readonly Outcome[]) => void): void {
     const outcomes: Outcome[] = [];
-    const add = (outcome: Outcome): void => void (outcomes.push(outcome) === numbers.length && done(outcomes));
+    const add = (outcome: Outcome): void => {
+      if (outcomes.push(outcome) === numbers.length) done(outcomes);
+    };
     for (const shard of numbers) this.#dispatcher.send(request, add, shard);
   }
 

@@ -170,10 +170,10 @@ export class ShardPart implements ReplicaComponent {
   commit(operation: ShardOperation, done: OutcomeCallback): void {
     const { commands, replica } = this.#parts;
     commands.proposeOperation(operation, (outcome) => {
-      if (outcome.type !== 'replied') return done(outcome);
       const run = (isCommitted: boolean): void =>
         done(isCommitted ? outcome : { type: 'unknown', message: 'this member is stopping' });
-      return void this.#pending.push({ index: replica.appliedIndex, run });
+      if (outcome.type === 'replied') this.#pending.push({ index: replica.appliedIndex, run });
+      else done(outcome);
     });
   }
 

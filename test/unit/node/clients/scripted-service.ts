@@ -99,6 +99,7 @@ export class ScriptedService implements CommandService {
   }
 
   callChannels(call: ChannelCall): boolean {
+    if (call.type === 'clients') return false;
     this.submitted.push(call.type);
     return true;
   }

@@ -35,10 +35,8 @@ class TestPeer implements PeerHandler {
   readonly self: PeerIdentity;
   network: MemberNetwork | null = null;
 
-  readonly shardMessages: string[] = [];
-  readonly onShardLink: PeerHandler['onShardLink'] = (link) => {
-    link.send(Buffer.from('welcome'));
-    return { onMessage: (message) => this.shardMessages.push(message.toString()), onClosed: () => undefined };
+  readonly onShardLink = (): never => {
+    throw new Error('these tests have one shard');
   };
 
   constructor(digit: string, overrides: Partial<PeerIdentity> = {}) {
