@@ -74,7 +74,7 @@ export class NodeService implements RequestTarget, ShardTarget {
     if (!serving) {
       const message = this.unavailableReason();
       this.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message }));
-    } else if (request.type === 'read' && mayWait(request.command)) return serving.waitingReads.begin(request.command, done);
+    } else if (request.type === 'read' && mayWait(request.command)) return serving.waitingReads.begin(request, done);
     else if (request.type === 'read' || request.type === 'last-touches') serving.reads.read(request, done);
     else if (request.type === 'command' && mayWait(request)) return serving.blocked.begin(request, done);
     else serving.commands.write(request, done);

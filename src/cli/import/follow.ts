@@ -146,6 +146,7 @@ class Follower {
         reason: `${name} took it from database ${this.#database}, which is not imported`,
       });
     }
+    if (!isSelected && name === 'FUNCTION') return this.#refuse(null, 'FUNCTION ran in a database that is not imported');
     if (!isSelected) return null;
     if (keys === null) return words;
     const used = await keys.keysOf(words);

@@ -1,5 +1,6 @@
 /** WAIT, and commands that wait for an element, such as BLPOP. A connection has at most one of them at a time. */
 import type { Command } from '../../keyspace/command.ts';
+import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
 import { errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { ClientState } from './client-state.ts';
@@ -46,7 +47,7 @@ export class SessionWaits {
   /** The client has closed its sending side, or the member is stopping. */
   finishInput(): void {
     this.#isLast = true;
-    if (this.#client.isBlocked) this.#hurry();
+    if (this.#client.isBlocked || this.#client.blockedCommand) this.#hurry();
   }
 
   /** The connection is closed. */
@@ -106,7 +107,7 @@ export class SessionWaits {
 
   block(command: Command, done: OutcomeCallback): void {
     const [client, service] = [this.#client, this.#service];
-    client.isBlocked = true;
+    client.isBlocked = command.action.type === 'write';
     client.blockedCommand = command;
     client.unblock = (reply) => service.stopWaiting(reply);
     // A client that closed its sending side may be gone, and must not get an element.
@@ -117,8 +118,13 @@ export class SessionWaits {
       client.unblock = null;
       done(outcome);
     };
+    // XREAD counts as blocked only once it has run. Whoever sees that can rely on its `$` being earlier than their next entry.
+    const beforeRun = (): number => {
+      client.isBlocked = client.blockedCommand === command;
+      return REPLY_BYTES_MAX;
+    };
     if (command.action.type === 'write') service.write(command, finish);
-    else service.read(command, finish);
+    else service.read(command, finish, beforeRun);
     if (this.#isLast) this.#hurry();
   }
 }

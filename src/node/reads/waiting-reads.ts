@@ -16,7 +16,7 @@ import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
-import type { ReadHandler } from './read-part.ts';
+import type { ReadCall, ReadHandler } from './read-part.ts';
 
 interface WaitingRead {
   isWaiting: boolean;
@@ -48,10 +48,10 @@ export class WaitingReads implements ReplicaComponent {
     this.#clock = clock;
   }
 
-  begin(command: Command, done: OutcomeCallback): StopWaiting {
+  begin({ command, replyBytesMax }: ReadCall & { readonly type: 'read' }, done: OutcomeCallback): StopWaiting {
     const read: WaitingRead = { command, done, isWaiting: false, ending: null, cancelTimeout: () => undefined };
     this.#open.add(read);
-    this.#reads.read({ type: 'read', command }, (outcome) => {
+    this.#reads.read({ type: 'read', command, replyBytesMax }, (outcome) => {
       if (!this.#open.has(read)) return;
       if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read);
       else this.#finish(read, outcome);

@@ -127,10 +127,10 @@ test('--database writes to no other database, and reports what other databases c
   const finish = await startImport([source.address, '--to', target.address, '--database', '1'], { target, key: 'staying' });
   await runAll(source, 'MOVE leaving 5', 'COPY staying copy DB 5', 'COPY staying twin');
   await runAll(source, 'SELECT 2', 'MSET arriving 1 passing 1', 'COPY arriving copied DB 1', 'MOVE arriving 1', 'MOVE passing 3');
-  await runAll(source, 'SWAPDB 2 3', 'FLUSHDB', 'SWAPDB 1 2', 'FLUSHALL');
+  await runAll(source, 'FUNCTION FLUSH', 'SWAPDB 2 3', 'FLUSHDB', 'SWAPDB 1 2', 'FLUSHALL');
   const { code, out } = await finish();
   expect([code, out]).toEqual([1, expect.stringContaining('different: 4')]);
-  expect(out).toMatch(/"copied" in database 1: COPY.*"arriving" in database 1: MOVE.*SWAPDB.*FLUSHALL/s);
+  expect(out).toMatch(/"copied" in database 1: COPY.*"arriving" in database 1: MOVE.*FUNCTION.*SWAPDB.*FLUSHALL/s);
   expect([await target.run('EXISTS staying twin'), await target.run('DBSIZE')]).toEqual(['2', '2']);
   await target.run('SELECT 5');
   expect(await target.run('DBSIZE')).toBe('0');
