@@ -27,6 +27,8 @@ export async function restore(archive: Archive, target: RestoreTarget): Promise<
     await applyLog(replay, target.timeMs ?? Infinity);
     replay.throughMs = target.timeMs ?? replay.throughMs;
   }
+  if (replay.state.shard?.isSharded)
+    throw new Error('the cluster had several shards at that time, and the archive has only the first');
   // The clients of blocked commands are gone. A restored BLPOP would take the next element, and nobody would receive it.
   const operations = [...replay.state.waitingMembers].map((member) => ({
     type: 'forget-waiters' as const,

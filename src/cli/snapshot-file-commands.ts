@@ -81,6 +81,12 @@ export async function readSnapshotFile(path: string): Promise<ReadSnapshot> {
 }
 
 async function restore(snapshot: ReadSnapshot, folder: string, name: string, clusterId: ClusterId | null): Promise<Restored> {
+  const { shard } = snapshot.state;
+  if (shard?.isSharded) {
+    throw new Error(
+      `the snapshot is of shard ${shard.number} of several, and can't become a cluster; load its keys with \`kubectl quorate restore\``,
+    );
+  }
   const disk = openNodeDisk(folder);
   const refusal = await checkEmpty(disk);
   if (refusal !== null) throw new Error(`${folder}: ${refusal}`);

@@ -353,6 +353,9 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   /** As in Redis, watched keys that don't exist don't count as changed. If there are too many keys for tombstones, all keys do. */
   removeAll(number: number): void {
     const { records, tombstones, dataBytes } = this.databaseAt(number);
+    // The keys that another shard has sent so far are deleted, too, so it has to start over.
+    if (this.shard?.incoming && this.databaseAt(number).keysIn(this.shard.incoming.slots) > 0)
+      this.shard = this.shard.with({ incoming: null });
     if (records.size > FLUSH_TOMBSTONES_MAX) tombstones.raiseFloor(this.#revision);
     else for (const { page, at } of records.recordsFrom(0)) tombstones.add(page.sortKeyAt(at), this.#revision);
     const emptied = new Database(number);
@@ -360,8 +363,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.#databases[number] = emptied;
     this.#dataBytes -= dataBytes;
     this.#hash.add(FLUSHED + 8 * number);
-    // The keys that another shard has sent so far are gone, too, so it has to start over.
-    if (this.shard?.incoming) this.shard = this.shard.with({ incoming: null });
     for (const key of this.#waiters.keysIn(number)) this.#waiters.keyChanged(key, null);
   }
 

@@ -125,6 +125,8 @@ export class StateFacts {
   /** All keys with their values, except those that had expired by the last entry. */
   *contents(): Generator<KeyContent, void, undefined> {
     const copy = this.#keyspace.clone();
+    // Sealed slots still count, because the other shard may not have them yet.
+    copy.shard = copy.shard?.with({ outgoing: null }) ?? null;
     for (const { number } of copy.databases) {
       for (const { key, value, deadlineMs } of copy.entriesFrom(number, 0, new ScanBudget()))
         yield { database: number, key, value, deadlineMs };

@@ -20,6 +20,7 @@ import type { ShardTarget } from './shards/target.ts';
 import type { StorageNode } from './storage-node.ts';
 
 export class NodeService implements RequestTarget, ShardTarget {
+  readonly shard: number;
   readonly clock: Clock;
   readonly admission: Admission;
   readonly writeGaps: WriteGaps;
@@ -28,6 +29,7 @@ export class NodeService implements RequestTarget, ShardTarget {
   readonly #holding: HeldCallsTimer;
 
   constructor(node: StorageNode, processId: number) {
+    this.shard = node.config.shard;
     this.clock = node.ports.clock;
     this.writeGaps = node.writeGaps;
     this.admission = node.admission;

@@ -254,7 +254,8 @@ export class TargetWriter {
     if (others.length < commands.length) return { type: 'rejected', others };
     const [first] = replies.flatMap((reply) => (reply.type === 'error' ? [reply.message] : []));
     const hint = first?.startsWith('NOPERM') ? `; to record its progress, the import needs the rules ${MARKER_RULES}` : '';
-    throw this.#failure((first ?? result.message) + hint);
+    const shards = first?.startsWith('CROSSSLOT') ? '; import into a cluster with one shard, and add shards afterwards' : '';
+    throw this.#failure((first ?? result.message) + hint + shards);
   }
 
   #rejected(words: Words, key: Buffer | null, message: string): void {

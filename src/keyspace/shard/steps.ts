@@ -38,7 +38,8 @@ const KEYS_PER_SWEEP = 2000;
 const ATTEMPT_IDLE_MS = 5000;
 
 const INTERRUPTED = errorReply('the target has discarded this attempt');
-export const SWEEPING = errorReply('the target is still deleting the keys of an earlier attempt');
+export const TARGET_FULL = 'the target has no room for the keys';
+const SWEEPING = errorReply('the target is still deleting the keys of an earlier attempt');
 
 /** Replies with OK, with claims, or with an error if the step had no effect. */
 export function applyShardStep(keyspace: Keyspace, step: ShardStep, payload: Buffer): Reply {
@@ -133,7 +134,7 @@ function begin(keyspace: Keyspace, shard: ShardState, { source, slots, epoch, to
 function addChunk(keyspace: Keyspace, shard: ShardState, incoming: Incoming, payload: Buffer): Reply {
   // If the chunk fails, the attempt is over.
   keyspace.shard = shard.with({ incoming: null });
-  if (!keyspace.hasRoom(payload.length)) return errorReply('the memory of the target is full');
+  if (!keyspace.hasRoom(payload.length)) return errorReply(TARGET_FULL);
   try {
     applyChanges(keyspace, payload, incoming.slots, shard.owned.length === 0);
   } catch (error) {

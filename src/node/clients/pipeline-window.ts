@@ -19,7 +19,7 @@ export type Phase = 'read' | 'write' | 'message' | 'alone';
  * a long time, and other clients are then served before the next one.
  */
 export function phaseOf(command: Command): Phase {
-  if (command.keys.length === 0 && concernsAllShards(command)) return 'alone';
+  if (concernsAllShards(command)) return 'alone';
   return command.action.type === 'write' ? 'write' : 'read';
 }
 

@@ -1,17 +1,18 @@
 /**
- * Commands of plain clients that concern every shard. They are not atomic: each shard runs them at its own time. But those that cover keys
- * reach each slot exactly once, even while slots move.
+ * Commands of plain clients that concern every shard. They are not atomic: each shard runs them at its own time. But even while slots
+ * move, a read covers each slot exactly once, and a flush at least once.
  */
 import { optionAt, textOf } from '../../keyspace/arguments.ts';
-import type { Command } from '../../keyspace/command.ts';
+import { Command } from '../../keyspace/command.ts';
+import { commandTable } from '../../keyspace/command-table.ts';
 import { parseCursor } from '../../keyspace/commands/scan-options.ts';
 import { positionOfSlot, slotAt, slotOf } from '../../keyspace/key.ts';
 import { coversAllKeys } from '../../keyspace/shard/refusals.ts';
 import { assert, present } from '../../shared/assert.ts';
 import { asBuffer } from '../../shared/bytes.ts';
-import { arrayReply, bulkReply, integerReply, NULL } from '../../shared/reply.ts';
+import { arrayReply, bulkReply, integerReply, NULL, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { countSlots, otherSlots, rangeAround, SLOTS } from '../../shared/slots.ts';
+import { ALL_SLOTS, countSlots, otherSlots, rangeAround, SLOTS, slotsWithout } from '../../shared/slots.ts';
 import type { SlotRange } from '../../shared/slots.ts';
 import type { Outcome, Write } from '../clients/command-service.ts';
 import { HOLD_CHECK_MS } from '../limits.ts';
@@ -24,6 +25,7 @@ import type { ShardTarget } from './target.ts';
 /** Whether the operation has to run on every shard. */
 export function concernsAllShards(operation: Write): boolean {
   if (operation.type !== 'command') return operation.type === 'notify-events';
+  if (operation.keys.length > 0) return false;
   const { name } = operation.definition;
   if (name !== 'script' && name !== 'function') return coversAllKeys(operation);
   return operation.action.type === 'write' || optionAt(operation.arguments, 1) === 'EXISTS';
@@ -34,50 +36,91 @@ interface Covered {
   readonly reply: Reply;
 }
 
+const NO_OWNER: Outcome = { type: 'refused', code: 'LOADING', message: 'some slots have no owner at the moment' };
+/** A cheap read, to find out which slots a shard serves. */
+const PROBE = Command.arrived(present(commandTable.get('randomkey'), 'a command'), [Buffer.from('randomkey')]);
+
+/** Runs one command. */
 export class AllShards {
   readonly #target: ShardTarget;
   readonly #dispatcher: Dispatcher;
+  readonly #deadlineMs: number;
 
   constructor(target: ShardTarget, dispatcher: Dispatcher) {
     this.#target = target;
     this.#dispatcher = dispatcher;
+    this.#deadlineMs = target.clock.monotonicMs() + MOVING_HOLD_MS;
   }
 
-  async run(operation: Write, shards: ShardPart): Promise<Outcome> {
+  /** @param done a shard on which a command for scripts or settings has already run */
+  async run(operation: Write, shards: ShardPart, done: number | null = null): Promise<Outcome> {
     const isWrite = operation.type !== 'command' || operation.action.type === 'write';
-    if (operation.type === 'command' && coversAllKeys(operation)) return this.#cover(operation, shards, isWrite);
+    if (operation.type === 'command' && coversAllKeys(operation))
+      return isWrite ? this.#flush(operation, shards) : this.#read(operation, shards);
     const request: ShardRequest = operation.type === 'command' && !isWrite ? { type: 'read', command: operation } : operation;
-    const replies = await this.#ask(request, shards.numbers, isWrite);
+    const replies = await this.#ask(
+      request,
+      shards.numbers.filter((shard) => shard !== done),
+      isWrite,
+    );
     if ('type' in replies) return replies;
     // A script exists if every shard has it.
     const merge = (left: Reply, right: Reply): Reply =>
       arrayReply(itemsOf(left).map((item, at) => (countOf(item) === 0 ? item : (itemsOf(right)[at] ?? item))));
-    return { type: 'replied', reply: errorIn(replies) ?? replies.reduce(isWrite ? (first) => first : merge) };
+    return {
+      type: 'replied',
+      reply: errorIn(replies) ?? (isWrite || replies.length === 0 ? (replies[0] ?? OK) : replies.reduce(merge)),
+    };
   }
 
   /** Repeats the command until the slots that the shards have covered fit together. */
-  async #cover(command: Command, shards: ShardPart, isWrite: boolean): Promise<Outcome> {
-    const { clock } = this.#target;
-    const deadlineMs = clock.monotonicMs() + MOVING_HOLD_MS;
+  async #read(command: Command, shards: ShardPart): Promise<Outcome> {
     const cursor = command.definition.name === 'scan' ? parseCursor(present(command.arguments[1], 'SCAN has a cursor')) : null;
     const first = Math.min(slotAt(cursor ?? 0), SLOTS - 1);
-    for (let hasRun = false; clock.monotonicMs() < deadlineMs; hasRun = true) {
+    do {
       const replies = await this.#ask(
         { type: 'covering', command },
         cursor === null ? shards.owners : [shards.ownerOf(first)],
-        isWrite,
+        false,
       );
-      if ('type' in replies) return isWrite && hasRun ? partly(replies) : replies;
-      const parts = replies.map(coveredOf);
-      const slots = parts.flatMap((part) => part.slots);
+      if ('type' in replies) return replies;
+      const slots = slotsIn(replies);
       const range = cursor === null ? null : rangeAround(slots, first);
       const isComplete = range !== null || (countSlots(slots) === SLOTS && otherSlots(slots).length === 0);
-      const own = parts.map(({ reply }) => reply);
+      const own = replies.map((reply) => coveredOf(reply).reply);
       if (isComplete) return { type: 'replied', reply: errorIn(own) ?? merged(command, own, range, shards) };
-      await new Promise<void>((resolve) => clock.schedule(HOLD_CHECK_MS, resolve));
+    } while (await this.#pause());
+    return NO_OWNER;
+  }
+
+  /** A shard flushes again only if it serves slots that were moving the first time. */
+  async #flush(command: Command, shards: ShardPart): Promise<Outcome> {
+    let missing: readonly SlotRange[] = [ALL_SLOTS];
+    for (let hasRun = false; missing.length > 0; hasRun = true) {
+      const owners = hasRun ? await this.#awaitOwners(missing, shards) : shards.owners;
+      const replies = 'type' in owners ? owners : await this.#ask({ type: 'covering', command }, owners, true);
+      if ('type' in replies) return hasRun ? partly(replies) : replies;
+      missing = slotsWithout(missing, slotsIn(replies));
     }
-    const refusal = { type: 'refused', code: 'LOADING', message: 'some slots have no owner at the moment' } as const;
-    return isWrite ? partly(refusal) : refusal;
+    return { type: 'replied', reply: OK };
+  }
+
+  /** The shards that serve these slots, once all of them are served. */
+  async #awaitOwners(slots: readonly SlotRange[], shards: ShardPart): Promise<readonly number[] | Outcome> {
+    while (await this.#pause()) {
+      const owners = [...new Set(slots.flatMap((range) => shards.map.claimsIn(range)).map(({ shard }) => shard))];
+      const replies = await this.#ask({ type: 'covering', command: PROBE }, owners, false);
+      if ('type' in replies) return replies;
+      if (slotsWithout(slots, slotsIn(replies)).length === 0) return owners;
+    }
+    return NO_OWNER;
+  }
+
+  /** False if it is too late for another attempt. */
+  async #pause(): Promise<boolean> {
+    const { clock } = this.#target;
+    await new Promise<void>((resolve) => clock.schedule(HOLD_CHECK_MS, resolve));
+    return clock.monotonicMs() < this.#deadlineMs;
   }
 
   /** The replies, or the outcome for the client if one is missing. */
@@ -95,6 +138,10 @@ function partly(failure: Outcome): Outcome {
   return failure.type === 'refused'
     ? { type: 'unknown', message: `not all shards ran the command: ${failure.message}` }
     : failure;
+}
+
+function slotsIn(replies: readonly Reply[]): readonly SlotRange[] {
+  return replies.flatMap((reply) => coveredOf(reply).slots);
 }
 
 function coveredOf(covering: Reply): Covered {

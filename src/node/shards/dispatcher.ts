@@ -99,6 +99,8 @@ export class Dispatcher {
   /** False if the request has to wait. */
   #start(call: Call, shards: ShardPart | null): boolean {
     const { request } = call;
+    // Until it has a directory, the state of a further shard would accept any key.
+    if (!shards && this.#target.shard > 0) return false;
     if (!shards?.isSharded) return this.#sendOn(call, shards?.number ?? 0, this.#gate);
     const slot = slotOfRequest(request);
     if (slot === SEVERAL_SLOTS) return this.#answer(call, CROSS_SLOT);
@@ -188,7 +190,9 @@ export class Dispatcher {
     this.#held = this.#held.filter((call) => {
       const slot = slotOfRequest(call.request);
       const isOvertaken = slot !== NO_SLOT && (this.#newestDone.get(slot) ?? 0) > call.number;
-      const problem = isOvertaken ? 'a later command of this connection was executed first' : problemOf(call, shards, nowMs);
+      const problem = isOvertaken
+        ? 'a later command of this connection was executed first'
+        : problemOf(call, this.#target, nowMs);
       if (problem !== null) failed.push([call, problem]);
       return problem === null && !(maySend && this.#start(call, shards));
     });
@@ -200,11 +204,11 @@ export class Dispatcher {
   #count(call: Call): void {
     if (call.bytes > 0) return;
     call.bytes = requestBytes(call.request);
-    this.#target.admission.enter(call.bytes);
+    this.#target.admission.enterRouted(call.bytes);
   }
 
   #uncount(call: Call): void {
-    if (call.bytes > 0) this.#target.admission.leave(call.bytes);
+    if (call.bytes > 0) this.#target.admission.leaveRouted(call.bytes);
     call.bytes = 0;
   }
 
@@ -221,7 +225,8 @@ export class Dispatcher {
 }
 
 /** Why a held request is rejected now; null if it may wait longer. */
-function problemOf({ request, shard, heldAtMs, isDeferred }: Call, shards: ShardPart | null, nowMs: number): string | null {
+function problemOf({ request, shard, heldAtMs, isDeferred }: Call, target: ShardTarget, nowMs: number): string | null {
+  const shards = target.shards();
   const heldMs = nowMs - (heldAtMs ?? nowMs);
   const slot = slotOfRequest(request);
   const owner = shard ?? (slot === SEVERAL_SLOTS ? undefined : shards?.ownerOf(slot));
@@ -229,11 +234,13 @@ function problemOf({ request, shard, heldAtMs, isDeferred }: Call, shards: Shard
   // Messages may be lost in a failure, so they needn't wait.
   if (isDown && (heldMs >= HOLD_MS || request.type === 'channels')) return `no member of shard ${owner} can be reached`;
   if (heldMs < (isDeferred ? MOVING_HOLD_MS : HOLD_MS)) return null;
-  return `shard ${owner ?? 0} did not accept the command in time`;
+  return shards ? `shard ${owner ?? 0} did not accept the command in time` : target.unavailableReason();
 }
 
 function requestBytes(request: ShardRequest): number {
   if (request.type === 'read' || request.type === 'covering') return operationBytes(request.command);
+  if (request.type === 'channels' && 'message' in request.call)
+    return request.call.channel.length + request.call.message.length + 64;
   const isOperation = request.type === 'command' || request.type === 'transaction' || request.type === 'read-after-write';
   return isOperation ? operationBytes(request) : 64;
 }

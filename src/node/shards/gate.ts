@@ -6,7 +6,8 @@ import type { Command } from '../../keyspace/command.ts';
 import { isNotServed, NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import { arrayReply, bulkReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { ALL_SLOTS } from '../../shared/slots.ts';
+import { ALL_SLOTS, otherSlots, slotsWithout } from '../../shared/slots.ts';
+import type { SlotRange } from '../../shared/slots.ts';
 import { encodeResults } from '../channels/channel-call.ts';
 import type { Outcome, ShardService } from '../clients/command-service.ts';
 import { NOT_OPEN } from '../clients/outcome-reply.ts';
@@ -95,20 +96,19 @@ export class Gate implements Stream {
 
   /** The command covered the slots that this member served both before it began and after it was applied here. */
   #cover(command: Command, done: ShardCallback): void {
-    const served = (): object | undefined => this.#target.shards()?.state?.served;
+    const served = (): readonly SlotRange[] => this.#target.shards()?.state?.served ?? [ALL_SLOTS];
     const before = served();
-    const finish: ShardCallback = (outcome) => {
-      if (outcome.type !== 'replied') done(outcome);
-      else if (served() !== before) done(DEFERRED);
-      else done(replied(arrayReply([bulkReply(JSON.stringify(before ?? [ALL_SLOTS])), outcome.reply])));
-    };
-    const awaitApplied: ShardCallback = (outcome) => {
+    const finish = (outcome: Outcome, slots: readonly SlotRange[]): void =>
+      done(outcome.type === 'replied' ? replied(arrayReply([bulkReply(JSON.stringify(slots)), outcome.reply])) : outcome);
+    const awaitApplied = (outcome: Outcome): void => {
+      const stayed = (): readonly SlotRange[] => slotsWithout(before, otherSlots(served()));
       if (outcome.type === 'replied')
-        this.#service.lastTouches([], ({ type }) => finish(type === 'replied' ? outcome : DEFERRED));
+        this.#service.lastTouches([], ({ type }) => finish(outcome, type === 'replied' ? stayed() : []));
       else done(outcome);
     };
     if (command.action.type === 'write') this.#service.write(command, awaitApplied);
-    else this.#service.read(command, finish);
+    // A read is answered from the state as it is at this moment.
+    else this.#service.read(command, (outcome) => finish(outcome, served()));
   }
 }
 

@@ -2,18 +2,32 @@
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import type { SlotMap } from '../../shared/slots.ts';
 import type { ShardLink, ShardLinkEvents } from '../../wire/peer/shard-link.ts';
+import { outcomeBytes } from '../writes/forwarding.ts';
 import { Gate } from './gate.ts';
 import { SILENCE_MS } from './limits.ts';
 import { decodeMessage, encodeMessage, isBlocking } from './requests.ts';
-import type { Message, ShardOutcome } from './requests.ts';
+import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { ShardTarget } from './target.ts';
+
+/** Reads return no more data while the link has this many unsent bytes, or their pipeline has returned as many. Their member repeats them. */
+const REPLY_BYTES_MAX = 8 * 1024 * 1024;
+
+interface ServedStream {
+  readonly gate: Gate;
+  open: number;
+  isBlocked: boolean;
+  /** Since it last had no open request. */
+  replyBytes: number;
+}
 
 export class LinkServer implements ShardLinkEvents {
   readonly #link: ShardLink;
   readonly #target: ShardTarget;
   readonly #shards: ShardPart;
-  readonly #gates = new Map<number, Gate>();
+  readonly #streams = new Map<number, ServedStream>();
+  /** Open requests that aren't blocked. */
+  #running = 0;
   #heardAtMs: number;
   #told: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
   #toldMap: SlotMap | null = null;
@@ -45,7 +59,7 @@ export class LinkServer implements ShardLinkEvents {
   /** This member is stopping, so blocked commands continue on another one. */
   releaseWaiting(): void {
     this.notify();
-    for (const gate of this.#gates.values()) gate.stopWaiting('timeout');
+    for (const { gate, isBlocked } of this.#streams.values()) if (isBlocked) gate.stopWaiting('timeout');
   }
 
   onMessage(bytes: Buffer): void {
@@ -59,11 +73,11 @@ export class LinkServer implements ShardLinkEvents {
         this.#onRequest(message);
         break;
       case 'stop-waiting':
-        this.#gates.get(message.stream)?.stopWaiting(message.reply);
+        this.#streams.get(message.stream)?.gate.stopWaiting(message.reply);
         break;
       case 'close':
-        this.#gates.get(message.stream)?.close();
-        this.#gates.delete(message.stream);
+        this.#streams.get(message.stream)?.gate.close();
+        this.#streams.delete(message.stream);
         break;
       default:
         throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
@@ -72,23 +86,46 @@ export class LinkServer implements ShardLinkEvents {
 
   onClosed(): void {
     this.isClosed = true;
-    for (const gate of this.#gates.values()) gate.close();
-    this.#gates.clear();
+    for (const { gate } of this.#streams.values()) gate.close();
+    this.#streams.clear();
   }
 
-  #onRequest({ id, stream, round, request }: Message & { readonly type: 'request' }): void {
-    const gate = this.#gates.get(stream) ?? new Gate(this.#target, this.#target.connectLocally());
-    this.#gates.set(stream, gate);
+  #onRequest({ id, stream: number, round, request }: Message & { readonly type: 'request' }): void {
+    const stream = this.#streamOf(number);
+    const { gate } = stream;
+    const mayBlock = isBlocking(request);
+    // The requests wait where they came from, which limits the memory that all shards together can use here. One may always run, because
+    // it may be what the others are waiting for.
+    const isCrowded = this.#target.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
     const answer = (given: ShardOutcome): void => {
-      const isReleased =
-        this.#shards.isStopping && given.type === 'replied' && given.reply.type === 'null-array' && isBlocking(request);
+      const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
       const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : given;
       if (outcome.type === 'deferred' || request.type === 'describe' || request.type === 'covering') this.notify(true);
+      stream.open -= 1;
+      stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
+      if (mayBlock) stream.isBlocked = false;
+      else this.#running -= 1;
       this.#send({ type: 'answer', id, outcome });
     };
-    // The requests wait where they came from, which limits the memory that all shards together can use here.
-    if (this.#shards.isStopping || this.#target.admission.isFull) gate.defer(round, answer);
-    else gate.send(request, round, answer);
+    stream.open += 1;
+    if (mayBlock) stream.isBlocked = true;
+    else this.#running += 1;
+    if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
+    else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
+  }
+
+  #streamOf(number: number): ServedStream {
+    const known = this.#streams.get(number);
+    if (known) return known;
+    const stream = { gate: new Gate(this.#target, this.#target.connectLocally()), open: 0, isBlocked: false, replyBytes: 0 };
+    this.#streams.set(number, stream);
+    return stream;
+  }
+
+  #limited(request: ShardRequest, stream: ServedStream): ShardRequest {
+    if (request.type !== 'read') return request;
+    const isCrowded = (): boolean => Math.max(stream.replyBytes, this.#link.waitingBytes) >= REPLY_BYTES_MAX;
+    return { ...request, replyBytesMax: () => (isCrowded() ? 0 : (request.replyBytesMax?.() ?? 0)) };
   }
 
   #send(message: Message): void {

@@ -5,6 +5,7 @@
 import { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeChunks, CHUNK_BYTES } from '../../keyspace/shard/changes.ts';
 import type { Outgoing } from '../../keyspace/shard/shard-state.ts';
+import { TARGET_FULL } from '../../keyspace/shard/steps.ts';
 import type { ShardStep } from '../../keyspace/shard/steps.ts';
 import { asBuffer, ByteWriter, parseJson } from '../../shared/bytes.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -69,9 +70,12 @@ export class Mover {
     } catch (error) {
       if (!(error instanceof AttemptFailed)) throw error;
       if (error.message !== this.problem)
-        this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots; retrying');
+        this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
       this.problem = error.message;
-      this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
+      // Waiting wouldn't help, and sealed slots would stay unavailable.
+      if (error.message === TARGET_FULL)
+        await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });
+      else this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
     } finally {
       dispatcher.close();
     }
@@ -165,6 +169,7 @@ function failure(message: string): Outcome {
 
 /** @throws AttemptFailed unless the step has succeeded */
 function replyOf(outcome: Outcome): Reply {
+  if (outcome.type === 'refused' && outcome.code === 'OOM') throw new AttemptFailed(TARGET_FULL);
   if (outcome.type !== 'replied') throw new AttemptFailed(outcome.message);
   if (outcome.reply.type === 'error') throw new AttemptFailed(outcome.reply.message);
   return outcome.reply;

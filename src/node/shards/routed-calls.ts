@@ -4,6 +4,7 @@
  */
 import type { Command } from '../../keyspace/command.ts';
 import type { Key } from '../../keyspace/key.ts';
+import { NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { decodeResults, mergeResults } from '../channels/channel-call.ts';
@@ -49,18 +50,17 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
-    const shards = this.#sharded();
-    if (!shards || this.cluster || operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
-    else if (operation.type === 'transaction' && operation.commands.some(concernsAllShards))
+    if (this.cluster || operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
+    else if (operation.type === 'transaction' && this.#sharded() && operation.commands.some(concernsAllShards))
       this.#target.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
-    else if (concernsAllShards(operation)) this.#runOnAll(operation, shards, done);
+    else if (concernsAllShards(operation)) this.#runOnAll(operation, operation, done);
     else this.#dispatcher.send(operation, done);
   }
 
   read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
-    const shards = this.#sharded();
-    if (shards && !this.cluster && concernsAllShards(command)) this.#runOnAll(command, shards, done);
-    else this.#dispatcher.send({ type: 'read', command, replyBytesMax }, done);
+    const request = { type: 'read', command, replyBytesMax } as const;
+    if (!this.cluster && concernsAllShards(command)) this.#runOnAll(command, request, done);
+    else this.#dispatcher.send(request, done);
   }
 
   lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
@@ -166,8 +166,23 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return null;
   }
 
-  #runOnAll(operation: Write, shards: ShardPart, done: OutcomeCallback): void {
-    void new AllShards(this.#target, this.#dispatcher).run(operation, shards).then(done);
+  /** @param request the operation as a request, if there is only one shard */
+  #runOnAll(operation: Write, request: ShardRequest, done: OutcomeCallback): void {
+    const runOn = (shards: ShardPart, except?: number): Promise<Outcome> =>
+      new AllShards(this.#target, this.#dispatcher).run(operation, shards, except);
+    // This member may have been behind, for example after a restart. Once it has applied the command, it knows about all shards before it.
+    const confirm = (outcome: Outcome): void => {
+      const shards = this.#sharded();
+      if (!shards || outcome.type !== 'replied') done(outcome);
+      else void runOn(shards, request.type === 'read' ? undefined : shards.ownerOf(NO_SLOT)).then(done);
+    };
+    const awaitApplied = (outcome: Outcome): void => {
+      if (request.type === 'read' || outcome.type !== 'replied') confirm(outcome);
+      else this.#local.lastTouches([], () => confirm(outcome));
+    };
+    const shards = this.#sharded();
+    if (shards) void runOn(shards).then(done);
+    else this.#dispatcher.send(request, awaitApplied);
   }
 
   #ask(request: ShardRequest, numbers: readonly number[], done: (outcomes: readonly Outcome[]) => void): void {

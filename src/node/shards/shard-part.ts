@@ -69,7 +69,6 @@ export class ShardPart implements ReplicaComponent {
   #pending: Pending[] = [];
   /** The last applied state that was noted. */
   #noted: ShardState | null = null;
-  #snapshots = 0;
   #appliedTerm = 0;
   #isSweeping = false;
   #load: { readonly atMs: number; readonly owned: object; readonly parts: ShardReport['load'] } | null = null;
@@ -171,7 +170,7 @@ export class ShardPart implements ReplicaComponent {
     const { commands, replica } = this.#parts;
     commands.proposeOperation(operation, (outcome) => {
       const run = (isCommitted: boolean): void =>
-        done(isCommitted ? outcome : { type: 'unknown', message: 'this member is stopping' });
+        done(isCommitted ? outcome : { type: 'unknown', message: 'the leader stopped or was replaced' });
       if (outcome.type === 'replied') this.#pending.push({ index: replica.appliedIndex, run });
       else done(outcome);
     });
@@ -204,10 +203,10 @@ export class ShardPart implements ReplicaComponent {
     };
   }
 
-  /** Snapshots contain only committed entries. */
+  /** Snapshots contain only committed entries. The steps that were still pending may not be among them. */
   installed(): void {
+    for (const { run } of this.#pending.splice(0)) run(false);
     this.#noted = this.state;
-    this.#snapshots += 1;
     this.#adopt(this.#noted);
   }
 
@@ -216,8 +215,7 @@ export class ShardPart implements ReplicaComponent {
     const { state } = this;
     if (state === this.#noted) return;
     this.#noted = state;
-    const snapshots = this.#snapshots;
-    this.#pending.push({ index, run: (isCommitted) => isCommitted && snapshots === this.#snapshots && this.#adopt(state) });
+    this.#pending.push({ index, run: (isCommitted) => isCommitted && this.#adopt(state) });
   }
 
   settle({ commitIndex }: CoreStatus): void {

@@ -5,6 +5,8 @@ import type { ShardPart } from './shard-part.ts';
 
 /** What routing needs from the storage node. */
 export interface ShardTarget {
+  /** The number of the member's own shard. */
+  readonly shard: number;
   readonly clock: Clock;
   readonly admission: Admission;
   /** Null while the member has no open data. */
@@ -12,4 +14,5 @@ export interface ShardTarget {
   /** A connection to this member's own shard. */
   connectLocally(): ShardService;
   mayDiscardWrites(): boolean;
+  unavailableReason(): string;
 }

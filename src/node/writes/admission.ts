@@ -8,6 +8,9 @@ export class Admission {
   readonly #bytesMax: number;
   #calls = 0;
   #bytes = 0;
+  /** The part that waits for other shards. */
+  #routedCalls = 0;
+  #routedBytes = 0;
 
   constructor(callsMax: number, bytesMax: number) {
     this.#callsMax = callsMax;
@@ -26,6 +29,23 @@ export class Admission {
 
   get isFull(): boolean {
     return this.#calls >= this.#callsMax || this.#bytes >= this.#bytesMax;
+  }
+
+  /** Without the calls that wait for other shards. Two members that rejected each other because of those would wait forever. */
+  get isFullLocally(): boolean {
+    return this.#calls - this.#routedCalls >= this.#callsMax || this.#bytes - this.#routedBytes >= this.#bytesMax;
+  }
+
+  enterRouted(bytes: number): void {
+    this.enter(bytes);
+    this.#routedCalls += 1;
+    this.#routedBytes += bytes;
+  }
+
+  leaveRouted(bytes: number): void {
+    this.leave(bytes);
+    this.#routedCalls -= 1;
+    this.#routedBytes -= bytes;
   }
 
   enter(bytes: number): void {

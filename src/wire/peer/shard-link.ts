@@ -22,6 +22,8 @@ export interface ShardLink {
   /** Messages arrive in order. Those that are sent before the first one has arrived from the acceptor are lost. */
   send(message: Uint8Array): void;
   destroy(): void;
+  /** Sent bytes that are still buffered in this process. */
+  readonly waitingBytes: number;
 }
 
 /** Never called from within a method of the link. */
@@ -48,6 +50,10 @@ class Connection implements ShardLink, LinkEvents {
   handshake: ((unit: Buffer) => void) | null = null;
   onConnected = (): void => undefined;
   #splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
+
+  get waitingBytes(): number {
+    return this.link?.waitingBytes ?? 0;
+  }
 
   send(message: Uint8Array): void {
     if (this.handshake === null) this.link?.write(lengthPrefixed(message));
