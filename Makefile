@@ -131,6 +131,10 @@ mutants: install ## plant known bugs in the store and check that the tests find 
 sim: install ## simulate whole clusters under faults: SEEDS=20 FIRST=1; also PROTOCOL=MultiPaxos, TRACE=yes, SHRINK=yes, FOCUS=kill,clog, REPORT=FILE
 	PROTOCOL=$(PROTOCOL) SEEDS=$(SEEDS) FIRST=$(FIRST) TRACE=$(TRACE) KEEP=$(KEEP) PLAN=$(PLAN) SHRINK=$(SHRINK) REVERT=$(REVERT) FOCUS=$(FOCUS) REPORT=$(REPORT) node scripts/simulate.mjs
 
+.PHONY: sim-shards
+sim-shards: install ## simulate moving slots, with a fault at every step (8 minutes): ONLY=^random SEEDS=100 FIRST=1; also EVERY=10, TRACE=yes
+	ONLY='$(ONLY)' EVERY='$(EVERY)' SEEDS='$(SEEDS)' FIRST='$(FIRST)' TRACE='$(TRACE)' node scripts/simulate-shards.mjs
+
 .PHONY: sim-pairs
 sim-pairs: install ## simulate every pair of fault types: SEEDS=5 for each pair (writes a report)
 	SEEDS='$(SEEDS)' WORKERS='$(WORKERS)' REPORT=docs/maintainers/reports/simulation-pairs.md node scripts/simulate-pairs.mjs

@@ -4,10 +4,17 @@ import { decodeReply, encodeCommand } from '../support/resp-client.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import type { Endpoint, Network } from './network.ts';
 
+export type ClientPort = 'client' | 'cluster';
+
 interface Pending {
   readonly done: (outcome: CallOutcome) => void;
   readonly cancel: () => void;
 }
+
+export type Connection = Pick<ClientConnection, 'host' | 'opened' | 'isOpen' | 'missedDeadline' | 'send' | 'close'>;
+
+/** Opens a connection of another kind than a `ClientConnection`. */
+export type Connect = (client: Endpoint, host: string, timeoutMs: number) => Connection;
 
 export class ClientConnection {
   readonly host: string;
@@ -23,12 +30,12 @@ export class ClientConnection {
   /** True if the connection was closed because a command got no reply in time. */
   missedDeadline = false;
 
-  constructor(network: Network, client: Endpoint, host: string, timeoutMs: number) {
+  constructor(network: Network, client: Endpoint, host: string, timeoutMs: number, port: ClientPort = 'client') {
     this.host = host;
     this.#network = network;
     this.#timeoutMs = timeoutMs;
     this.opened = new Promise((resolve) => (this.#connected = resolve));
-    this.#link = network.dial(client, host, 'client', {
+    this.#link = network.dial(client, host, port, {
       onConnected: () => this.#connected(true),
       onData: (chunk) => this.#read(Buffer.from(chunk)),
       onClosed: () => this.close('connection closed'),

@@ -4,8 +4,9 @@
  */
 import type { StorageNode } from '../../src/node/storage-node.ts';
 import type { LinkEvents, PeerLink } from '../../src/wire/peer/link.ts';
+import type { ClientPort } from './client-connection.ts';
 import type { NodeProcess } from './machine.ts';
-import type { Network } from './network.ts';
+import type { Endpoint, Network } from './network.ts';
 
 const LIMITS = {
   clientsMax: 1000,
@@ -15,10 +16,16 @@ const LIMITS = {
   requestBytesMax: 16 * 1024 * 1024,
 };
 
+const PORTS: readonly ClientPort[] = ['client', 'cluster'];
+const DRAIN_CHECK_MS = 10;
+
+type Session = InstanceType<NodeProcess['build']['ClientSession']>;
+
 export class ClientListener {
   readonly #process: NodeProcess;
   readonly #node: StorageNode;
   readonly #network: Network;
+  readonly #sessions = new Map<Session, PeerLink>();
 
   constructor(process: NodeProcess, node: StorageNode, network: Network) {
     this.#process = process;
@@ -31,30 +38,43 @@ export class ClientListener {
     const registry = new build.ClientRegistry(clock);
     const service = new build.NodeService(this.#node, 1);
     const shared = { registry, passwords: () => null, limits: LIMITS };
-    this.#network.listen(this.#process, 'client', (link, from) => {
+    const accept = (port: ClientPort, link: PeerLink, from: Endpoint): LinkEvents => {
       const state = registry.open(from.host, this.#process.host, true);
       const session = new build.ClientSession(
         state,
-        { ...shared, service: service.connect() },
+        { ...shared, service: service.connect(port === 'cluster') },
         {
           ready: () => queueMicrotask(() => this.#flush(session, link)),
           unreadBytes: () => link.waitingBytes,
           disconnect: () => link.destroy(),
         },
       );
+      this.#sessions.set(session, link);
       const events: LinkEvents = {
         onConnected: () => undefined,
         onData: (chunk) => session.receive(Buffer.from(chunk)),
         onClosed: () => {
+          this.#sessions.delete(session);
           session.disconnect();
           registry.close(state);
         },
       };
       return events;
-    });
+    };
+    for (const port of PORTS) this.#network.listen(this.#process, port, (link, from) => accept(port, link, from));
   }
 
-  #flush(session: InstanceType<NodeProcess['build']['ClientSession']>, link: PeerLink): void {
+  /** Like `ClientServer.close`: accepts nothing more, and answers what it has received. */
+  async close(graceMs: number): Promise<void> {
+    const { clock } = this.#process;
+    for (const port of PORTS) this.#network.unlisten(this.#process, port);
+    for (const session of this.#sessions.keys()) session.drain();
+    for (let waitedMs = 0; this.#sessions.size > 0 && waitedMs < graceMs; waitedMs += DRAIN_CHECK_MS)
+      await new Promise<void>((resolve) => clock.schedule(DRAIN_CHECK_MS, resolve));
+    for (const link of this.#sessions.values()) link.destroy();
+  }
+
+  #flush(session: Session, link: PeerLink): void {
     const output = session.takeOutput();
     if (session.isOver) {
       link.end(output);

@@ -6,6 +6,7 @@ import type { Random } from '../../src/shared/random.ts';
 import type { RecordedCall } from '../support/history/history.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import { ClientConnection } from './client-connection.ts';
+import type { Connect, Connection } from './client-connection.ts';
 import type { History, OutcomeKind } from './history.ts';
 import type { Endpoint, Network } from './network.ts';
 
@@ -19,11 +20,14 @@ export interface ClientsOptions {
   readonly transactionShare: number;
   readonly deadlineShare: number;
   readonly timeoutMs: number;
+  /** A hash tag such as `{a}` for the keys of transactions. */
+  readonly tag?: string;
 }
 
 export interface ClientsWorld {
   readonly network: Network;
   readonly history: History;
+  readonly connect?: Connect;
   /** The hosts that clients can connect to now. */
   hosts(): readonly string[];
   /** Called for each command that a client sends to a member. The returned function is called with the outcome. */
@@ -46,7 +50,8 @@ export class Client implements Endpoint {
   readonly #options: ClientsOptions;
   readonly #random: Random;
   readonly #nextValue: () => string;
-  #connection: ClientConnection | null = null;
+  readonly #pair: readonly [string, string];
+  #connection: Connection | null = null;
   #isStopped = false;
 
   constructor(world: ClientsWorld, number: number, options: ClientsOptions, random: Random, nextValue: () => string) {
@@ -56,6 +61,7 @@ export class Client implements Endpoint {
     this.#options = options;
     this.#random = random;
     this.#nextValue = nextValue;
+    this.#pair = [PAIR[0] + (options.tag ?? ''), PAIR[1] + (options.tag ?? '')];
   }
 
   deliver(act: () => void): void {
@@ -76,18 +82,20 @@ export class Client implements Endpoint {
     this.#connection?.close('the client is done');
   }
 
-  async #connect(): Promise<ClientConnection | null> {
+  async #connect(): Promise<Connection | null> {
     if (this.#connection?.isOpen === true && this.#random.below(40) > 0) return this.#connection;
     this.#connection?.close('the client switches to another member');
     const hosts = this.#world.hosts();
     const host = hosts[this.#random.below(Math.max(1, hosts.length))];
     if (host === undefined) return null;
-    const connection = new ClientConnection(this.#world.network, this, host, this.#options.timeoutMs);
+    const { timeoutMs } = this.#options;
+    const connection =
+      this.#world.connect?.(this, host, timeoutMs) ?? new ClientConnection(this.#world.network, this, host, timeoutMs);
     this.#connection = connection;
     return (await connection.opened) ? connection : null;
   }
 
-  async #act(connection: ClientConnection): Promise<void> {
+  async #act(connection: Connection): Promise<void> {
     if (this.#random.fraction() < this.#options.transactionShare) {
       await this.#transact(connection);
       return;
@@ -103,7 +111,7 @@ export class Client implements Endpoint {
   }
 
   /** The remaining commands follow while the first ones may still be running. */
-  async #sendInParts(connection: ClientConnection, commands: readonly (readonly string[])[]): Promise<void> {
+  async #sendInParts(connection: Connection, commands: readonly (readonly string[])[]): Promise<void> {
     const first = 1 + this.#random.below(commands.length - 1);
     const sent = this.#send(connection, commands.slice(0, first), 0);
     await this.#world.network.scheduler.sleep(this.#random.fraction() * 10 ** this.#random.below(4));
@@ -111,7 +119,7 @@ export class Client implements Endpoint {
   }
 
   /** Rejected commands can safely be retried (rule S14). They are sent to another member after a while. */
-  async #send(connection: ClientConnection, commands: readonly (readonly string[])[], retries: number): Promise<void> {
+  async #send(connection: Connection, commands: readonly (readonly string[])[], retries: number): Promise<void> {
     const ends = commands.map((words) => this.#begin(connection, { type: 'command', words }).ended);
     const outcomes = await Promise.all(connection.send(commands).map((outcome, at) => outcome.then(ends[at])));
     const refused = commands.filter((_, at) => outcomes[at] === 'refused');
@@ -125,8 +133,8 @@ export class Client implements Endpoint {
   }
 
   /** Reads keys, decides, and writes only if nobody changed them in the meantime. */
-  async #transact(connection: ClientConnection): Promise<void> {
-    const [first, second] = PAIR;
+  async #transact(connection: Connection): Promise<void> {
+    const [first, second] = this.#pair;
     const keys = this.#random.below(2) === 0 ? [first, second] : [this.#random.below(2) === 0 ? first : second];
     const watches: number[] = [];
     if (this.#random.below(3) > 0) {
@@ -145,7 +153,7 @@ export class Client implements Endpoint {
   }
 
   #begin(
-    connection: ClientConnection,
+    connection: Connection,
     call: RecordedCall,
   ): { readonly invoked: number; readonly ended: (outcome: CallOutcome) => OutcomeKind } {
     const open = this.#world.history.invoke(this.#number, call);
@@ -161,7 +169,7 @@ export class Client implements Endpoint {
 
   #drawKey(): string {
     const number = this.#random.below(this.#options.keys + 1);
-    return number === this.#options.keys ? PAIR[this.#random.below(2)]! : `k${number}`;
+    return number === this.#options.keys ? this.#pair[this.#random.below(2)]! : `k${number}`;
   }
 
   #drawCommand(): string[] {

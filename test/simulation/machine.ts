@@ -61,6 +61,7 @@ export class NodeProcess implements Endpoint {
   readonly clock: MachineClock;
   readonly disk: SimulatedDisk;
   node: StorageNode | null = null;
+  clients: ClientListener | null = null;
   /** The state that was last seen from outside. */
   observed: StorageNode['serving'] = null;
   isHaltSeen = false;
@@ -136,6 +137,7 @@ export class NodeProcess implements Endpoint {
 export class Machine {
   readonly name: string;
   readonly world: MachineWorld;
+  readonly shard: number;
   readonly time: LocalTime;
   pace: DiskPace = PACE;
   capacityBytes = CAPACITY_BYTES;
@@ -158,8 +160,9 @@ export class Machine {
   /** The member id that the folder last had. */
   shownId: MemberId | null = null;
 
-  constructor(name: string, world: MachineWorld, build: Build, random: Random) {
+  constructor(name: string, world: MachineWorld, build: Build, random: Random, shard = 0) {
     this.name = name;
+    this.shard = shard;
     this.world = world;
     this.build = build;
     this.#random = random;
@@ -258,14 +261,15 @@ export class Machine {
       openNetwork: (handler) => this.#openNetwork(process, handler),
     };
     const node = new build.StorageNode({
-      config: nodeConfig(this.name, this.world),
+      config: nodeConfig(this, this.world),
       ports,
       dataFolder: opened.value,
       log: this.#log(),
       fatal: (reason) => this.#exit(process, reason),
     });
     process.node = node;
-    new ClientListener(process, node, this.world.network).open();
+    process.clients = new ClientListener(process, node, this.world.network);
+    process.clients.open();
     await node.start();
   }
 
@@ -313,19 +317,20 @@ export class Machine {
   }
 }
 
-function nodeConfig(name: string, { limits, protocol, losesNothing }: MachineWorld): NodeConfig {
+function nodeConfig({ name, shard }: Machine, { limits, protocol, losesNothing }: MachineWorld): NodeConfig {
   return {
     name,
     dataFolder: '/data',
     host: '0.0.0.0',
     clientPort: 6379,
+    clusterPort: 6380,
     peerPort: 7946,
     httpPort: 8080,
     peers: '{name}',
     peerSecretFile: '/secret',
     adminTokenFile: '/token',
     clientPasswordFile: null,
-    shard: 0,
+    shard,
     logLevel: 'info',
     protocol,
     minReplicasToAck: losesNothing === true ? MEMBERS_MAX : 0,

@@ -5,6 +5,7 @@
 import type { Random } from '../../src/shared/random.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import { ClientConnection } from './client-connection.ts';
+import type { Connect, Connection } from './client-connection.ts';
 import type { Endpoint, Network } from './network.ts';
 
 const QUEUES = ['queue:0', 'queue:1'] as const;
@@ -16,6 +17,11 @@ const POP_SCRIPT = "return redis.call('LPOP', KEYS[1])";
 
 export interface QueuesWorld {
   readonly network: Network;
+  readonly connect?: Connect;
+  /** A hash tag such as `{a}` for all lists. */
+  readonly tag?: string;
+  /** Mean time between two actions of a worker. */
+  readonly thinkMs?: number;
   hosts(): readonly string[];
   count(what: string, by?: number): void;
 }
@@ -48,13 +54,13 @@ export class Queues {
   async #work(host: string, pushes: boolean): Promise<void> {
     const random = this.#random.split();
     const endpoint: Endpoint = { host, isAlive: true, deliver: (act) => act() };
-    let connection: ClientConnection | null = null;
+    let connection: Connection | null = null;
     while (!this.#isStopped) {
-      await this.#world.network.scheduler.sleep(random.fraction() * 2 * THINK_MS);
+      await this.#world.network.scheduler.sleep(random.fraction() * 2 * (this.#world.thinkMs ?? THINK_MS));
       if (!connection?.isOpen) {
         const hosts = this.#world.hosts();
         const member = hosts[random.below(Math.max(1, hosts.length))];
-        connection = member === undefined ? null : new ClientConnection(this.#world.network, endpoint, member, TIMEOUT_MS);
+        connection = member === undefined ? null : this.#connect(endpoint, member);
         if (!(await connection?.opened)) continue;
       }
       if (connection) await (pushes ? this.#push(connection, random) : this.#pop(connection, random));
@@ -62,24 +68,35 @@ export class Queues {
     connection?.close('the worker is done');
   }
 
-  async #push(connection: ClientConnection, random: Random): Promise<void> {
+  #connect(worker: Endpoint, member: string): Connection {
+    return (
+      this.#world.connect?.(worker, member, TIMEOUT_MS) ?? new ClientConnection(this.#world.network, worker, member, TIMEOUT_MS)
+    );
+  }
+
+  #tagged(list: string): string {
+    return list + (this.#world.tag ?? '');
+  }
+
+  async #push(connection: Connection, random: Random): Promise<void> {
     this.#pushed += 1;
     const element = String(this.#pushed);
     const queue = QUEUES[random.below(QUEUES.length)] ?? QUEUES[0];
-    const [outcome] = await Promise.all(connection.send([['RPUSH', queue, element]]));
+    const [outcome] = await Promise.all(connection.send([['RPUSH', this.#tagged(queue), element]]));
     if (outcome?.type === 'replied' && outcome.reply.type === 'integer') this.#acknowledged.add(element);
   }
 
-  async #pop(connection: ClientConnection, random: Random): Promise<void> {
+  async #pop(connection: Connection, random: Random): Promise<void> {
     const kind = random.below(5);
     const seconds = String(0.1 + random.below(30) / 10);
     const moves = kind === 0;
+    const [first, second] = [this.#tagged(QUEUES[0]), this.#tagged(QUEUES[1])];
     const command =
       kind === 0
-        ? ['BLMOVE', QUEUES[0], DONE, 'LEFT', 'RIGHT', seconds]
+        ? ['BLMOVE', first, this.#tagged(DONE), 'LEFT', 'RIGHT', seconds]
         : kind === 1
-          ? ['EVAL', POP_SCRIPT, '1', QUEUES[1]]
-          : ['BLPOP', ...QUEUES, seconds];
+          ? ['EVAL', POP_SCRIPT, '1', second]
+          : ['BLPOP', first, second, seconds];
     const [outcome] = await Promise.all(connection.send([command]));
     const element = elementOf(outcome);
     if (element === null) {
@@ -93,7 +110,7 @@ export class Queues {
 
   /** The lists whose content `check` needs. */
   get lists(): readonly string[] {
-    return [...QUEUES, DONE];
+    return [...QUEUES, DONE].map((list) => this.#tagged(list));
   }
 
   /** Returns what is wrong; null if nothing is. @param left the elements that are still in the lists */

@@ -1,0 +1,24 @@
+/** Runs cases from a test. They take less time in a bundle than under Jest. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { CaseReport } from './run.ts';
+
+/** @param only a regular expression for the names of the cases. @throws if it matches none */
+export async function runCases(only: string, { every = 1 } = {}): Promise<readonly CaseReport[]> {
+  const env = { ...process.env, ONLY: only, EVERY: `${every}`, FIRST: '1', SEEDS: '1', TRACE: '', JSON: 'yes' };
+  const { stdout } = await promisify(execFile)(process.execPath, ['scripts/simulate-shards.mjs'], { env, maxBuffer: 2 ** 26 });
+  if (stdout === '') throw new Error(`no case matches ${only}`);
+  return stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as CaseReport);
+}
+
+export function failuresOf(reports: readonly CaseReport[]): readonly string[] {
+  return reports.flatMap(({ failure }) => failure ?? []);
+}
+
+/** Those of the events that happened in none of the runs. */
+export function missingIn(reports: readonly CaseReport[], events: readonly string[]): readonly string[] {
+  return events.filter((event) => reports.every(({ counts }) => !counts[event]));
+}
