@@ -2,6 +2,7 @@
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
+import { countSlots, SLOTS } from '../shared/slots.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import type { RunningMember } from './serving.ts';
 import type { StorageNode } from './storage-node.ts';
@@ -61,6 +62,15 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
     help: 'Size of the data from which writes that add data are rejected.',
     read: ({ commands }) => commands.dataBytesMax,
   },
+  quorate_owned_slots: {
+    help: 'Hash slots that the shard of this member owns.',
+    read: ({ shards }) => (shards.committed ? countSlots(shards.committed.owned) : shards.isSharded ? 0 : SLOTS),
+  },
+  quorate_forwarded_commands_total: {
+    help: 'Commands and transactions of clients that this member forwarded to another shard.',
+    read: ({ shards }) => shards.forwarded,
+  },
+  quorate_redirections_total: { help: 'MOVED replies to cluster clients.', read: ({ shards }) => shards.redirections },
   quorate_feature_level: { help: 'Active feature level.', read: ({ replica }) => replica.state.featureLevel },
   quorate_wal_disk_bytes: { help: 'Size of the log on disk in bytes.', read: (serving) => serving.logDiskBytes },
   quorate_wal_batches: {

@@ -8,10 +8,12 @@ import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import type { NodeStatus } from '../../src/api/node-status.ts';
 import { quantityToInteger } from '../../src/api/quantity.ts';
 import { environmentOfMemory } from '../../src/api/sizing.ts';
+import { METRICS_REUSE_MS } from '../../src/node/http-backend.ts';
 import { assert, present } from '../../src/shared/assert.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { eventually } from './system.ts';
@@ -51,6 +53,8 @@ export interface LocalClusterOptions {
   readonly stopDelayMs?: number;
   /** If false, clients need no password. */
   readonly hasPassword?: boolean;
+  /** The host under which members reach each other, and which they announce to cluster clients. The default is 127.0.0.1. */
+  readonly announcedHost?: string;
   /** Returns the ports through which members reach these peer ports. By default, they connect directly. */
   readonly link?: (peerPorts: readonly number[]) => Promise<readonly number[]>;
 }
@@ -206,6 +210,13 @@ export class LocalCluster {
     }
   }
 
+  /** The value of a Prometheus metric without labels. Waits first, because a member reuses its last rendering for a moment. */
+  async metric(member: LocalMember, name: string): Promise<number> {
+    await sleep(METRICS_REUSE_MS);
+    const lines = (await (await fetch(`http://127.0.0.1:${member.httpPort}/metrics`)).text()).split('\n');
+    return Number(lines.find((line) => line.startsWith(`${name} `))?.slice(name.length));
+  }
+
   async admin(
     member: LocalMember,
     path: string,
@@ -250,7 +261,7 @@ export class LocalCluster {
       httpPort: member.httpPort,
       peers: this.members.map(({ name, clusterPort }, index) => ({
         name,
-        host: '127.0.0.1',
+        host: this.#options.announcedHost ?? '127.0.0.1',
         port: peerPorts[index],
         clusterPort,
       })),

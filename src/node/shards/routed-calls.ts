@@ -93,11 +93,14 @@ export class RoutedCalls implements CommandService, DispatchRules {
     if (isOwn && (shards.isLeader || (isRead && this.cluster.readsFromFollowers))) return null;
     const leader = isOwn ? shards.leader : (shards.remote(shard).link()?.notice?.leader ?? null);
     const address = leader === null ? null : shards.clusterAddressOf(leader);
-    if (address) return errorReply(`MOVED ${slot} ${address.host}:${address.port}`);
-    return isOwn ? null : 'wait';
+    if (!address) return isOwn ? null : 'wait';
+    shards.redirections += 1;
+    return errorReply(`MOVED ${slot} ${address.host}:${address.port}`);
   }
 
   sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
+    const shards = this.#target.shards();
+    if (shards && shard !== shards.number && request.type !== 'describe') shards.forwarded += 1;
     switch (request.type) {
       case 'last-touches':
         // If earlier keys were watched elsewhere, the transaction can't succeed.

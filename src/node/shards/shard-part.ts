@@ -61,6 +61,10 @@ export class ShardPart implements ReplicaComponent {
   /** Another object whenever requests may have to go elsewhere. */
   routes: object = {};
   isStopping = false;
+  /** Requests that this member sent to another shard for its clients. A repeated request counts again. */
+  forwarded = 0;
+  /** MOVED replies to cluster clients. */
+  redirections = 0;
   readonly #parts: ShardPartParts;
   readonly #mover: Mover;
   readonly #remotes = new Map<number, RemoteShard>();

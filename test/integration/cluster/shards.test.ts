@@ -186,6 +186,20 @@ describe('a cluster client', () => {
   });
 });
 
+test('metrics count owned slots, the forwarded commands of plain clients and the redirections of cluster clients', async () => {
+  const read = (name: string): Promise<number[]> => Promise.all(cluster.members.map((member) => cluster.metric(member, name)));
+  const counts = async (): Promise<number[]> => [
+    ...(await read('quorate_forwarded_commands_total')),
+    ...(await read('quorate_redirections_total')),
+  ];
+  const [own, other, before] = [await keyOn(0), await keyOn(2), await counts()];
+  await Promise.all([connect().get(own), connect().get(other), connectCluster().get(other)]);
+  await expect(connect(1, 'clusterPort').get(other)).rejects.toThrow(/^MOVED/);
+  expect((await counts()).map((count, at) => count - (before[at] ?? 0))).toEqual([1, 0, 0, 0, 1, 0]);
+  const shards = await observeShards(cluster);
+  expect(await read('quorate_owned_slots')).toEqual(shards.map(({ report }) => countSlots(report?.owned ?? [])));
+});
+
 describe('while a slot moves', () => {
   test('a blocked client keeps waiting, and gets the next element', async () => {
     const [waiter, direct, client] = [connect(), connectCluster(), connect()];
