@@ -2,6 +2,8 @@
 
 /** How long a command waits while its slot changes the owner. */
 export const MOVING_HOLD_MS = 10_000;
+/** How long CLUSTER waits for other shards before it answers with what this member knows. ioredis gives up after one second. */
+export const DESCRIBE_MS = 400;
 export const PING_MS = 500;
 /** A connection to another shard is closed if nothing arrives for this long. Its open writes then have an unknown outcome. */
 export const SILENCE_MS = 3000;

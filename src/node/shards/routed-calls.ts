@@ -21,6 +21,7 @@ import type {
 import { AllShards, concernsAllShards, countOf } from './all-shards.ts';
 import { Dispatcher } from './dispatcher.ts';
 import type { DispatchRules } from './dispatcher.ts';
+import { DESCRIBE_MS } from './limits.ts';
 import type { ShardRequest, Stream } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { ShardTarget } from './target.ts';
@@ -100,7 +101,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
 
   sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
     const shards = this.#target.shards();
-    if (shards && shard !== shards.number && request.type !== 'describe') shards.forwarded += 1;
+    if (shards && shard !== shards.number) shards.forwarded += 1;
     switch (request.type) {
       case 'last-touches':
         // If earlier keys were watched elsewhere, the transaction can't succeed.
@@ -196,9 +197,20 @@ export class RoutedCalls implements CommandService, DispatchRules {
     for (const shard of numbers) this.#dispatcher.send(request, add, shard);
   }
 
+  /** Has its own dispatcher, so that a shard that doesn't answer can't hold up the client's next commands. */
   #describe(done: (topology: Topology | null) => void): void {
-    const shards = this.#target.shards();
-    this.#ask({ type: 'describe' }, shards?.numbers ?? [0], () => done(shards && topologyOf(shards)));
+    const numbers = this.#target.shards()?.numbers ?? [0];
+    const dispatcher = new Dispatcher(this.#target, this.#target.connectLocally());
+    let missing = numbers.length;
+    const finish = (): void => {
+      missing = 0;
+      cancelTimeout();
+      dispatcher.close();
+      const shards = this.#target.shards();
+      done(shards && topologyOf(shards));
+    };
+    const cancelTimeout = this.#target.clock.schedule(DESCRIBE_MS, finish);
+    for (const shard of numbers) dispatcher.send({ type: 'describe' }, () => void ((missing -= 1) === 0 && finish()), shard);
   }
 }
 

@@ -1,0 +1,41 @@
+/** What cluster clients see while a whole shard is unavailable. */
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { Cluster } from 'ioredis';
+import { present } from '../../../src/shared/assert.ts';
+import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
+import { useShards } from '../../support/local-shards.ts';
+import { buildProgram } from '../../support/program.ts';
+
+const program = buildProgram();
+/** Its slot is 3300, which the first shard keeps. */
+const KEY = 'b';
+
+let cluster: LocalCluster;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.create({ program, shards: 2, members: 1 });
+  await useShards(cluster, 2);
+}, 120_000);
+
+afterAll(() => cluster.stop());
+
+test.each(['SIGSTOP', 'SIGKILL'] as const)(
+  'a cluster client can connect and use one shard after %s to the other',
+  async (signal) => {
+    const [first, second] = [present(cluster.members[0], 'two shards'), present(cluster.members[1], 'two shards')];
+    process.kill(cluster.processId(second), signal);
+    // ioredis waits one second for CLUSTER SLOTS. Its ready check would wait until all slots are served, as with Redis.
+    const client = new Cluster([{ host: '127.0.0.1', port: first.clusterPort }], {
+      redisOptions: { password: PASSWORD },
+      enableReadyCheck: false,
+      clusterRetryStrategy: (attempts) => (attempts < 3 ? 0 : null),
+    });
+    client.on('error', () => undefined);
+    try {
+      expect(await client.set(KEY, signal)).toBe('OK');
+    } finally {
+      client.disconnect();
+    }
+  },
+  60_000,
+);
