@@ -28,7 +28,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-stages juicefs bullmq-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs bullmq-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -191,14 +191,23 @@ release-tools: go
 release: install release-tools ## build all files of a release: VERSION=0.1.0; REGISTRY=HOST/PATH also pushes the image and the chart
 	scripts/release.sh $(or $(VERSION),$(error VERSION= is missing)) $(or $(OUT),dist/release)
 
-.PHONY: clients
-clients: build go python ## test six Redis clients while leadership is transferred and the leader is killed: TIMES=10; needs Java and Maven (writes a report)
+.PHONY: client-programs
+client-programs: build go python
 	@mkdir -p $(CLIENTS)/classes
 	cd test/clients && go build -o $(CLIENTS)/go-redis go-redis.go
 	cd test/clients && mvn -q -B dependency:copy-dependencies -DoutputDirectory=$(CLIENTS)/java
 	javac -cp '$(CLIENTS)/java/*' -d $(CLIENTS)/classes test/clients/*.java
-	@npx esbuild test/clients/run.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/clients.mjs
-	TIMES=$(TIMES) ONLY=$(ONLY) node node_modules/.cache/clients.mjs dist/quorate.cjs "$$(scripts/python-redis.sh)" '$(CLIENTS)/java/*:$(CLIENTS)/classes' $(CLIENTS)/go-redis
+	@npx esbuild test/clients/run.ts test/clients/run-shards.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outdir=$(CLIENTS) --out-extension:.js=.mjs
+
+client_arguments = dist/quorate.cjs "$$(scripts/python-redis.sh)" '$(CLIENTS)/java/*:$(CLIENTS)/classes' $(CLIENTS)/go-redis
+
+.PHONY: clients
+clients: client-programs ## test six Redis clients while leadership is transferred and the leader is killed: TIMES=10; needs Java and Maven (writes a report)
+	TIMES=$(TIMES) ONLY=$(ONLY) node $(CLIENTS)/run.mjs $(client_arguments)
+
+.PHONY: shard-clients
+shard-clients: client-programs node redis ## test eight Redis clients, plain and in cluster mode, while slots move: ONLY=Jedis, MODE=cluster; needs Java and Maven (writes a report)
+	ONLY='$(ONLY)' MODE='$(MODE)' node $(CLIENTS)/run-shards.mjs $(client_arguments)
 
 # The commands run on the file system, so Node.js needs a thread for each that waits.
 .PHONY: juicefs
@@ -252,6 +261,11 @@ bench: build node redis go ## compare Quorate with Redis and etcd (writes a repo
 bench-protocols: build node redis go ## compare the replication protocols (writes docs/how-it-works/protocols.md): ROUNDS=1, KILLS=20
 	@npx esbuild scripts/bench-protocols.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-protocols.mjs
 	@tools=$$(scripts/bench-tools.sh); TMPDIR='$(or $(DISK),/var/tmp)' ROUNDS='$(ROUNDS)' KILLS='$(KILLS)' exec node node_modules/.cache/bench-protocols.mjs $$tools
+
+.PHONY: bench-shards
+bench-shards: build node ## measure the CPU time of a command with 1 and 8 shards, and the waits while slots move (writes a report)
+	@npx esbuild scripts/bench-shards.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-shards.mjs
+	@TMPDIR='$(or $(DISK),/var/tmp)' exec node node_modules/.cache/bench-shards.mjs
 
 .PHONY: bench-operator
 bench-operator: install ## measure one operator with many clusters: CLUSTERS=500 (writes a report)

@@ -62,24 +62,54 @@ export async function measure(
   const port = address === 'service' ? service.port : present(first, 'a member').clientPort;
   const addresses = cluster.members.map(({ clientPort }) => ({ host: '127.0.0.1', port: clientPort }));
   const readNumber = async (key: string): Promise<number> => Number((await readAll([key], { addresses, password: PASSWORD }))[0]);
+  const target = {
+    run: `${disruption}:${address}`,
+    environment: { HOST: '127.0.0.1', PORT: String(port) },
+    readCount: (name: string) => readNumber(`${name}:count`),
+    readValue: (name: string) => readNumber(`${name}:value`),
+  };
+  try {
+    return await runClients(programs, target, async () => {
+      for (let time = 0; time < times; time += 1) {
+        await (disruption === 'transfer' ? transfer(cluster) : killLeader(cluster));
+        await sleep(1000);
+      }
+    });
+  } finally {
+    service.close();
+  }
+}
+
+/** Where the clients connect, and how to read what they wrote. */
+export interface ClientTarget {
+  /** Makes the keys of this run unique. */
+  readonly run: string;
+  readonly environment: Readonly<Record<string, string>>;
+  readCount(name: string): Promise<number>;
+  readValue(name: string): Promise<number>;
+}
+
+/** Calls `disrupt` once every client has written something, and stops the clients afterwards. */
+export async function runClients(
+  programs: readonly ClientProgram[],
+  target: ClientTarget,
+  disrupt: () => Promise<void>,
+): Promise<ClientResult[]> {
   const clients = programs.map((program) => {
-    const name = `${program.name}:${disruption}:${address}`;
+    const name = `${program.name}:${target.run}`;
     const [file, ...words] = program.command;
-    const env = { ...process.env, HOST: '127.0.0.1', PORT: String(port), PASSWORD, NAME: name };
+    const env = { ...process.env, ...target.environment, PASSWORD, NAME: name };
     const child = spawn(file, words, { env, stdio: ['pipe', 'pipe', 'inherit'] });
     return { program, name, child, output: text(child.stdout) };
   });
   try {
-    for (const { name } of clients) await eventually(`${name} counts`, async () => (await readNumber(`${name}:count`)) > 0);
-    for (let time = 0; time < times; time += 1) {
-      await (disruption === 'transfer' ? transfer(cluster) : killLeader(cluster));
-      await sleep(1000);
-    }
+    for (const { name } of clients) await eventually(`${name} counts`, async () => (await target.readCount(name)) > 0);
+    await disrupt();
+    for (const { child } of clients) child.stdin.end();
     const results: ClientResult[] = [];
-    for (const { program, name, child, output } of clients) {
-      child.stdin.end();
+    for (const { program, name, output } of clients) {
       const report = JSON.parse(await output) as ClientReport;
-      const [value, count] = [await readNumber(`${name}:value`), await readNumber(`${name}:count`)];
+      const [value, count] = [await target.readValue(name), await target.readCount(name)];
       results.push({
         ...report,
         name: program.name,
@@ -91,12 +121,11 @@ export async function measure(
     return results;
   } finally {
     for (const { child } of clients) await end(child);
-    service.close();
   }
 }
 
-export async function transfer(cluster: LocalCluster): Promise<void> {
-  const leader = await cluster.leader();
+export async function transfer(cluster: LocalCluster, shard = 0): Promise<void> {
+  const leader = await cluster.leader(shard);
   await cluster.admin(leader, ADMIN_PATHS.transferLeadership, { to: null });
 }
 

@@ -1,29 +1,13 @@
 /** `make clients`: runs all six clients during transfers and kills, and writes the table in docs/maintainers/reports/clients.md. */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { LocalCluster } from '../support/local-cluster.ts';
+import { table, writeMeasured } from '../support/report-page.ts';
 import { measure } from './measure.ts';
-import type { Address, ClientProgram, ClientResult, Disruption } from './measure.ts';
+import type { Address, ClientResult, Disruption } from './measure.ts';
+import { isChosen, libraries, only, program } from './programs.ts';
 
-const [program = '', python = 'python3', classPath = '', goProgram = ''] = process.argv.slice(2);
 const times = Number(process.env['TIMES'] || 10);
-const only = process.env['ONLY'] ? process.env['ONLY'].split(',') : undefined;
-const PAGE = 'docs/maintainers/reports/clients.md';
-const BEGIN = '<!-- measured by `make clients` -->\n';
-const END = '<!-- end -->';
-/** The optimizing compiler doesn't help such a short program, and would take CPU time from the members. */
-const JAVA = ['java', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp'] as const;
-
-const programs: readonly ClientProgram[] = [
-  { name: 'redis-py', command: [python, 'test/clients/redis-py.py'] },
-  { name: 'ioredis', command: [process.execPath, 'test/clients/ioredis.mjs'] },
-  { name: 'node-redis', command: [process.execPath, 'test/clients/node-redis.mjs'] },
-  { name: 'go-redis', command: [goProgram] },
-  { name: 'Jedis', command: [...JAVA, classPath, 'Jedis'] },
-  { name: 'Lettuce', command: [...JAVA, classPath, 'Lettuce'] },
-];
-
-const chosen = programs.filter(({ name }) => only === undefined || only.includes(name));
-const rows: string[] = [];
+const chosen = libraries.filter(isChosen);
+const rows: (string | number)[][] = [];
 const cluster = await LocalCluster.create({ program });
 try {
   for (const disruption of ['transfer', 'kill'] as const)
@@ -31,7 +15,7 @@ try {
       const results = await measure(cluster, chosen, { disruption, address, times });
       for (const result of results) {
         rows.push(describe(disruption, address, result));
-        console.log(rows.at(-1));
+        console.log(rows.at(-1)?.join(' | '));
         console.log(JSON.stringify(result.errors));
       }
     }
@@ -39,17 +23,13 @@ try {
   await cluster.stop();
 }
 if (only === undefined) {
-  const page = readFileSync(PAGE, 'utf8');
-  const [before = '', rest = ''] = page.split(BEGIN);
-  const head =
-    '\n| event | address | client | commands | exceptions | lost | counted twice | longest wait |\n| --- | --- | --- | --- | --- | --- | --- | --- |\n';
-  writeFileSync(PAGE, `${before}${BEGIN}${head}${rows.join('\n')}\n\n${END}${rest.split(END)[1] ?? ''}`);
+  const head = ['event', 'address', 'client', 'commands', 'exceptions', 'lost', 'counted twice', 'longest wait'];
+  writeMeasured('docs/maintainers/reports/clients.md', 'clients', table(head, rows));
 }
 
-function describe(disruption: Disruption, address: Address, result: ClientResult): string {
+function describe(disruption: Disruption, address: Address, result: ClientResult): (string | number)[] {
   const event = disruption === 'transfer' ? `${times} transfers` : `${times} leaders killed`;
   const to = address === 'member' ? 'one member' : 'Service';
   const wait = `${(result.longestMs / 1000).toFixed(1)} s`;
-  const cells = [event, to, result.name, result.commands, result.exceptions, result.lost + result.stale, result.doubled, wait];
-  return `| ${cells.join(' | ')} |`;
+  return [event, to, result.name, result.commands, result.exceptions, result.lost + result.stale, result.doubled, wait];
 }
