@@ -76,8 +76,8 @@ spec:
               properties:
                 replicas:
                   description: >-
-                    Number of members: 1, 3, 5 or 7. The cluster tolerates the failure of fewer than half of them. Each member
-                    holds all data.
+                    Number of members in each shard: 1, 3, 5 or 7. The cluster tolerates the failure of fewer than half of them.
+                    Each member holds all data of its shard.
                   type: integer
                   default: 3
                   format: int32
@@ -91,6 +91,25 @@ spec:
                       message: >-
                         replicas must be 1, 3, 5 or 7: 4 members tolerate no more failures than 3, and with more than 7, each
                         write waits for too many members
+                shards:
+                  description: >-
+                    Number of shards. Each is a group of spec.replicas members that holds a part of the keys. If you change it,
+                    the operator moves keys while the cluster stays available. With more than one shard, commands and transactions
+                    whose keys are in different slots fail with CROSSSLOT, and backups are not possible.
+                  type: integer
+                  default: 1
+                  minimum: 1
+                  maximum: 1000
+                  format: int32
+                disruptionsMax:
+                  description: >-
+                    With several shards: how many disruptive changes may run at the same time; 1 by default. Each shard that
+                    restarts or removes members counts as one, and so does each move of slots. Repairs of broken members never
+                    wait.
+                  type: integer
+                  minimum: 1
+                  maximum: 32
+                  format: int32
                 version:
                   description: >-
                     Version that the members run: the tag of an image in the operator's own repository. A change is rolled out to
@@ -535,13 +554,13 @@ spec:
                     enabled:
                       description: >-
                         Whether the operator creates a NetworkPolicy; true by default. It allows only members to connect to port
-                        7946, and always allows the operator and the cluster's own pods to connect to ports 6379 and 8080. If
-                        false, your own policies must allow these connections.
+                        7946, and always allows the operator and the cluster's own pods to connect to ports 6379, 6380 and 8080.
+                        If false, your own policies must allow these connections.
                       type: boolean
                     clients:
                       description: >-
-                        Who else can connect to port 6379, as in the `from` of a NetworkPolicy. If absent, everyone can, even if
-                        the namespace denies connections by default. If empty, nobody else can.
+                        Who else can connect to ports 6379 and 6380, as in the `from` of a NetworkPolicy. If absent, everyone can,
+                        even if the namespace denies connections by default. If empty, nobody else can.
                       type: array
                       maxItems: 32
                       items:
@@ -1384,6 +1403,10 @@ spec:
                           maximum: 3600
                           format: int64
               x-kubernetes-validations:
+                - rule: self.shards == 1 || !has(self.backup) && !has(self.restoreFrom)
+                  message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
+                  reason: FieldValueForbidden
+                  fieldPath: .shards
                 - rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled'
                   message: 'users require auth.enabled: without it, every client has all permissions'
                   fieldPath: .users
@@ -1592,6 +1615,94 @@ spec:
                   type: integer
                   minimum: 0
                   format: int32
+                slots:
+                  description: >-
+                    Number of slots that this shard owns, out of 16384. Absent in a cluster with one shard, and while the shard
+                    has no leader.
+                  type: integer
+                  minimum: 0
+                  format: int32
+                sharding:
+                  description: >-
+                    Present while the cluster has, or should have, more than one shard. Then the conditions, phase, blockedBy,
+                    ready, quorum and version cover all shards. The other fields about members describe shard 0; each further
+                    shard has a StorageShard.
+                  type: object
+                  properties:
+                    shards:
+                      description: Number of shards that exist, including those that are being added or removed.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    slotsMin:
+                      description: Slots of the shard with the fewest; absent unless all shards have a leader.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    slotsMax:
+                      description: Slots of the shard with the most; absent unless all shards have a leader.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    slotsLeft:
+                      description: Approximate number of slots that still have to move; absent if unknown.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    moves:
+                      description: The moves of slots that are in progress.
+                      type: array
+                      maxItems: 32
+                      items:
+                        type: object
+                        properties:
+                          source:
+                            description: The shard that owns the slots.
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          target:
+                            description: The shard that receives them.
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          slots:
+                            description: Number of slots.
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          phase:
+                            description: >-
+                              starting, copying, throttled (writes to these slots are slowed down), sealed (their commands wait
+                              for the new owner) or cancelling.
+                            type: string
+                            maxLength: 32
+                          problem:
+                            description: Why the last attempt failed. The members keep trying.
+                            type: string
+                            maxLength: 1024
+                        required:
+                          - source
+                          - target
+                          - slots
+                          - phase
+                      x-kubernetes-list-type: atomic
+                    disrupted:
+                      description: The shards that may restart or remove healthy members now. The others wait (spec.disruptionsMax).
+                      type: array
+                      maxItems: 32
+                      items:
+                        type: integer
+                        minimum: 0
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - shards
+                crossSlotWarning:
+                  description: >-
+                    Present if a running member has received commands with keys in different slots. Such commands fail if there is
+                    more than one shard.
+                  type: string
+                  maxLength: 1024
                 tls:
                   description: The last TLS settings that all running members had loaded.
                   type: object
@@ -2070,6 +2181,10 @@ spec:
                 StorageCluster instead
               reason: FieldValueForbidden
               fieldPath: .spec.restoreFrom
+            - rule: '!has(self.spec.backup) || has(oldSelf.spec.backup) || !has(self.status) || !has(self.status.sharding)'
+              message: spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is Ready
+              reason: FieldValueForbidden
+              fieldPath: .spec.backup
       subresources:
         status: {}
         scale:

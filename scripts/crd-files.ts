@@ -11,6 +11,7 @@ import { NODE_SETTINGS, nodeSettings } from '../src/api/node-settings.ts';
 import { variableOf } from '../src/api/settings.ts';
 import type { SettingDescriptions } from '../src/api/settings.ts';
 import { OPERATOR_SETTINGS, operatorSettings } from '../src/operator/settings.ts';
+import { storageShardDefinition } from '../src/api/storage-shard.ts';
 
 export const CRD_FILE = 'crds/quorate.io_storageclusters.yaml';
 export const CHART_TEMPLATE = 'charts/quorate/templates/crd.yaml';
@@ -31,6 +32,8 @@ export function generatedFiles(read: (path: string) => string): ReadonlyMap<stri
     ['charts/quorate/templates/crd-backups.yaml', chartTemplate(backup)],
     ['charts/quorate/templates/crd-scheduledbackups.yaml', chartTemplate(schedule)],
     [BACKUP_PAGE, withTables(backupPage, 'ScheduledBackup fields', fieldTables(schedule))],
+    ['crds/quorate.io_storageshards.yaml', yamlHeader + toYaml(storageShardDefinition())],
+    ['charts/quorate/templates/crd-storageshards.yaml', chartTemplate(storageShardDefinition())],
     [CRD_FILE, yamlHeader + toYaml(definition)],
     [CHART_TEMPLATE, chartTemplate(definition)],
     [RESOURCE_PAGE, withTables(read(RESOURCE_PAGE), 'fields', fieldTables(definition))],

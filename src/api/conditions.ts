@@ -34,6 +34,7 @@ export const CONDITION_REASONS = {
     'ForeignVolumes',
     'UnexpectedVolumes',
     'NoQuorum',
+    'SlotsUnclaimed',
     'MembersUnreachable',
     'Hibernated',
     'InvalidSpec',
@@ -47,6 +48,7 @@ export const CONDITION_REASONS = {
     'Starting',
     'ScalingOut',
     'ScalingIn',
+    'Resharding',
     'Updating',
     'SwitchingProtocol',
     'Replacing',
@@ -70,6 +72,7 @@ export const CONDITION_REASONS = {
     'RestoreFailed',
     'ArchivingFailed',
     'NoQuorum',
+    'SlotsUnclaimed',
     'ReconcileFailed',
     'InvalidSpec',
   ],
@@ -149,6 +152,14 @@ export const BLOCKING_GATES = [
   'ValidUsers',
   /** Another object already has the name of a child object. */
   'NameTaken',
+  /** Other shards are being disrupted, or slots are moving (`spec.disruptionsMax`). */
+  'ShardTurn',
+  /** S25: no shard with a leader owns some slots. */
+  'SlotOwner',
+  /** A move of slots keeps failing, or cannot start. */
+  'SlotMove',
+  /** The keys of a shard that should be removed don't fit into the others. */
+  'ShardRoom',
 ] as const;
 export type BlockingGate = (typeof BLOCKING_GATES)[number];
 

@@ -15,7 +15,7 @@ export const FIELD_MANAGER = 'quorate-operator';
 export const LABELS = {
   /** Name of the StorageCluster that an object belongs to. */
   cluster: 'quorate.io/cluster',
-  /** The shard's number, `0` in this version. */
+  /** The shard's number, from `0`. */
   shard: 'quorate.io/shard',
   /** On pods: `leader`, `follower` or `learner`. Set by the operator on a best-effort basis (S21). */
   role: 'quorate.io/role',

@@ -30,6 +30,12 @@ const rootRules: readonly ValidationRule[] = [
     reason: 'FieldValueForbidden',
     fieldPath: '.spec.restoreFrom',
   },
+  {
+    rule: '!has(self.spec.backup) || has(oldSelf.spec.backup) || !has(self.status) || !has(self.status.sharding)',
+    message: 'spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is Ready',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.spec.backup',
+  },
 ];
 
 const printerColumns = [

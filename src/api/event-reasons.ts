@@ -33,6 +33,12 @@ export const EVENT_REASONS = [
   'RolledBack',
   'VolumeLost',
   'WritesDiscarded',
+  // Shards.
+  'AddShard',
+  'RemoveShard',
+  'MoveSlots',
+  'CancelMove',
+  'CrossSlotCommands',
   // Failures of the operator itself.
   'ReconcileFailed',
 ] as const;

@@ -37,6 +37,7 @@ function phaseOfProgress(reason: ConditionReason<'Progressing'>): StorageCluster
       return 'Bootstrapping';
     case 'ScalingOut':
     case 'ScalingIn':
+    case 'Resharding':
       return 'Scaling';
     case 'Updating':
     case 'SwitchingProtocol':

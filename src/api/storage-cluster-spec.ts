@@ -16,6 +16,7 @@ import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTE
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
 import { tlsSpec } from './tls.ts';
 import { previousPasswordSecondsField, usersField } from './user-fields.ts';
+import { disruptionsMaxField, shardsField } from './sharding-fields.ts';
 
 export const REPLICA_COUNTS = [1, 3, 5, 7] as const;
 export const UPDATE_STRATEGIES = ['Rolling', 'OnDelete', 'Paused'] as const;
@@ -131,6 +132,12 @@ const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYT
 
 const specRules: readonly ValidationRule[] = [
   {
+    rule: 'self.shards == 1 || !has(self.backup) && !has(self.restoreFrom)',
+    message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.shards',
+  },
+  {
     rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled',
     message: 'users require auth.enabled: without it, every client has all permissions',
     fieldPath: '.users',
@@ -164,9 +171,11 @@ export const storageClusterSpecSchema = field(
     .object({
       replicas: field(
         z.literal(REPLICA_COUNTS).default(3),
-        'Number of members: 1, 3, 5 or 7. The cluster tolerates the failure of fewer than half of them. Each member holds all data.',
+        'Number of members in each shard: 1, 3, 5 or 7. The cluster tolerates the failure of fewer than half of them. Each member holds all data of its shard.',
         { rules: replicaRules, omit: ['enum'], type: 'integer', format: 'int32' },
       ),
+      shards: shardsField,
+      disruptionsMax: disruptionsMaxField,
       version: field(
         z.string().min(1).max(64).regex(new RegExp(versionPattern)).optional(),
         "Version that the members run: the tag of an image in the operator's own repository. A change is rolled out to the followers first and to the leader last. Set either this or spec.image.",

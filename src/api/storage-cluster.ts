@@ -44,6 +44,16 @@ export interface StorageCluster {
   readonly metadata: ResourceMetadata;
   readonly spec: StorageClusterSpec;
   readonly status?: StorageClusterStatus | undefined;
+  /** Not part of the resource. Set if this value stands for a shard other than 0: then `status` is that of its StorageShard. */
+  readonly shard?: ShardReference | undefined;
+}
+
+export interface ShardReference {
+  readonly number: number;
+  readonly clusterId: string;
+  /** Of the StorageShard. */
+  readonly uid: string;
+  readonly resourceVersion: string;
 }
 
 /**

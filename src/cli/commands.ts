@@ -20,6 +20,7 @@ import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { addPromoteCommand } from './plugin/promote-command.ts';
 import { addRestartCommand } from './plugin/restart-command.ts';
 import { addRestoreCommand } from './plugin/restore-command.ts';
+import { addShardsCommand } from './plugin/shards-command.ts';
 import { addStatusCommand } from './plugin/status-command.ts';
 import { addProbeCommand } from './probe-command.ts';
 import { addRecoverCommand } from './recover-command.ts';
@@ -43,6 +44,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addStatusCommand(program, context);
   addExplainCommand(program, context);
   addMembersCommand(program, context);
+  addShardsCommand(program, context);
   addEventsCommand(program, context);
   addLogsCommand(program, context);
   addConsoleCommand(program, context);

@@ -11,6 +11,8 @@ import { withAccess } from './kubernetes/with-access.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { remainingFolders } from './recover-folders.ts';
 import { remainingMembers } from './recover-members.ts';
+import { wholeNumber } from './option-values.ts';
+import { SHARDS_MAX } from '../api/constants.ts';
 
 export function addRecoverCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -18,6 +20,7 @@ export function addRecoverCommand(program: CommandUnknownOpts, context: CommandC
     .description('continue from the best remaining member after a permanent loss of quorum')
     .argument('[CLUSTER]', 'name of the StorageCluster')
     .option('--data <FOLDER...>', 'without Kubernetes: data folders of all remaining members')
+    .option('--shard <NUMBER>', 'the shard of the StorageCluster that has lost its quorum', wholeNumber(0, SHARDS_MAX - 1), 0)
     .option('--confirm <CLUSTER_ID>', 'ID of the cluster; recovers without asking for confirmation')
     .option('--accept-damage', 'use the undamaged beginning of a damaged log')
     .option('--json', 'print JSON and never ask')
@@ -39,20 +42,22 @@ empty folders: see docs/guides/without-kubernetes.md.
 
 Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
 \`pods/proxy\`, \`list\` and \`patch\` on \`persistentvolumeclaims\`, and \`get\` on the Secret
-\`<cluster>-admin\`.
+\`<cluster>-admin\`. With --shard, also \`get\` on \`storageshards.quorate.io\`.
 
 Examples:
   kubectl quorate recover orders
   quorate recover --data /var/lib/quorate-2 --data /var/lib/quorate-3`,
     )
-    .action((cluster, { data = [], confirm = null, acceptDamage = false, json = false, ...access }) => {
+    .action((cluster, { data = [], shard, confirm = null, acceptDamage = false, json = false, ...access }) => {
       const options = { confirm, acceptsDamage: acceptDamage, json };
       if (cluster === undefined) {
         if (data.length === 0) throw new UsageError('specify a StorageCluster, or pass data folders with --data');
         return recover(remainingFolders(data), options, context);
       }
       if (data.length > 0) throw new UsageError('specify either a StorageCluster or data folders, not both');
-      return withAccess(access, context, async (opened) => recover(await remainingMembers(opened, cluster), options, context));
+      return withAccess(access, context, async (opened) =>
+        recover(await remainingMembers(opened, cluster, shard), options, context),
+      );
     });
 }
 

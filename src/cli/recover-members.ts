@@ -1,30 +1,39 @@
 /** Recovers a StorageCluster: its members report their data through the API server, and the best one recovers itself. */
 import { LABELS, parseStatus } from '../api/storage-cluster.ts';
 import { errorMessage } from '../shared/error-message.ts';
-import { CLAIMS } from '../kubernetes/resources.ts';
-import { claimName } from '../operator/render/names.ts';
+import { CLAIMS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
+import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../operator/render/names.ts';
 import type { NodeAnswers } from '../operator/observe/nodes.ts';
 import type { FolderReport } from '../recovery/folder-report.ts';
 import { chooseFolder } from '../recovery/judge.ts';
-import { CommandError, EXIT_FAILED } from './command.ts';
+import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from './command.ts';
 import type { Access } from './kubernetes/access.ts';
 import { queryMembers } from './kubernetes/look.ts';
 import type { RemainingMembers } from './recover-command.ts';
+import { clusterView } from './view/cluster-view.ts';
 
 /** @throws CommandError if a member leads with a quorum, or if no member answers */
-export async function remainingMembers(access: Access, cluster: string): Promise<RemainingMembers> {
-  const { metadata, status } = await access.resolveCluster(cluster);
+export async function remainingMembers(access: Access, cluster: string, shard: number): Promise<RemainingMembers> {
+  const stored = await access.resolveCluster(cluster);
+  const { metadata } = stored;
   const { name } = metadata;
-  const recorded = parseStatus(status);
+  const key = { namespace: access.namespace, name: statefulSetName(shardNamed(name, shard)) };
+  const holder = shard === 0 ? stored : await access.api.find(STORAGE_SHARDS, key);
+  if (holder === null) throw new CommandError(EXIT_NOT_FOUND, `${name} has no shard ${shard}`);
+  const isSharded = shard > 0 || clusterView(stored, access.clock.wallMs()).sharding !== undefined;
+  const group = isSharded ? `shard ${shard} of ${name}` : name;
+  const recorded = parseStatus(holder.status);
   if (!recorded.ok) throw new CommandError(EXIT_FAILED, `the status of ${name} cannot be read: ${recorded.reason}`);
   // The member that was recovered last may be down, and the others may not know of it yet (rule S5).
   const claims = await access.all(CLAIMS, metadata.namespace ?? null, `${LABELS.cluster}=${name}`);
-  const generations = claims.map(({ metadata: { labels } }) => Number(labels?.[LABELS.generation] ?? 0));
+  const generations = claims
+    .filter((claim) => ordinalOfClaim(shardNamed(name, shard), claim.metadata.name) !== null)
+    .map(({ metadata: { labels } }) => Number(labels?.[LABELS.generation] ?? 0));
   const newestGeneration = Math.max(recorded.value.generation?.number ?? 0, ...generations);
-  const pods = await access.pods(name);
+  const pods = await access.pods(name, shard);
   const query = async (): Promise<NodeAnswers['nodes']> => {
     const { leader, nodes } = await queryMembers(access.proxy, pods, new AbortController().signal);
-    if (leader !== null) throw new CommandError(EXIT_FAILED, `${name} still has a quorum: ${leader.member.name} is the leader`);
+    if (leader !== null) throw new CommandError(EXIT_FAILED, `${group} still has a quorum: ${leader.member.name} is the leader`);
     return nodes;
   };
   const nodes = await query();
@@ -32,7 +41,7 @@ export async function remainingMembers(access: Access, cluster: string): Promise
   if (running.length === 0)
     throw new CommandError(
       EXIT_FAILED,
-      `no member of ${name} responds, but at least one must be running: ${noAnswerReason(nodes)}`,
+      `no member of ${group} responds, but at least one must be running: ${noAnswerReason(nodes)}`,
     );
   const token = await access.secret(name, 'admin');
   return {

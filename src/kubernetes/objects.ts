@@ -21,6 +21,7 @@ import type {
   V1StorageClass,
 } from '@kubernetes/client-node';
 import type { BackupSpec, BackupStatus, ScheduledBackupSpec, ScheduledBackupStatus } from '../api/backup.ts';
+import type { StorageShardSpec } from '../api/storage-shard.ts';
 
 /** The types of the client library have dates where the JSON that we read has text. */
 type Json<Value> = Value extends Date
@@ -114,5 +115,12 @@ export interface KubernetesEvent extends KubernetesObject {
 export interface StoredStorageCluster extends KubernetesObject {
   readonly metadata: StoredMetadata;
   readonly spec?: unknown;
+  readonly status?: unknown;
+}
+
+/** Its status is not validated yet: see `parseStatus` in api/. */
+export interface StorageShard extends KubernetesObject {
+  readonly metadata: StoredMetadata;
+  readonly spec: StorageShardSpec;
   readonly status?: unknown;
 }

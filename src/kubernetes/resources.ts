@@ -1,6 +1,7 @@
 /** The kinds of objects that we use, with their group, version and plural. */
 import { BACKUP_NAMES, SCHEDULED_BACKUP_NAMES } from '../api/backup.ts';
 import { GROUP, KIND, PLURAL, VERSION } from '../api/constants.ts';
+import { STORAGE_SHARD_NAMES } from '../api/storage-shard.ts';
 import type {
   Backup,
   ControllerRevision,
@@ -17,6 +18,7 @@ import type {
   Service,
   StatefulSet,
   StorageClass,
+  StorageShard,
   StoredStorageCluster,
 } from './objects.ts';
 import type { Resource } from './api.ts';
@@ -32,6 +34,7 @@ function kind<Kind extends KubernetesObject>(
 }
 
 export const STORAGE_CLUSTERS = kind<StoredStorageCluster>(GROUP, VERSION, PLURAL, KIND);
+export const STORAGE_SHARDS = kind<StorageShard>(GROUP, VERSION, STORAGE_SHARD_NAMES.plural, STORAGE_SHARD_NAMES.kind);
 export const BACKUPS = kind<Backup>(GROUP, VERSION, BACKUP_NAMES.plural, BACKUP_NAMES.kind);
 export const SCHEDULED_BACKUPS = kind<ScheduledBackup>(
   GROUP,

@@ -16,7 +16,7 @@ import { giveVolumesBack } from './execute/volumes.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
 import type { KubernetesApi, KubernetesTransport, Resource } from '../kubernetes/api.ts';
-import type { StoredObject } from '../kubernetes/cache.ts';
+import type { ObjectCache, StoredObject } from '../kubernetes/cache.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
 import { kubeConfigCredentials, loadKubeConfig } from '../kubernetes/credentials.ts';
 import { ApiEventRecorder } from '../kubernetes/events.ts';
@@ -24,7 +24,7 @@ import { HttpTransport } from '../kubernetes/http-transport.ts';
 import { joinedCache } from '../kubernetes/object-store.ts';
 import type { ObjectChange } from '../kubernetes/object-store.ts';
 import { Reflector } from '../kubernetes/reflector.ts';
-import type { PersistentVolumeClaim, StoredStorageCluster } from '../kubernetes/objects.ts';
+import type { PersistentVolumeClaim, StorageShard, StoredStorageCluster } from '../kubernetes/objects.ts';
 import {
   BACKUPS,
   CLAIMS,
@@ -33,6 +33,7 @@ import {
   SCHEDULED_BACKUPS,
   STATEFUL_SETS,
   STORAGE_CLUSTERS,
+  STORAGE_SHARDS,
 } from '../kubernetes/resources.ts';
 import { LeaseElector, LeaseLostError } from '../kubernetes/lease.ts';
 import type { OperatorLog } from './log.ts';
@@ -52,6 +53,7 @@ import { parseSpec } from '../api/storage-cluster.ts';
 import { reconcileBackups } from './backups/reconcile-backups.ts';
 import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';
+import { shardViews } from './shards/views.ts';
 
 export interface OperatorParts {
   readonly settings: OperatorSettings;
@@ -129,6 +131,8 @@ export class Operator {
   readonly #caches: OperatorCaches;
   readonly #gonePods: PodDeletionNotifier;
   readonly #reconciler: Reconciler;
+  #shards: ObjectCache<StorageShard> | null = null;
+  #shardWatches: readonly Promise<void>[] = [];
   readonly #stopped = new AbortController();
 
   constructor(parts: OperatorParts) {
@@ -181,6 +185,7 @@ export class Operator {
       nodes,
       archivers,
       caches: this.#caches,
+      shards: () => (this.#shards ??= this.#watchShards()),
       events,
       clock,
       random: random.split(),
@@ -234,7 +239,7 @@ export class Operator {
       signal.removeEventListener('abort', stop);
       stop();
       this.#stopped.abort();
-      await Promise.allSettled(tasks);
+      await Promise.allSettled([...tasks, ...this.#shardWatches]);
     }
   }
 
@@ -258,6 +263,13 @@ export class Operator {
     return new WorkQueue({ clock, random: random.split(), log, observeWork: metrics?.observeWork, work });
   }
 
+  #watchShards(): ObjectCache<StorageShard> {
+    const reflectors: RunningReflector[] = [];
+    const cache = this.#cacheOf(STORAGE_SHARDS, clusterNameOf, undefined, reflectors);
+    this.#shardWatches = reflectors.map((reflector) => reflector.run(this.#stopped.signal));
+    return cache;
+  }
+
   #makeBackupsQueue(parts: Pick<BackupsWorld, 'archivers' | 'events' | 'clock' | 'operatorName'>): WorkQueue {
     const world = {
       ...parts,
@@ -274,8 +286,11 @@ export class Operator {
   #restoreReclaimPolicies({ type, object }: ObjectChange<StoredStorageCluster>): void {
     const parsed = type === 'deleted' && this.isLeader ? parseStorageCluster(object) : null;
     if (parsed?.ok !== true) return;
-    giveVolumesBack(this.#api, this.#parts.clock, parsed.value, this.#stopped.signal).catch((error: unknown) => {
-      const { namespace, name } = object.metadata;
+    const { namespace, name } = parsed.value.metadata;
+    const { others } = shardViews(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
+    const retainedVolumes = [parsed.value, ...others].flatMap(({ status }) => status?.retainedVolumes ?? []);
+    const cluster = { ...parsed.value, status: { ...parsed.value.status, retainedVolumes } };
+    giveVolumesBack(this.#api, this.#parts.clock, cluster, this.#stopped.signal).catch((error: unknown) => {
       this.#parts.log.warn(
         { event: 'volumes-not-released', namespace, name, err: error },
         'failed to restore the reclaim policy of volumes',

@@ -7,6 +7,7 @@ import type { ClusterKey } from './observe/objects.ts';
 import type { ActionType } from './plan/step.ts';
 import type { ReconcileMetrics } from './world.ts';
 import type { ArchiveStatus } from '../api/archive-fields.ts';
+import type { ShardingStep } from './plan/sharding.ts';
 
 const clusterLabels = ['namespace', 'cluster'] as const;
 
@@ -29,7 +30,7 @@ export class ReconcileCounters implements ReconcileMetrics {
     this.#registerArchives(registry);
   }
 
-  step(type: ActionType, outcome: 'done' | 'failed'): void {
+  step(type: ActionType | ShardingStep['type'], outcome: 'done' | 'failed'): void {
     this.#steps.inc({ step: type, outcome });
   }
 

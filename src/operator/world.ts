@@ -14,6 +14,9 @@ import type { RenderSettings } from './render/settings.ts';
 import type { OperatorLog } from './log.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
+import type { ObjectCache } from '../kubernetes/cache.ts';
+import type { StorageShard } from '../kubernetes/objects.ts';
+import type { ShardingStep } from './plan/sharding.ts';
 
 export interface ReconcilerParts {
   readonly api: KubernetesApi;
@@ -23,6 +26,8 @@ export interface ReconcilerParts {
    * All complete before the first reconcile. They contain only pods, claims and StatefulSets with the label `quorate.io/cluster`.
    */
   readonly caches: OperatorCaches;
+  /** Its watch starts with the first call, so an operator without sharded clusters has none. It may not be complete yet. */
+  readonly shards: () => ObjectCache<StorageShard>;
   readonly events: EventRecorder;
   readonly clock: Clock;
   /** Generates secrets and ids. */
@@ -40,11 +45,13 @@ export interface ReconcileContext extends ReconcilerParts {
   readonly volumes: VolumesCache;
   readonly tls: TlsCache;
   readonly apiOutage: ApiOutage;
+  /** By cluster UID: the monotonic time before which leaders are not spread again. */
+  readonly leaderSpreadAtMs: Map<string, number>;
 }
 
 export interface ReconcileMetrics {
   /** A step succeeded or failed. */
-  step(type: ActionType, outcome: 'done' | 'failed'): void;
+  step(type: ActionType | ShardingStep['type'], outcome: 'done' | 'failed'): void;
   /** Status was patched. */
   statusWritten(): void;
   /** The derived status of a cluster, written or not. */

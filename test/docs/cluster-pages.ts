@@ -185,6 +185,27 @@ export async function readUsers(reader: ClusterReader): Promise<void> {
   for (const block of reading.rest()) await shell.run(block);
 }
 
+/** Requires `orders` to be Ready, with three members in one shard. */
+export async function readShards(reader: ClusterReader): Promise<void> {
+  const { shell } = reader;
+  const reading = new Reading('shards');
+  await shell.ask('kubectl quorate connect orders MSET apple 1 pear 2');
+  await eventually('the warning', async () => field(await reader.stc(), 'status.crossSlotWarning') !== undefined, readyWithinMs);
+  expect(await shell.run(reading.next('kubectl quorate shards orders'))).toContain('CROSSSLOT');
+  expect(await shell.run(reading.next('"shards":2'))).toMatch(/^1 +orders-shard-1-\d +\d{4} /m);
+  await reader.ready(6);
+  expect((await shell.ask('kubectl quorate members orders')).match(/ Leader /g)).toHaveLength(2);
+  expect(await shell.ask('kubectl quorate status orders')).toContain('2 shards');
+  expect(await shell.ask('kubectl quorate explain orders')).toContain('several shards');
+  expect(await shell.ask('kubectl quorate promote orders-shard-1-2')).toContain('the leader of shard 1 of orders');
+  expect(await shell.ask('kubectl quorate recover orders --shard 1 2>&1 || :')).toContain('shard 1 of orders still has a quorum');
+  expect(await shell.ask('kubectl quorate backup orders orders.snapshot 2>&1 || :')).toContain('has several shards');
+  await shell.run(reading.next('"shards":1'));
+  await reader.ready(3);
+  expect(await shell.ask('kubectl quorate connect orders MGET apple pear')).toMatch(/1[^]*2/);
+  expect(reading.unread).toEqual([]);
+}
+
 /** Requires the operator from the chart, and `orders`. */
 export async function readChart(reader: ClusterReader): Promise<void> {
   const { shell } = reader;

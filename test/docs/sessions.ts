@@ -41,6 +41,12 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'shards',
+    page: 'docs/guides/shards.md',
+    headings: ['Check your application', 'Add shards', 'Remove shards'],
+    test: CLUSTER_PAGES,
+  },
+  {
     name: 'upgrading',
     page: 'docs/guides/upgrade.md',
     headings: ['Upgrade the members', 'Restart all members'],

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import type { PersistentVolume, Pod, Secret } from '../../src/kubernetes/objects.ts';
-import { selectorLabels, selectorText } from '../../src/operator/render/names.ts';
+import { memberLabels, selectorLabels, selectorText, shardNamed } from '../../src/operator/render/names.ts';
 import { present } from '../../src/shared/assert.ts';
 import {
   apply,
@@ -26,7 +26,7 @@ const cluster = new TestCluster(VICTIM, 'vault');
 
 /** The attacker copies every label that a policy accepts. */
 const sources = {
-  'fake-member': { namespace: HOSTILE, labels: { ...selectorLabels('vault'), app: 'shop' } },
+  'fake-member': { namespace: HOSTILE, labels: { ...selectorLabels(shardNamed('vault', 0)), app: 'shop' } },
   'fake-operator': {
     namespace: HOSTILE,
     labels: { 'app.kubernetes.io/part-of': 'quorate', 'app.kubernetes.io/component': 'operator' },
@@ -127,7 +127,7 @@ beforeAll(async () => {
   });
   await cluster.ready(3);
   await Promise.all(Object.entries(sources).map(([name, source]) => startSource(name, source)));
-  members = await listeners(VICTIM, selectorText('vault'));
+  members = await listeners(VICTIM, selectorText(memberLabels('vault')));
 }, 1_200_000);
 
 afterAll(async () => {
@@ -138,8 +138,9 @@ afterAll(async () => {
 
 describe('with the default policy', () => {
   test('members listen on three ports, and forged labels do not open the peer port', async () => {
-    expect(members.map(({ port }) => port)).toEqual([1, 2, 3].flatMap(() => [6379, 7946, 8080]));
-    for (const source of ['fake-member', 'fake-operator'] as const) await expectOpen(source, [...members, service], [6379, 8080]);
+    expect(members.map(({ port }) => port)).toEqual([1, 2, 3].flatMap(() => [6379, 6380, 7946, 8080]));
+    for (const source of ['fake-member', 'fake-operator'] as const)
+      await expectOpen(source, [...members, service], [6379, 6380, 8080]);
   });
 
   test('commands need the password', async () => {
@@ -194,14 +195,14 @@ describe('with the default policy', () => {
 
 test('without a policy, the peer port is reachable, but garbage on any port crashes no member', async () => {
   await cluster.patch({ networkPolicy: { enabled: false } });
-  await expectOpen('fake-member', members, [6379, 7946, 8080]);
+  await expectOpen('fake-member', members, [6379, 6380, 7946, 8080]);
   const send = `*99999999999\r\n${'\u00ff'.repeat(500)}\r\n\r\n`;
   await attempt(
     'fake-member',
     members.flatMap((target) => [false, true].map((tls) => ({ ...target, tls, send }))),
   );
   await cluster.ready(3);
-  const pods = await cluster.list<Pod>('pods', `--selector=${selectorText('vault')}`);
+  const pods = await cluster.list<Pod>('pods', `--selector=${selectorText(memberLabels('vault'))}`);
   expect(pods.map(({ status }) => status?.containerStatuses?.[0]?.restartCount)).toEqual([0, 0, 0]);
 });
 
@@ -210,7 +211,7 @@ describe('with narrowed policies', () => {
     const clients = [{ podSelector: { matchLabels: { app: 'shop' } } }];
     await cluster.patch({ networkPolicy: { enabled: true, clients, monitoring: [] } });
     for (const source of ['fake-member', 'fake-operator'] as const) await expectOpen(source, [...members, service], []);
-    await expectOpen('shop', [...members, service], [6379]);
+    await expectOpen('shop', [...members, service], [6379, 6380]);
   });
 
   test('the archiver takes a backup and reports it to the operator, and the attacker cannot reach it', async () => {
@@ -246,7 +247,7 @@ describe('with narrowed policies', () => {
     await command('helm', 'test', 'quorate', '--namespace', OPERATOR_NAMESPACE);
     await cluster.patch({ replicas: 1 });
     await cluster.ready(1);
-    expect(await cluster.uids('pods', `--selector=${selectorText('vault')}`)).toEqual(before);
+    expect(await cluster.uids('pods', `--selector=${selectorText(memberLabels('vault'))}`)).toEqual(before);
   });
 });
 

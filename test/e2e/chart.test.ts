@@ -116,6 +116,7 @@ describe('rendered objects', () => {
       'CustomResourceDefinition backups.quorate.io',
       'CustomResourceDefinition scheduledbackups.quorate.io',
       'CustomResourceDefinition storageclusters.quorate.io',
+      'CustomResourceDefinition storageshards.quorate.io',
       'Deployment quorate',
       'Pod quorate-test-readyz',
       'Role quorate-lease',

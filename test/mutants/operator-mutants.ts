@@ -80,15 +80,15 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: facts,
-        find: 'const expectedClusterId = identity?.clusterId ?? cluster.spec.adoptClusterId ?? cluster.metadata.uid;',
+        find: 'const expectedClusterId = identity?.clusterId ?? ownClusterId(cluster);',
         replace:
-          'const expectedClusterId = identity?.clusterId ?? cluster.spec.adoptClusterId ?? observation.members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? cluster.metadata.uid;',
+          'const expectedClusterId = identity?.clusterId ?? cluster.spec.adoptClusterId ?? observation.members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? ownClusterId(cluster);',
       },
       {
         file: facts,
-        find: 'const expected = identity?.clusterId ?? spec.adoptClusterId ?? metadata.uid;',
+        find: 'const expected = identity?.clusterId ?? ownClusterId(cluster);',
         replace:
-          'const expected = identity?.clusterId ?? spec.adoptClusterId ?? members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? metadata.uid;',
+          'const expected = identity?.clusterId ?? cluster.spec.adoptClusterId ?? members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? ownClusterId(cluster);',
       },
     ],
   },
@@ -203,8 +203,8 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
       { file: 'src/operator/plan/plan.ts', find: '    planDeadMembers(facts, nowMs),\n', replace: '' },
       {
         file: 'src/operator/plan/plan.ts',
-        find: '    planScaleIn(facts),\n',
-        replace: '    planDeadMembers(facts, nowMs),\n    planScaleIn(facts),\n',
+        find: '    inTurn(facts, planScaleIn(facts)),\n',
+        replace: '    planDeadMembers(facts, nowMs),\n    inTurn(facts, planScaleIn(facts)),\n',
       },
     ],
   },

@@ -210,6 +210,7 @@ function distant(near: NodeClient, clock: Clock): NodeClient {
     changeConfiguration: (...call) => later(() => near.changeConfiguration(...call)),
     transferLeadership: (...call) => later(() => near.transferLeadership(...call)),
     raiseFeatureLevel: (...call) => later(() => near.raiseFeatureLevel(...call)),
+    changeShard: (...call) => later(() => near.changeShard(...call)),
     podGone: (...call) => later(() => near.podGone(...call)),
   };
 }

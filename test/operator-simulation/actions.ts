@@ -30,6 +30,8 @@ export type Action =
       readonly leader: { readonly id: MemberId; readonly name: string } | null;
     }
   | { readonly type: 'status'; readonly status: object; readonly clusterId: string | null }
+  | { readonly type: 'remove-shard' }
+  | { readonly type: 'shard-status'; readonly status: object }
   | { readonly type: 'lease' }
   | { readonly type: 'event' }
   | { readonly type: 'other' };
@@ -50,6 +52,9 @@ export function actionOf(call: Call): Action | null {
   if (plural === 'statefulsets') return actOnStatefulSet(request.verb, request.body);
   if (plural === 'storageclusters' && request.subresource === 'status')
     return actOnStatus(objectOf(field(request.body, 'status')));
+  if (plural === 'storageshards' && request.subresource === 'status')
+    return { type: 'shard-status', status: objectOf(field(request.body, 'status')) };
+  if (plural === 'storageshards' && field(request.body, 'spec.removing') === true) return { type: 'remove-shard' };
   if (plural === 'leases') return { type: 'lease' };
   return { type: plural === 'events' ? 'event' : 'other' };
 }

@@ -6,14 +6,23 @@ import { actionOf } from './actions.ts';
 import type { Action } from './actions.ts';
 import type { OperatorProcess } from './operator-process.ts';
 import { membersText, checkAction } from './rules.ts';
-import { needPods, ordinalOf, textOf } from './scene.ts';
+import { needPods, ordinalOf, shardOf, textOf } from './scene.ts';
 import type { Scene } from './scene.ts';
 import { CLUSTER, LEASE, PATHS } from './paths.ts';
 import type { CrashPoint, OperatorSimulation } from './simulation.ts';
 import { checkStatus } from './status-rules.ts';
 import type { MemberAnswer } from './status-rules.ts';
 import type { Call, CallFate, Tap } from './wires.ts';
-import { checkLease, checkPace, checkScaleUp, checkRest, checkVolumeDeletion, PACE_MS, RAISE_MS_MAX } from './world-rules.ts';
+import {
+  checkLease,
+  checkPace,
+  checkScaleUp,
+  checkRest,
+  checkShardRemoval,
+  checkVolumeDeletion,
+  PACE_MS,
+  RAISE_MS_MAX,
+} from './world-rules.ts';
 import type { RestWrite } from './world-rules.ts';
 
 const SERVED: CallFate = { type: 'served' };
@@ -56,6 +65,8 @@ export class CallChecker implements Tap {
   rests = false;
   /** The cluster was deleted together with its volumes. */
   #isDisposed = false;
+  /** Names of volumes. */
+  readonly #ofRemovedShards = new Set<string>();
   #hasBegun = false;
   #lastWrite: Call | null = null;
   beganAtMs = 0;
@@ -112,10 +123,17 @@ export class CallChecker implements Tap {
     const act = actionOf(call);
     if (act === null) return;
     if (act.type !== 'lease' && act.type !== 'event') this.#world.trace('the operator writes', { ...describeCall(call) });
-    if (this.rests) this.#restWrites.push({ type: act.type, fields: act.type === 'status' ? Object.keys(act.status) : [] });
+    const shard = shardOf(call.type === 'api' ? textOf(call.request.name) : (call.volume?.machine.name ?? ''));
+    if (this.rests) this.#restWrites.push({ type: act.type, fields: 'status' in act ? Object.keys(act.status) : [], shard });
     this.#checkLease(call, act);
-    const scene = this.#world.truth.scene();
-    this.#forgetReturned(scene);
+    const truth = this.#world.truthOf(shard);
+    const scene = truth.scene();
+    if (act.type === 'remove-shard') this.#checkShardRemoval(shard, scene);
+    // Nobody needs the members of a shard that is being removed.
+    if (shard > 0 && scene.resource === null && (act.type === 'delete-stateful-set' || act.type === 'delete-claim')) return;
+    // The call doesn't reach a member, so it is unknown which shard it was meant for.
+    if (call.type === 'admin' && call.volume === null && this.#world.status('sharding') !== undefined) return;
+    this.#forgetReturned();
     const breach = checkAction(act, scene, {
       passBeganAtMs: call.process.passBeganAtMs ?? scene.nowMs,
       specChangedAtMs: this.#world.specChangedAtMs,
@@ -124,7 +142,19 @@ export class CallChecker implements Tap {
     });
     this.#note(breach);
     if (act.type === 'join' && act.leader !== null && this.#wasRemoved(call, scene)) this.introductions += 1;
-    if (act.type === 'bootstrap') this.#world.truth.bootstrapped(act.clusterId, membersText(act.members));
+    if (act.type === 'bootstrap') truth.bootstrapped(act.clusterId, membersText(act.members));
+  }
+
+  #checkShardRemoval(shard: number, { volumes }: Scene): void {
+    const world = this.#world;
+    const numbers = [0, ...world.person.names(PATHS.shards).map(shardOf)].filter((number) => number !== shard);
+    this.#note(
+      checkShardRemoval(
+        shard,
+        numbers.flatMap((number) => world.truthOf(number).slots() ?? []),
+      ),
+    );
+    for (const { volumeName } of volumes) this.#ofRemovedShards.add(volumeName);
   }
 
   carriedOut(call: Call, _answer: unknown, error: Error | null): void {
@@ -149,7 +179,8 @@ export class CallChecker implements Tap {
     const volume = this.#world.members.volumes.get(object.metadata.name);
     if (volume === undefined || volume.isLost) return;
     const id = volume.machine.shownId;
-    const isNeeded = id !== null && !this.#isDisposed && this.#world.truth.isMember(id);
+    const isDisposed = this.#isDisposed || this.#ofRemovedShards.has(object.metadata.name);
+    const isNeeded = id !== null && !isDisposed && this.#world.truthOf(shardOf(volume.machine.name)).isMember(id);
     this.#note(checkVolumeDeletion(object.metadata.name, id, isNeeded));
     this.#world.members.destroy(volume);
   }
@@ -201,8 +232,8 @@ export class CallChecker implements Tap {
       ear.heard.clear();
     }
     if (volume === null || error !== null) return;
-    const { truth } = this.#world;
     const { machine } = volume;
+    const truth = this.#world.truthOf(shardOf(machine.name));
     const before = ear.heard.get(machine.name);
     ear.heard.set(machine.name, {
       name: machine.name,
@@ -239,8 +270,9 @@ export class CallChecker implements Tap {
    * Forgets evicted members that are back in a new pod. Also forgets those that are broken or no longer members, since nobody waits for
    * them.
    */
-  #forgetReturned(scene: Scene): void {
+  #forgetReturned(): void {
     for (const [name, uid] of [...this.#inFlight]) {
+      const scene = this.#world.truthOf(shardOf(name)).scene();
       const member = scene.members?.find((listed) => listed.name === name);
       const pod = this.#world.at(`${PATHS.pods}/${name}`, 'metadata.uid');
       const isBack = member?.isCaughtUp === true && !member.isGoing && pod !== undefined && pod !== uid;

@@ -16,6 +16,7 @@ import type { MachineWorld, NodeProcess } from '../simulation/machine.ts';
 import type { Network } from '../simulation/network.ts';
 import { buildOf } from './builds.ts';
 import type { NodeBuild, NodeBuilds } from './builds.ts';
+import { shardOf } from './scene.ts';
 
 const MIB = 1024 * 1024;
 
@@ -223,7 +224,7 @@ export class Members implements MachineWorld {
   #volume(volumeName: string, name: string): Volume {
     const known = this.volumes.get(volumeName);
     if (known !== undefined) return known;
-    const machine = new Machine(name, this, this.#builds.first, this.#random.split());
+    const machine = new Machine(name, this, this.#builds.first, this.#random.split(), shardOf(name));
     const volume: Volume = { volumeName, machine, address: null, podUid: null, kubernetesNode: null, isLost: false };
     this.volumes.set(volumeName, volume);
     return volume;

@@ -7,6 +7,8 @@ export const PATHS = {
   claims: '/api/v1/namespaces/shop/persistentvolumeclaims',
   volumes: '/api/v1/persistentvolumes',
   nodes: '/api/v1/nodes',
+  shards: '/apis/quorate.io/v1alpha1/namespaces/shop/storageshards',
+  sets: '/apis/apps/v1/namespaces/shop/statefulsets',
   set: `/apis/apps/v1/namespaces/shop/statefulsets/${CLUSTER}-shard-0`,
 } as const;
 

@@ -46,6 +46,9 @@ export function checkAction(act: Action, scene: Scene, circumstances: Circumstan
       return checkLeaderHint(act, scene);
     case 'status':
       return act.clusterId === null ? null : checkIdentity(act.clusterId, scene);
+    // world-rules.ts checks it against the other shards.
+    case 'remove-shard':
+    case 'shard-status':
     case 'transfer':
     case 'lease':
     case 'event':

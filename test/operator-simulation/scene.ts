@@ -86,6 +86,11 @@ export function ordinalOf(name: string): number {
   return Number(name.slice(name.lastIndexOf('-') + 1));
 }
 
+/** `data-orders-shard-2-4` → 2. Names without a shard belong to shard 0. */
+export function shardOf(name: string): number {
+  return Number(/-shard-(\d+)/.exec(name)?.[1] ?? 0);
+}
+
 /** Returns the value if it is a string, and an empty string otherwise. */
 export function textOf(value: unknown): string {
   return typeof value === 'string' ? value : '';

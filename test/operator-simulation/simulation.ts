@@ -22,12 +22,13 @@ import type { Volume } from './members.ts';
 import { OperatorProcess } from './operator-process.ts';
 import { CLUSTER, LEASE, PATHS } from './paths.ts';
 import { SimulatedClock } from './process-clock.ts';
-import { textOf } from './scene.ts';
+import { shardOf, textOf } from './scene.ts';
 import { isBroken, Truth } from './truth.ts';
 import { adminWire, ApiWire } from './wires.ts';
 import type { CallFate } from './wires.ts';
 import { checkWrites } from './world-rules.ts';
 import { Writer } from './writer.ts';
+import { countSlots, SLOTS } from '../../src/shared/slots.ts';
 
 const STEP_MS = 50;
 /** For states that last only a moment. */
@@ -65,7 +66,9 @@ export interface SimulationOptions {
   readonly trace?: boolean;
 }
 
-const definition = load(readFileSync('crds/quorate.io_storageclusters.yaml', 'utf8'));
+const definitions = ['storageclusters', 'storageshards'].map((plural) =>
+  load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8')),
+);
 
 export class OperatorSimulation {
   readonly scheduler = new Scheduler();
@@ -73,7 +76,9 @@ export class OperatorSimulation {
   readonly members: Members;
   readonly model: ModelCluster;
   readonly person: ModelFixture;
+  /** About shard 0. */
   readonly truth: Truth;
+  readonly #truths = new Map<number, Truth>();
   readonly bench: CallChecker;
   readonly writer: Writer;
   readonly operators: OperatorProcess[] = [];
@@ -102,29 +107,53 @@ export class OperatorSimulation {
     const runtime = new SimulatedRuntime({
       clock,
       hasImage: (image) => this.members.hasImage(image),
-      program: (request, exit) => this.members.program(request, exit),
+      program: (request, exit) => {
+        this.truthOf(shardOf(request.pod.metadata.name));
+        return this.members.program(request, exit);
+      },
     });
     this.model = new ModelCluster({ clock, random: this.random.split(), runtime });
     this.person = new ModelFixture({}, undefined, this.model.api);
     this.model.addNodes(NODES);
     for (const name of ['shop', 'quorate']) this.person.namespace(name);
-    this.person.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
-    this.truth = new Truth(this.members, {
-      nowMs: () => this.scheduler.nowMs,
-      resource: () => this.find(PATHS.orders),
-      replicas: () => {
-        const set = this.find(PATHS.set);
-        return set === null ? null : Number(field(set, 'spec.replicas'));
-      },
-      pods: () => this.person.get(PATHS.pods).items,
-      nodes: () => this.person.get(PATHS.nodes).items,
-      claims: () => this.person.get(PATHS.claims).items,
-    });
+    for (const definition of definitions)
+      this.person.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+    this.truth = this.truthOf(0);
     this.bench = new CallChecker(this, options.crash ?? null);
     this.model.api.store.onChange((change) => this.bench.stored(change));
     this.writer = new Writer(this.network, this.random.split(), () =>
       this.members.machines.filter(({ isUp }) => isUp).map(({ name }) => name),
     );
+  }
+
+  truthOf(shard: number): Truth {
+    const known = this.#truths.get(shard);
+    if (known !== undefined) return known;
+    const kubernetes = {
+      nowMs: () => this.scheduler.nowMs,
+      resource: () => (shard === 0 ? this.find(PATHS.orders) : this.#resourceOf(shard)),
+      replicas: () => {
+        const set = this.find(`${PATHS.sets}/${CLUSTER}-shard-${shard}`);
+        return set === null ? null : Number(field(set, 'spec.replicas'));
+      },
+      pods: () => this.person.get(PATHS.pods).items,
+      nodes: () => this.person.get(PATHS.nodes).items,
+      claims: () => this.person.get(PATHS.claims).items,
+    };
+    const truth = new Truth(this.members, kubernetes, shard);
+    this.#truths.set(shard, truth);
+    return truth;
+  }
+
+  /** A further shard follows the same rules as a cluster with its id and its status. Null once it is being removed. */
+  #resourceOf(shard: number): object | null {
+    const stored = this.find(`${PATHS.shards}/${CLUSTER}-shard-${shard}`);
+    if (stored === null || field(stored, 'spec.removing') === true) return null;
+    return {
+      metadata: { uid: field(stored, 'spec.clusterId') },
+      spec: this.at(PATHS.orders, 'spec'),
+      status: field(stored, 'status'),
+    };
   }
 
   get nowMs(): number {
@@ -367,7 +396,7 @@ export class OperatorSimulation {
   async pass(durationMs: number): Promise<void> {
     if (this.#failure !== null) throw new Error(this.#failure);
     await this.scheduler.run(this.nowMs + durationMs, () => {
-      this.truth.look();
+      for (const truth of this.#truths.values()) truth.look();
       if (this.#failure !== null) throw new Error(this.#failure);
     });
   }
@@ -408,6 +437,30 @@ export class OperatorSimulation {
   async untilReady(replicas: number, mostMs = 240_000): Promise<void> {
     this.#wanted = () => this.isReady(replicas);
     await this.until(`Ready with ${replicas}`, () => this.isReady(replicas), mostMs);
+  }
+
+  /** Waits until there are exactly these shards, with three members each, equal shares of the slots, and leaders on different machines. */
+  async untilShards(count: number): Promise<void> {
+    const shards = Array.from({ length: count }, (_, shard) => this.truthOf(shard));
+    const isWhole = (truth: Truth): boolean => {
+      const share = (countSlots(truth.slots()?.owned ?? []) * count) / SLOTS;
+      return Math.abs(share - 1) < 0.15 && truth.scene().members?.filter(({ isCaughtUp }) => isCaughtUp).length === 3;
+    };
+    const leaderMachineOf = (truth: Truth): unknown => {
+      const leader = truth.scene().members?.find(({ leadsSinceMs }) => leadsSinceMs !== null);
+      return leader && this.at(`${PATHS.pods}/${leader.name}`, 'spec.nodeName');
+    };
+    await this.untilExpectedState(`Ready with ${count} shards`, () => {
+      const isSeen = this.status('observedGeneration') === this.at(PATHS.orders, 'metadata.generation');
+      const isSaid = isSeen && this.status('phase') === 'Ready' && this.status('sharding.disrupted') === undefined;
+      return (
+        isSaid &&
+        this.pods().length === count * 3 &&
+        this.person.names(PATHS.shards).length === count - 1 &&
+        shards.every(isWhole) &&
+        new Set(shards.map(leaderMachineOf)).size === count
+      );
+    });
   }
 
   /** For scenarios that don't end with all members ready. */
@@ -484,8 +537,13 @@ export class OperatorSimulation {
     const connection = new ClientConnection(this.network, reader, host, 5_000);
     const outcome = { count: null as number | null };
     void connection.opened.then(async () => {
-      const told = await connection.send([['EXISTS', ...keys]])[0];
-      if (told?.type === 'replied' && told.reply.type === 'integer') outcome.count = told.reply.value;
+      // With several shards, the keys of a command must be in one slot.
+      const commands = this.status('sharding') === undefined ? [['EXISTS', ...keys]] : keys.map((key) => ['EXISTS', key]);
+      const answers = await Promise.all(connection.send(commands));
+      const counts = answers.flatMap((told) =>
+        told.type === 'replied' && told.reply.type === 'integer' ? [told.reply.value] : [],
+      );
+      if (counts.length === commands.length) outcome.count = counts.reduce((sum, count) => sum + count);
     });
     await this.until('the last read', () => outcome.count !== null, 10_000);
     connection.close('read');

@@ -31,9 +31,13 @@ export function checkStatus(
         )
       : undefined;
   };
-  const asked = Array.from({ length: replicas }, (_, ordinal) => `${cluster}-shard-0-${ordinal}`);
+  const shards = Number(field(status, 'sharding.shards') ?? 1);
+  const asked = Array.from(
+    { length: shards * replicas },
+    (_, at) => `${cluster}-shard-${Math.floor(at / replicas)}-${at % replicas}`,
+  );
   const takingPart = asked.filter((name) => heard.get(name)?.isVoter === true);
-  if (said('Ready') === 'True' && takingPart.length < replicas) {
+  if (said('Ready') === 'True' && takingPart.length < asked.length) {
     const lacking = asked.filter((name) => !takingPart.includes(name));
     return `S20: Ready is True, although ${lacking.join(', ')} did not answer as a voter in this reconcile`;
   }

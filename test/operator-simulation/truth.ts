@@ -12,7 +12,8 @@ import { Watcher } from '../simulation/watcher.ts';
 import type { Machine, NodeProcess } from '../simulation/machine.ts';
 import type { Members, Volume } from './members.ts';
 import type { MemberScene, ResourceScene, Scene, VolumeScene } from './scene.ts';
-import { quorumOf } from './scene.ts';
+import { quorumOf, shardOf } from './scene.ts';
+import type { ShardReport } from '../../src/api/shards.ts';
 
 /** The limit that leaders use as well (src/consensus/options.ts). */
 const CAUGHT_UP_ENTRIES = 64;
@@ -45,7 +46,9 @@ interface Running {
   readonly serving: NonNullable<StorageNode['serving']>;
 }
 
+/** The truth about one shard. */
 export class Truth {
+  readonly #shard: number;
   readonly #members: Members;
   readonly #kubernetes: KubernetesTruth;
   readonly #generations = new Map<string, Generation>();
@@ -57,9 +60,18 @@ export class Truth {
   readonly #recovered = new Set<Machine>();
   #newest: Generation | null = null;
 
-  constructor(members: Members, kubernetes: KubernetesTruth) {
+  constructor(members: Members, kubernetes: KubernetesTruth, shard = 0) {
+    this.#shard = shard;
     this.#members = members;
     this.#kubernetes = kubernetes;
+  }
+
+  get #volumes(): readonly Volume[] {
+    return [...this.#members.volumes.values()].filter(({ machine }) => shardOf(machine.name) === this.#shard);
+  }
+
+  get #machines(): readonly Machine[] {
+    return this.#volumes.map(({ machine }) => machine);
   }
 
   /**
@@ -69,7 +81,7 @@ export class Truth {
   look(): void {
     for (const { machine } of this.#members.volumes.values()) {
       const process = machine.touched;
-      if (process === null) continue;
+      if (process === null || shardOf(machine.name) !== this.#shard) continue;
       machine.touched = null;
       this.#lookAt(machine, process);
     }
@@ -187,7 +199,7 @@ export class Truth {
       resource: resource === null ? null : resourceScene(resource),
       replicas: this.#kubernetes.replicas(),
       bootstraps: this.#bootstraps,
-      volumes: [...this.#members.volumes.values()].filter(({ isLost }) => !isLost).map((volume) => this.#volumeScene(volume)),
+      volumes: this.#volumes.filter(({ isLost }) => !isLost).map((volume) => this.#volumeScene(volume)),
     };
   }
 
@@ -225,10 +237,19 @@ export class Truth {
   }
 
   #changes(): readonly CoreStatus[] {
-    return this.#members.machines.flatMap((machine) => {
+    return this.#machines.flatMap((machine) => {
       const status = this.leads(machine) ? machine.node?.serving?.replica.status : undefined;
       return status !== undefined && status.configuration.index > status.committedConfiguration.index ? [status] : [];
     });
+  }
+
+  /** The slots of the shard, according to the running member that has applied the most. Null if none runs. */
+  slots(): ShardReport | null {
+    const running = [...this.#running.values()]
+      .filter(({ generation }) => generation === this.#newest)
+      .map(({ serving }) => serving);
+    const [latest] = running.sort((left, right) => right.replica.appliedIndex - left.replica.appliedIndex);
+    return latest?.shards.report() ?? null;
   }
 
   leads(machine: Machine): boolean {
@@ -259,7 +280,7 @@ export class Truth {
   /** Whether it is cut off from most of the other members. */
   #isCutOff(machine: Machine): boolean {
     const { network } = this.#members;
-    const others = this.#members.machines.filter((other) => other !== machine && other.isUp);
+    const others = this.#machines.filter((other) => other !== machine && other.isUp);
     const cut = others.filter(({ name }) => network.blocks(machine.name, name) || network.blocks(name, machine.name));
     return cut.length * 2 > others.length;
   }

@@ -328,6 +328,18 @@ export function adminWire(process: OperatorProcess, members: Members, tap: Tap, 
         (backend) => backend.raiseFeatureLevel(request),
         () => null,
       ),
+    changeShard: ({ host }, shardCall, options) =>
+      admin(
+        'changeShard',
+        host,
+        shardCall,
+        options,
+        (backend) => {
+          if (shardCall.type === 'directory') return backend.storeDirectory(shardCall.request);
+          return shardCall.type === 'move-slots' ? backend.moveSlots(shardCall.request) : backend.cancelMove(shardCall.request);
+        },
+        () => null,
+      ),
     podGone: ({ host }, request, options) =>
       admin(
         'podGone',

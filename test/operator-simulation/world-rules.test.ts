@@ -5,6 +5,7 @@ import {
   checkPace,
   checkScaleUp,
   checkRest,
+  checkShardRemoval,
   checkVolumeDeletion,
   checkWrites,
   RAISE_MS_MAX,
@@ -65,4 +66,11 @@ test('S7: a member without a pod is a violation unless a reconcile is about to s
 test('an operator that never stops making calls is in a hot loop, whatever faults it had', () => {
   expect(checkPace(10_000)).toMatch(/hot loop/);
   expect(checkPace(400)).toBeNull();
+});
+
+test('S25: a shard must not be removed while it owns slots, or while slots move to it', () => {
+  const all = { owned: [{ first: 0, last: 16_383, epoch: 2 }], outgoing: null };
+  expect(checkShardRemoval(1, [all])).toBeNull();
+  expect(checkShardRemoval(1, [{ ...all, owned: [{ first: 1, last: 16_383, epoch: 2 }] }])).toMatch(/^S25: .* slots 0$/);
+  expect(checkShardRemoval(1, [{ ...all, outgoing: { target: 1, slots: [], phase: 'copying', problem: null } }])).toMatch(/^S25/);
 });

@@ -1,9 +1,13 @@
 /** Rules for a whole run, and for stored changes by any client. */
+import type { ShardReport } from '../../src/api/shards.ts';
+import { otherSlots, slotsText } from '../../src/shared/slots.ts';
 
 export interface RestWrite {
   readonly type: string;
   /** For a write to status: the fields that it sets. */
   readonly fields: readonly string[];
+  /** The shard that it concerns; 0 by default. */
+  readonly shard?: number;
 }
 
 /** `observedAt` may be up to five minutes old. The operator updates it a little earlier. */
@@ -15,14 +19,15 @@ export function checkRest(writes: readonly RestWrite[], durationMs: number): str
   const [first] = others;
   if (first !== undefined)
     return `S20: while idle, the operator writes ${others.length} times, first ${first.type} ${first.fields.join(', ')}`;
-  const looks = writes.filter(isLook).length;
+  const shards = writes.filter(isLook).map(({ shard = 0 }) => shard);
+  const looks = Math.max(0, ...shards.map((shard) => shards.filter((other) => other === shard).length));
   if (looks > Math.ceil(durationMs / LOOK_MS))
     return `S20: observedAt is written ${looks} times in ${durationMs / 1000} s of idle time`;
   return null;
 }
 
 function isLook({ type, fields }: RestWrite): boolean {
-  return type === 'status' && fields.length === 1 && fields[0] === 'observedAt';
+  return ['status', 'shard-status'].includes(type) && fields.length === 1 && fields[0] === 'observedAt';
 }
 
 export interface LeaseSight {
@@ -60,6 +65,18 @@ export function checkScaleUp(lacking: readonly string[], durationMs: number): st
 /** S4, S9: a volume that a member still needs must not be deleted, whoever deletes it. */
 export function checkVolumeDeletion(volume: string, memberId: string | null, isMember: boolean): string | null {
   return memberId !== null && isMember ? `S4: volume ${volume} is deleted, although ${memberId} on it is a member` : null;
+}
+
+/**
+ * S25: a shard is only removed when the others own all slots, and none is moving slots to it.
+ * @param others what the other shards have committed
+ */
+export function checkShardRemoval(shard: number, others: readonly Pick<ShardReport, 'owned' | 'outgoing'>[]): string | null {
+  const lost = otherSlots(others.flatMap(({ owned }) => owned));
+  if (lost.length > 0) return `S25: shard ${shard} is removed, although no other shard owns the slots ${slotsText(lost)}`;
+  return others.some(({ outgoing }) => outgoing?.target === shard)
+    ? `S25: shard ${shard} is removed while slots move to it`
+    : null;
 }
 
 export function checkWrites(acknowledged: number, there: number): string | null {

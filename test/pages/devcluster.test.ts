@@ -6,6 +6,7 @@ import {
   readOperations,
   readPasswordChange,
   readRecovery,
+  readShards,
   readUsers,
   readInspectPage,
   readArchive,
@@ -19,6 +20,10 @@ test('the guides on monitoring, scaling, upgrades, maintenance and failed member
   const reader = await readerWithOrders('docs-operations');
   await readInspectPage(reader);
   await readOperations(reader);
+});
+
+test('the guide on shards works as written', async () => {
+  await readShards(await readerWithOrders('docs-shards'));
 });
 
 test('the guides on users and passwords work as written', async () => {

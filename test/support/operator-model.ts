@@ -85,7 +85,8 @@ export class OperatorModel extends ModelFixture {
     this.cluster.addNodes(machines);
     this.namespace('shop');
     this.namespace('quorate');
-    this.call('POST', definitions, load(readFileSync('crds/quorate.io_storageclusters.yaml', 'utf8')));
+    for (const plural of ['storageclusters', 'storageshards'])
+      this.call('POST', definitions, load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8')));
     this.#round();
   }
 

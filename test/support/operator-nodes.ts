@@ -12,6 +12,7 @@ import type { ClusterId, Generation, MemberId } from '../../src/shared/ids.ts';
 import { refuse, succeed } from '../../src/shared/result.ts';
 import type { Result } from '../../src/shared/result.ts';
 import type { NodeClient, NodeFailure } from '../../src/operator/observe/node-client.ts';
+import { FakeShards, shardInName } from './operator-shards.ts';
 
 /** The contents of a volume. */
 export interface Disk {
@@ -33,6 +34,7 @@ export interface FakeNode {
   halt: NodeStatus['halt'];
   tls?: NodeStatus['tls'];
   users?: NodeStatus['users'];
+  crossSlotCommands?: number;
 }
 
 interface Group {
@@ -74,6 +76,7 @@ class RunningNodes extends Map<string, FakeNode> {
 export class FakeNodes {
   readonly running = new RunningNodes();
   readonly groups: Group[] = [];
+  readonly slots = new FakeShards();
   /** By cluster and generation. */
   readonly #groups = new Map<string, Group>();
   /** By current member id. */
@@ -149,6 +152,7 @@ export class FakeNodes {
     for (const node of this.running.values()) this.#form(node.disk);
     for (const group of this.groups) this.#elect(group);
     for (const { disk } of this.running.values()) this.#setAside(disk);
+    this.slots.round(this.groups.filter(({ leader }) => leader !== null).map(({ clusterId }) => clusterId));
   }
 
   #form(disk: Disk): void {
@@ -238,6 +242,8 @@ export class FakeNodes {
       clockOffsetMs: 0,
       asideFolder: null,
       clients: 0,
+      shard: group && this.slots.reportOf(this.slots.of(group.clusterId, node.name)),
+      crossSlotCommands: node.crossSlotCommands,
       startedAt: '2026-01-01T00:00:00Z',
     };
   }
@@ -272,6 +278,8 @@ export class FakeNodes {
   isReady(node: FakeNode): boolean {
     const group = this.groupOf(node.disk);
     const voter = group?.members.find(({ id, role }) => id === node.disk.memberId && role === 'voter');
+    if (group !== null && shardInName(node.name) > 0 && this.slots.of(group.clusterId, node.name).directory === null)
+      return false;
     return node.halt === null && voter !== undefined && group?.leader !== null && this.isCaughtUp(node);
   }
 
@@ -306,6 +314,13 @@ export class FakeNodes {
         return result.ok ? succeed({ index: 0 }) : result;
       },
       transferLeadership: ({ host }, { to }) => call('transfer from', host, (node) => this.#transfer(node.disk, to)),
+      changeShard: ({ host }, shardCall) =>
+        call(`${shardCall.type} to`, host, ({ disk, name }) => {
+          const group = this.groupOf(disk);
+          return group?.leader === disk.memberId
+            ? this.slots.receive(this.slots.of(group.clusterId, name), shardCall)
+            : 'not-leader';
+        }),
       podGone: ({ host }, { id }) => call(`${id} is gone, reported to`, host, () => null),
       raiseFeatureLevel: ({ host }, { level }) => call(`level ${level} by`, host, (node) => this.#raise(node.disk, level)),
     };

@@ -25,6 +25,7 @@ import {
   STATEFUL_SETS,
   STORAGE_CLASSES,
   STORAGE_CLUSTERS,
+  STORAGE_SHARDS,
   VOLUMES,
 } from '../../src/kubernetes/resources.ts';
 import { ReconcileCounters } from '../../src/operator/reconcile-counters.ts';
@@ -144,6 +145,7 @@ export class OperatorWorld {
         'raiseFeatureLevel',
       ]),
       caches: { clusters: cache(STORAGE_CLUSTERS), statefulSets: cache(STATEFUL_SETS), pods: cache(PODS), claims: cache(CLAIMS) },
+      shards: () => cache(STORAGE_SHARDS),
       clock,
       log: pino({ level: 'silent' }),
       settings: { imageRepository: this.imageRepository },

@@ -70,7 +70,14 @@ seccompProfile:
 - apiGroups: [quorate.io]
   resources: [storageclusters/finalizers]
   verbs: [update]
-# The StatefulSet is deleted only to recreate it with larger volume claims; its pods are kept.
+# Each shard after the first has a StorageShard with its status.
+- apiGroups: [quorate.io]
+  resources: [storageshards]
+  verbs: [list, watch, create, patch, delete]
+- apiGroups: [quorate.io]
+  resources: [storageshards/status]
+  verbs: [patch]
+# A StatefulSet is deleted to recreate it with larger volume claims, which keeps its pods, and when its shard is removed.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]

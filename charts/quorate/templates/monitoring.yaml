@@ -45,7 +45,7 @@ spec:
     matchExpressions:
       - key: quorate.io/cluster
         operator: Exists
-  podTargetLabels: [quorate.io/cluster]
+  podTargetLabels: [quorate.io/cluster, quorate.io/shard]
   podMetricsEndpoints:
     - port: http
       {{- with .Values.metrics.monitors.interval }}

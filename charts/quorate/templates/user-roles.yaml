@@ -13,7 +13,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: 'true'
 rules:
   - apiGroups: [quorate.io]
-    resources: [storageclusters, backups, scheduledbackups]
+    resources: [storageclusters, storageshards, backups, scheduledbackups]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

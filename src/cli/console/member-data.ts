@@ -79,7 +79,9 @@ export async function slowCommands(access: Access, stored: StoredStorageCluster)
       return [];
     }
   };
-  const pods = (await access.pods(stored.metadata.name)).slice(0, MEMBERS_MAX);
+  const all = await access.pods(stored.metadata.name);
+  const pods = all.slice(0, MEMBERS_MAX);
+  if (all.length > pods.length) problems.push(`only the first ${pods.length} of ${all.length} members were asked`);
   const commands = (await Promise.all(pods.map(read))).flat().sort((left, right) => right.durationMs - left.durationMs);
   return { commands: commands.slice(0, CONSOLE_LIMITS.rowsMax), problems };
 }

@@ -7,7 +7,7 @@ import type { Resource } from '../../kubernetes/api.ts';
 import { PODS, SECRETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import { systemClock } from '../../system/clock.ts';
 import { podsOf } from '../../operator/observe/observe.ts';
-import { SECRET_KEYS, secretName, selectorText } from '../../operator/render/names.ts';
+import { SECRET_KEYS, secretName, memberLabels, selectorLabels, selectorText, shardNamed } from '../../operator/render/names.ts';
 import type { SecretPurpose } from '../../operator/render/names.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { nearest } from '../nearest.ts';
@@ -16,6 +16,7 @@ import type { CommandContext } from '../command.ts';
 import { ApiServer, isUnreachable } from './api-server.ts';
 import { PodProxy } from './pod-proxy.ts';
 import { namespaceOf, userKubeConfig } from './user-config.ts';
+import { byShard } from '../../operator/shards/views.ts';
 
 /** Objects per page of a list. */
 const PAGE_OBJECTS = 500;
@@ -88,10 +89,13 @@ export class Access {
     return first;
   }
 
-  /** The pods of a cluster's members, sorted by ordinal. */
-  async pods(cluster: string): Promise<readonly Pod[]> {
-    const pods = await this.all(PODS, this.namespace, selectorText(cluster));
-    return podsOf({ pods }, cluster);
+  /** The pods of a cluster's members, sorted by shard and ordinal. @param shard by default, all of them */
+  async pods(cluster: string, shard?: number): Promise<readonly Pod[]> {
+    const labels = shard === undefined ? memberLabels(cluster) : selectorLabels(shardNamed(cluster, shard));
+    const pods = byShard(cluster, await this.all(PODS, this.namespace, selectorText(labels)));
+    return [...pods]
+      .sort(([left], [right]) => left - right)
+      .flatMap(([number, own]) => podsOf({ pods: own }, shardNamed(cluster, number)));
   }
 
   /** Reads the value of a cluster's Secret. @throws CommandError if it is missing */

@@ -18,7 +18,7 @@ import { queryNodes } from '../../operator/observe/nodes.ts';
 import type { NodeAnswers, StatusClient } from '../../operator/observe/nodes.ts';
 import type { ClusterObjects } from '../../operator/observe/objects.ts';
 import type { Observation, UsersObservation } from '../../operator/plan/observation.ts';
-import { selectorText, secretName, statefulSetName } from '../../operator/render/names.ts';
+import { selectorLabels, selectorText, secretName, statefulSetName } from '../../operator/render/names.ts';
 import { CONTAINER } from '../../operator/render/pod-template.ts';
 import { OPENSHIFT_ANNOTATION } from '../../operator/render/settings.ts';
 import { LABELS } from '../../api/storage-cluster.ts';
@@ -30,6 +30,8 @@ import type { Permission } from './rights.ts';
 import { adminToken } from '../../operator/observe/admin-token.ts';
 import { observeUserSecrets } from '../../operator/observe/users.ts';
 import { observeTls } from '../../operator/observe/tls.ts';
+import { mapConcurrently } from '../../operator/shards/concurrently.ts';
+import { byShard } from '../../operator/shards/views.ts';
 
 export interface ObservedCluster {
   readonly observation: Observation;
@@ -38,12 +40,21 @@ export interface ObservedCluster {
 }
 
 /**
- * Reads the status of every member through the proxy. The leader must be confirmed by a quorum (S1).
+ * Reads the status of every member of one shard through the proxy. The leader must be confirmed by a quorum (S1).
  * @throws MissingPermissionError
  */
 export async function queryMembers(proxy: PodProxy, pods: readonly Pod[], signal: AbortSignal): Promise<NodeAnswers> {
   // Reading the status needs no token, so an empty one is enough.
   return queryNodes(statusClientOf(proxy, pods), pods, '', signal);
+}
+
+/** The same for every shard that has pods, by its number. @throws MissingPermissionError */
+export async function queryShards(access: Access, cluster: string): Promise<ReadonlyMap<number, NodeAnswers>> {
+  const { signal } = new AbortController();
+  const shards = [...byShard(cluster, await access.pods(cluster))];
+  return new Map(
+    await mapConcurrently(shards, async ([shard, pods]) => [shard, await queryMembers(access.proxy, pods, signal)] as const),
+  );
 }
 
 function statusClientOf(proxy: PodProxy, pods: readonly Pod[]): StatusClient {
@@ -76,14 +87,14 @@ export async function observeCluster(
   const memory = new ChildrenCache();
   const reads = new TolerantReads(access, (object) => memory.applied(object));
   const [statefulSet, pods, claims] = await Promise.all([
-    access.api.find(STATEFUL_SETS, { namespace, name: statefulSetName(name) }, { signal }),
-    access.all(PODS, namespace, selectorText(name)),
+    access.api.find(STATEFUL_SETS, { namespace, name: statefulSetName(cluster) }, { signal }),
+    access.all(PODS, namespace, selectorText(selectorLabels(cluster))),
     reads.orElse(access.all(CLAIMS, namespace, `${LABELS.cluster}=${name}`), []),
   ]);
   const objects: ClusterObjects = { cluster: stored, statefulSet, pods, claims };
   if (statefulSet !== null) memory.applied(statefulSet);
   const children = await observeChildren({ api: reads, clock: access.clock, memory }, cluster, signal);
-  const own = podsOf(objects, name);
+  const own = podsOf(objects, cluster);
   const isTokenMissing = children.secrets.some(({ purpose, state }) => purpose === 'admin' && state === 'missing');
   const isTokenKnown = !isTokenMissing || reads.isDenied(SECRETS, secretName(name, 'admin'));
   const answers = isTokenKnown

@@ -41,7 +41,8 @@ export async function measureCluster(
   const stored = await access.resolveCluster(name);
   const spec = parseSpec(stored.spec);
   if (!spec.ok) throw new CommandError(EXIT_FAILED, `${stored.metadata.name} is invalid: ${spec.reason}`);
-  const pods = await access.pods(stored.metadata.name);
+  // The models describe one group of members, and all shards have about the same load.
+  const pods = await access.pods(stored.metadata.name, 0);
   const { leader } = await queryMembers(access.proxy, pods, signal);
   const before = await totalsOf(access, pods);
   const beganMs = clock.monotonicMs();

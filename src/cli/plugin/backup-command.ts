@@ -7,6 +7,9 @@ import { forwardPort } from '../kubernetes/port-forwarder.ts';
 import { openMemberPort } from '../kubernetes/tunnel.ts';
 import { outputFile, saveSnapshot } from '../snapshot-save-command.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
+import { parseStorageCluster } from '../../api/storage-cluster.ts';
+import { hasShards } from '../../operator/render/shards.ts';
+import { sharesSlots } from '../../operator/shards/views.ts';
 
 export function addBackupCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -34,8 +37,11 @@ Example:
       return withAccess(options, context, async (access) => {
         const stored = await access.resolveCluster(cluster);
         const { name } = stored.metadata;
-        const pods = await access.pods(name);
+        const pods = await access.pods(name, 0);
         const { leader } = await queryMembers(access.proxy, pods, new AbortController().signal);
+        const parsed = parseStorageCluster(stored);
+        if ((parsed.ok && hasShards(parsed.value)) || sharesSlots({ leader }))
+          throw new CommandError(EXIT_FAILED, `${name} has several shards, and a backup holds only the keys of one`);
         const pod = pods.find(({ metadata }) => metadata.name === leader?.member.name);
         if (pod === undefined)
           throw new CommandError(EXIT_FAILED, `${name} has no leader with a quorum; see \`kubectl quorate status ${name}\``);

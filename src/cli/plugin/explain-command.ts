@@ -14,6 +14,7 @@ import type { ClusterView } from '../view/cluster-view.ts';
 import { explainText, plannedView } from '../view/explain-text.ts';
 import type { ExplainView } from '../view/explain-text.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
+import { hasShards } from '../../operator/render/shards.ts';
 
 export function addExplainCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -74,6 +75,8 @@ async function explainPlan(
   const { signal } = new AbortController();
   const operator = parsed.value.status?.operator;
   const operatorRunning = operator === undefined || (await isOperatorRunning(access.api, operator, nowMs, signal));
+  if (hasShards(parsed.value))
+    return recordedView(status, operatorRunning, [], ['the cluster has several shards; this is what the operator recorded']);
   try {
     const { observation, missing } = await observeCluster(access, stored, parsed.value, signal);
     const named = {

@@ -4,11 +4,12 @@ import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { CommandContext } from '../command.ts';
 import { withAccess } from '../kubernetes/with-access.ts';
 import type { Access } from '../kubernetes/access.ts';
-import { queryMembers } from '../kubernetes/look.ts';
+import { queryShards } from '../kubernetes/look.ts';
 import { clusterView } from '../view/cluster-view.ts';
 import { memberRow, membersTable } from '../view/members-table.ts';
 import type { MemberRow } from '../view/members-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
+import { shardOfMember } from '../../operator/render/names.ts';
 
 export function addMembersCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -47,14 +48,15 @@ export async function membersOf(
   nowMs: number,
 ): Promise<readonly { readonly row: MemberRow; readonly status: NodeStatus | null }[]> {
   const view = clusterView(stored, nowMs);
-  const pods = await access.pods(view.name);
-  const answers = await queryMembers(access.proxy, pods, new AbortController().signal);
-  const names = new Set([...view.members.map((member) => member.name), ...pods.map(({ metadata }) => metadata.name)]);
+  const shards = await queryShards(access, view.name);
+  const asked = [...shards.values()].flatMap(({ nodes }) => [...nodes.keys()]);
+  const names = new Set([...view.members.map((member) => member.name), ...asked]);
   return [...names]
     .sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))
     .map((member) => {
       const place = { namespace: view.namespace, cluster: view.name, name: member };
-      const node = answers.nodes.get(member) ?? { kind: 'absent' };
-      return { row: memberRow(place, node, answers.leader), status: node.kind === 'answered' ? node.status : null };
+      const answers = shards.get(shardOfMember(view.name, member) ?? 0);
+      const node = answers?.nodes.get(member) ?? { kind: 'absent' };
+      return { row: memberRow(place, node, answers?.leader ?? null), status: node.kind === 'answered' ? node.status : null };
     });
 }

@@ -7,6 +7,7 @@ import { withAccess } from '../kubernetes/with-access.ts';
 import type { Access } from '../kubernetes/access.ts';
 import { queryMembers } from '../kubernetes/look.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
+import { shardOfMember } from '../../operator/render/names.ts';
 
 export function addPromoteCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -45,20 +46,19 @@ export function clusterOfMember(member: string): string {
 
 async function promote(access: Access, member: string): Promise<string> {
   const { metadata } = await access.cluster(clusterOfMember(member));
-  const pods = await access.pods(metadata.name);
+  const shard = shardOfMember(metadata.name, member) ?? 0;
+  const group = shard === 0 ? metadata.name : `shard ${shard} of ${metadata.name}`;
+  const pods = await access.pods(metadata.name, shard);
   const { leader } = await queryMembers(access.proxy, pods, new AbortController().signal);
   if (leader === null) {
-    throw new CommandError(
-      EXIT_FAILED,
-      `${metadata.name} has no leader with a quorum; see \`kubectl quorate status ${metadata.name}\``,
-    );
+    throw new CommandError(EXIT_FAILED, `${group} has no leader with a quorum; see \`kubectl quorate status ${metadata.name}\``);
   }
-  const id = voterNamed(leader, member, metadata.name);
-  if (id === leader.member.id) return `${member} is already the leader of ${metadata.name}`;
+  const id = voterNamed(leader, member, group);
+  if (id === leader.member.id) return `${member} is already the leader of ${group}`;
   const token = await access.secret(metadata.name, 'admin');
   const answer = await access.proxy.transferLeadership(leader.member.name, { to: id }, token);
   if (!answer.ok) throw failureOf(answer.reason, leader.member.name, member);
-  return `${member} is now the leader of ${metadata.name}; the previous leader was ${leader.member.name}`;
+  return `${member} is now the leader of ${group}; the previous leader was ${leader.member.name}`;
 }
 
 function voterNamed({ replication }: ConfirmedLeader, name: string, cluster: string) {

@@ -55,6 +55,9 @@ export interface ClusterView {
   readonly backup?: StorageClusterStatus['backup'];
   readonly tls?: StorageClusterStatus['tls'];
   readonly users?: StorageClusterStatus['users'];
+  /** Present with several shards. Then `leader`, `term` and `members` are those of shard 0. */
+  readonly sharding?: StorageClusterStatus['sharding'];
+  readonly crossSlotWarning?: string | undefined;
   readonly featureLevel: number | null;
   readonly clusterId: string | null;
   readonly observedAt: string | null;
@@ -81,6 +84,8 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     name,
     protocol: status.protocol ?? null,
     ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users }),
+    ...(status.sharding && { sharding: isStale ? { shards: status.sharding.shards } : status.sharding }),
+    ...(!isStale && { crossSlotWarning: status.crossSlotWarning }),
     clusterId: status.clusterId ?? null,
     observedAt: status.observedAt ?? null,
   };

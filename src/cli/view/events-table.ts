@@ -1,6 +1,6 @@
 /** `kubectl quorate events`: the events of a cluster and its child objects, newest last. */
 import type { KubernetesObject, ObjectReference } from '../../kubernetes/objects.ts';
-import { ordinalOf, ordinalOfClaim } from '../../operator/render/names.ts';
+import { memberOfClaim, shardOfMember } from '../../operator/render/names.ts';
 import { columns } from './layout.ts';
 import type { Paint } from './paint.ts';
 import { since } from './time.ts';
@@ -41,23 +41,23 @@ export function eventRows(events: readonly SeenEvent[], name: string): readonly 
 function isAbout({ kind, name = '' }: ObjectReference, cluster: string): boolean {
   switch (kind) {
     case 'Pod':
-      return ordinalOf(cluster, name) !== null;
+      return shardOfMember(cluster, name) !== null;
     case 'PersistentVolumeClaim':
-      return ordinalOfClaim(cluster, name) !== null;
+      return shardOfMember(cluster, memberOfClaim(name)) !== null;
     case 'StorageCluster':
     case 'Service':
     case 'PodDisruptionBudget':
-      return name === cluster || (kind !== 'StorageCluster' && childNames(cluster).includes(name));
+      return name === cluster || (kind !== 'StorageCluster' && isChild(cluster, name));
     case 'StatefulSet':
-      return childNames(cluster).includes(name);
+      return isChild(cluster, name);
     case undefined:
     default:
       return false;
   }
 }
 
-function childNames(cluster: string): readonly string[] {
-  return [`${cluster}-shard-0`, `${cluster}-leader`, `${cluster}-members`];
+function isChild(cluster: string, name: string): boolean {
+  return name.startsWith(cluster) && /^-(shard-\d+|leader|members)$/.test(name.slice(cluster.length));
 }
 
 function rowOf(event: SeenEvent): EventRow {

@@ -12,7 +12,8 @@ const NONE: Cell = { text: '-', meaning: 'faint' };
 export function statusTree(view: ClusterView, paint: Paint, nowMs: number): string {
   const branches: Branch[] = [
     ...view.notes.map((note) => ({ text: paint('warning', `note: ${note}`) })),
-    { text: 'Members', branches: leaves(view.members.map(memberRow), paint, 'none') },
+    ...(view.sharding ? [shardsBranch(view.name, view.sharding)] : []),
+    { text: view.sharding ? 'Members of shard 0' : 'Members', branches: leaves(view.members.map(memberRow), paint, 'none') },
     {
       text: 'Conditions',
       branches: leaves(
@@ -36,16 +37,28 @@ export function statusTrees(views: readonly ClusterView[], paint: Paint, nowMs: 
 }
 
 function headline(view: ClusterView, paint: Paint, nowMs: number): string {
+  const leader = view.leader === null ? 'no confirmed leader' : `leader ${view.leader} in term ${view.term ?? '?'}`;
   const facts = [
     view.ready === null ? null : `${view.ready} members ready`,
     view.quorum === null ? null : `quorum ${view.quorum}`,
-    view.leader === null ? 'no confirmed leader' : `leader ${view.leader} in term ${view.term ?? '?'}`,
+    view.sharding ? `${view.sharding.shards} shards` : leader,
     view.version === null ? null : `version ${view.version}`,
     view.protocol === null ? null : `protocol ${view.protocol}`,
     view.observedAt === null ? 'never observed' : `observed ${since(view.observedAt, nowMs)} ago`,
   ];
   const name = `${view.namespace}/${view.name}`;
   return `${paint('strong', name)}  ${paint(meaningOfPhase(view.phase), view.phase)}  ${facts.filter((fact) => fact !== null).join(', ')}`;
+}
+
+function shardsBranch(name: string, { shards, slotsMin, slotsMax, moves = [] }: NonNullable<ClusterView['sharding']>): Branch {
+  const slots =
+    slotsMin === undefined ? '' : `, with ${slotsMin === slotsMax ? slotsMin : `${slotsMin} to ${slotsMax}`} slots each`;
+  return {
+    text: `Shards  ${shards}${slots}; see \`kubectl quorate shards ${name}\``,
+    branches: moves.map((move) => ({
+      text: `${move.slots} slots from shard ${move.source} to shard ${move.target}: ${move.phase}`,
+    })),
+  };
 }
 
 function tlsBranch({ clients, members, http, expiresAt }: NonNullable<ClusterView['tls']>): Branch {

@@ -18,6 +18,9 @@ import { memberRow } from '../../cli/view/members-table.ts';
 import type { MemberRow } from '../../cli/view/members-table.ts';
 import type { NodeView } from '../live-view/scene.ts';
 import type { WriteTarget } from './writer.ts';
+import { explain } from '../../cli/plugin/explain-command.ts';
+import { membersOf } from '../../cli/plugin/members-command.ts';
+import { hasShards } from '../../operator/render/shards.ts';
 
 /** Number of events to keep, which is more than a terminal can show. */
 const EVENTS_KEPT = 50;
@@ -75,6 +78,12 @@ async function plannedOf(
 ): Promise<Pick<ClusterSnapshot, 'plan' | 'members'>> {
   const parsed = parseStorageCluster(stored);
   if (!parsed.ok) return { plan: null, members: [] };
+  // The plan for shard 0 alone would not be what the operator does.
+  if (hasShards(parsed.value))
+    return {
+      plan: await explain(access, stored, nowMs),
+      members: (await membersOf(access, stored, nowMs)).map(({ row }) => row),
+    };
   const { observation } = await observeCluster(access, stored, parsed.value, AbortSignal.timeout(LOOK_MS));
   const { name, namespace = 'default' } = stored.metadata;
   const view = clusterView(stored, nowMs);

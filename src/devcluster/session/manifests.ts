@@ -6,6 +6,7 @@ import { backupDefinition, scheduledBackupDefinition } from '../../api/backup-de
 import { customResourceDefinition } from '../../api/custom-resource-definition.ts';
 import { objectsOf } from '../kubectl/files.ts';
 import type { ReadObject } from '../kubectl/files.ts';
+import { storageShardDefinition } from '../../api/storage-shard.ts';
 import chart from './chart-manifests.json' with { type: 'json' };
 
 export const OPERATOR_NAMESPACE = 'quorate-system';
@@ -25,6 +26,7 @@ export function operatorManifests(): readonly ReadObject[] {
     customResourceDefinition(),
     backupDefinition(),
     scheduledBackupDefinition(),
+    storageShardDefinition(),
     ...chart.objects,
   ]);
   return [...objectsOf('charts/quorate', [namespace]), ...ofChart.map(ownedByHelm)];

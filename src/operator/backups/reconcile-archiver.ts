@@ -17,7 +17,7 @@ import type { BackupsWorld } from './reconcile-backups.ts';
 export async function reconcileArchiver(world: BackupsWorld, cluster: StorageCluster, signal: AbortSignal): Promise<boolean> {
   const { api, caches, deployments, events } = world;
   const { namespace, name, deletionTimestamp } = cluster.metadata;
-  const members = caches.statefulSets.get(namespace, statefulSetName(name));
+  const members = caches.statefulSets.get(namespace, statefulSetName(cluster));
   if (cluster.spec.paused || deletionTimestamp !== undefined || members === null || !owns(cluster, members)) return true;
   const key = { namespace, name: archiverName(name) };
   const [wanted, cached] = [archiverDeployment(cluster, members), deployments.get(namespace, key.name)];

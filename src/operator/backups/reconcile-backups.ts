@@ -13,11 +13,12 @@ import type { Result } from '../../shared/result.ts';
 import { adminToken } from '../observe/admin-token.ts';
 import type { ArchiverClient } from '../observe/archiver.ts';
 import type { ClusterKey } from '../observe/objects.ts';
-import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../reconcile.ts';
+import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../reconcile-plan.ts';
 import { backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
 import { reconcileArchiver } from './reconcile-archiver.ts';
+import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 
 export interface BackupsWorld extends Pick<ReconcilerParts, 'api' | 'caches' | 'clock' | 'events' | 'operatorName'> {
   readonly archivers: Pick<ArchiverClient, 'report'>;
@@ -51,6 +52,7 @@ export async function reconcileBackups(
 function archived(cluster: StorageCluster): Result<StorageCluster, string> {
   const { metadata, spec } = cluster;
   if (spec.backup === undefined) return refuse(`StorageCluster ${metadata.name} has no archive; set its spec.backup`);
+  if (hasShards(cluster)) return refuse(SHARDS_NOT_ARCHIVED);
   return spec.hibernate ? refuse(`StorageCluster ${metadata.name} is hibernated`) : succeed(cluster);
 }
 

@@ -11,7 +11,7 @@ import { NO_VERSION } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject } from '../../kubernetes/api.ts';
 import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
-import { PODS, SECRETS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
+import { PODS, SECRETS, STATEFUL_SETS } from '../../kubernetes/resources.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
 import type { NodeAddress, NodeCallOptions, NodeFailure } from '../observe/node-client.ts';
@@ -31,6 +31,7 @@ import type { Outcome } from '../status/outcome.ts';
 import type { ReconcileContext } from '../world.ts';
 import { carryOutOnTls } from './tls.ts';
 import { carryOutOnUsers } from './users.ts';
+import { statusHolderOf } from './status.ts';
 
 export type ExecuteWorld = Pick<
   ReconcileContext,
@@ -51,7 +52,7 @@ export interface Executed {
   readonly failed: readonly FailedStep[];
   readonly recorded: Outcome['recorded'];
   readonly written: Outcome['written'];
-  /** Version of the StorageCluster after the last status update. */
+  /** Version of the StorageCluster or StorageShard after the last status update. */
   readonly resourceVersion: string;
 }
 
@@ -136,7 +137,7 @@ class Execution {
     this.#world = world;
     this.#target = target;
     this.#signal = signal;
-    this.#resourceVersion = target.cluster.metadata.resourceVersion;
+    this.#resourceVersion = statusHolderOf(target.cluster).resourceVersion;
   }
 
   get recorded(): Pick<Executed, 'recorded' | 'written' | 'resourceVersion'> {
@@ -238,7 +239,7 @@ class Execution {
     const { api, memory, random } = this.#world;
     const { cluster } = this.#target;
     const options = { signal: this.#signal };
-    memory.invalidate(cluster.metadata.uid);
+    memory.invalidate(cluster);
     switch (step.type) {
       case 'create-secret':
         await api.create(SECRETS, secret(cluster, step.purpose, random.hex(SECRET_HEX_DIGITS)), options);
@@ -269,7 +270,7 @@ class Execution {
       }
       case 'recreate-stateful-set': {
         const { uid, resourceVersion } = step;
-        const key = this.#key(statefulSetName(cluster.metadata.name));
+        const key = this.#key(statefulSetName(cluster));
         return api.delete(STATEFUL_SETS, key, { preconditions: { uid, resourceVersion }, propagation: 'Orphan', ...options });
       }
       default:
@@ -315,10 +316,9 @@ class Execution {
   }
 
   async #writeStatus(status: object): Promise<void> {
-    const { metadata } = this.#target.cluster;
-    const preconditions = { uid: metadata.uid, resourceVersion: this.#resourceVersion };
-    const patch = { metadata: preconditions, status };
-    const stored = await this.#world.api.patchStatus(STORAGE_CLUSTERS, this.#key(metadata.name), patch, { signal: this.#signal });
+    const { resource, name, uid } = statusHolderOf(this.#target.cluster);
+    const patch = { metadata: { uid, resourceVersion: this.#resourceVersion }, status };
+    const stored = await this.#world.api.patchStatus(resource, this.#key(name), patch, { signal: this.#signal });
     this.#resourceVersion = stored.metadata.resourceVersion;
   }
 

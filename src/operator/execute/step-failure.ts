@@ -86,7 +86,7 @@ const passingCodes: ReadonlySet<string> = new Set([
   'unknown',
 ]);
 
-function isTransient(error: Error): boolean {
+export function isTransient(error: Error): boolean {
   if (error instanceof NodeCallError) {
     const { failure } = error;
     return failure.kind === 'unreachable' || failure.status === 503 || passingCodes.has(failure.code);

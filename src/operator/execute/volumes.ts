@@ -10,7 +10,7 @@ import type { PersistentVolume } from '../../kubernetes/objects.ts';
 import { CLAIMS, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import type { Step } from '../plan/step.ts';
-import { claimName, memberName, ordinalOfClaim, ownerReference, statefulSetName } from '../render/names.ts';
+import { claimName, memberOfClaim, ownerReference, shardOfMember, statefulSetName } from '../render/names.ts';
 import { claimLabels } from '../render/stateful-set.ts';
 
 type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'delete-claim' }>;
@@ -114,10 +114,10 @@ export async function giveVolumesBack(
   }
   const claims = await api.list(CLAIMS, metadata.namespace, { labelSelector: `${LABELS.cluster}=${metadata.name}`, signal });
   for (const claim of claims.items) {
-    const ordinal = ordinalOfClaim(metadata.name, claim.metadata.name);
-    const volume = claim.spec?.volumeName;
-    if (ordinal === null || volume === undefined || claim.metadata.deletionTimestamp !== undefined) continue;
-    await restoreReclaimPolicy(api, cluster, { volume, member: memberName(metadata.name, ordinal) }, signal);
+    const [member, volume] = [memberOfClaim(claim.metadata.name), claim.spec?.volumeName];
+    if (shardOfMember(metadata.name, member) === null) continue;
+    if (volume === undefined || claim.metadata.deletionTimestamp !== undefined) continue;
+    await restoreReclaimPolicy(api, cluster, { volume, member }, signal);
   }
 }
 
@@ -126,15 +126,11 @@ export async function giveVolumesBack(
  * replaced. They have no owner yet, so Kubernetes would keep them. Claims with a label of a member were given an owner at the same time;
  * if they have none now, a person decided to keep them.
  */
-async function deleteNewClaims(
-  api: KubernetesApi,
-  clock: Clock,
-  { metadata: { namespace, name, uid } }: StorageCluster,
-  signal: AbortSignal,
-): Promise<void> {
+async function deleteNewClaims(api: KubernetesApi, clock: Clock, cluster: StorageCluster, signal: AbortSignal): Promise<void> {
+  const { namespace, name, uid } = cluster.metadata;
   const deadlineMs = clock.monotonicMs() + GARBAGE_COLLECTION_MS_MAX;
   for (;;) {
-    const set = await api.find(STATEFUL_SETS, { namespace, name: statefulSetName(name) }, { signal });
+    const set = await api.find(STATEFUL_SETS, { namespace, name: statefulSetName(cluster) }, { signal });
     if (set === null) break;
     // Deleted with `--cascade=orphan`, or there is a new cluster with this name: it continues with these claims.
     if (set.metadata.ownerReferences?.some((owner) => owner.uid === uid) !== true) return;
@@ -144,7 +140,8 @@ async function deleteNewClaims(
   const claims = await api.list(CLAIMS, namespace, { labelSelector: `${LABELS.cluster}=${name}`, signal });
   for (const { metadata } of claims.items) {
     const isNew = metadata.labels?.[LABELS.clusterId] === undefined && metadata.labels?.[LABELS.memberId] === undefined;
-    if (!isNew || (metadata.ownerReferences ?? []).length > 0 || ordinalOfClaim(name, metadata.name) === null) continue;
+    const isOfMembers = shardOfMember(name, memberOfClaim(metadata.name)) !== null;
+    if (!isNew || (metadata.ownerReferences ?? []).length > 0 || !isOfMembers) continue;
     await api.delete(CLAIMS, { namespace, name: metadata.name }, { preconditions: { uid: metadata.uid }, signal });
   }
 }
@@ -163,7 +160,7 @@ export async function restoreClaim(
   { kept, clusterId }: Extract<Step, { type: 'restore-claim' }>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { namespace, name: clusterName } = cluster.metadata;
+  const { namespace } = cluster.metadata;
   const name = claimName(kept.member);
   const volume = await api.find(VOLUMES, { namespace: null, name: kept.volume }, { signal });
   if (volume === null || volume.metadata.deletionTimestamp !== undefined) return false;
@@ -178,7 +175,7 @@ export async function restoreClaim(
   await api.mergePatch(VOLUMES, { namespace: null, name: kept.volume }, reserved, { signal });
   const memberId = kept.memberId === undefined ? {} : { [LABELS.memberId]: kept.memberId };
   const generation = generationLabel(cluster.status?.generation?.number);
-  const labels = { ...claimLabels(clusterName), [LABELS.clusterId]: clusterId, ...memberId, ...generation };
+  const labels = { ...claimLabels(cluster), [LABELS.clusterId]: clusterId, ...memberId, ...generation };
   const resources = { requests: { storage: requestFor(cluster, capacity?.storage) } };
   const spec = { accessModes, volumeMode, storageClassName, volumeAttributesClassName, volumeName: kept.volume, resources };
   const claim = { apiVersion: 'v1', kind: CLAIM, metadata: { name, namespace, labels }, spec };

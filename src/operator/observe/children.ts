@@ -65,7 +65,7 @@ export function resourceOfChild(kind: string): Resource<KubernetesObject> {
 }
 
 /**
- * The last observed state of the children by cluster UID, and the version at which each object was last applied. Only a cache: it
+ * The last observed state of the children by the UID of the cluster or shard, and the version at which each object was last applied. Only a cache: it
  * is empty after a restart, and everything is read again.
  */
 export class ChildrenCache {
@@ -82,8 +82,8 @@ export class ChildrenCache {
   }
 
   /** Call after the children were or may have been changed, so that they are read again. */
-  invalidate(clusterUid: string): void {
-    this.#checks.delete(clusterUid);
+  invalidate(cluster: StorageCluster): void {
+    this.#checks.delete(groupUidOf(cluster));
   }
 
   /** Remembers the version that resulted from our apply: values that the API server normalized do not count as differences. */
@@ -110,6 +110,10 @@ export class ChildrenCache {
   }
 }
 
+function groupUidOf({ shard, metadata }: StorageCluster): string {
+  return (shard ?? metadata).uid;
+}
+
 /** Services have no generation. Applying an unchanged one keeps its resourceVersion, so this cannot cause an endless loop. */
 function versionOf({ generation, resourceVersion }: KubernetesObject['metadata']): string {
   return generation === undefined ? `version ${resourceVersion ?? ''}` : `generation ${generation}`;
@@ -122,16 +126,17 @@ export async function observeChildren(
 ): Promise<ObservedChildren> {
   const { api, clock, memory } = world;
   const desired = renderedChildren(cluster);
-  const hash = hashOf([desired, secretPurposes(cluster), cluster.spec.storage.retention.whenDeleted]);
-  const last = memory.last(cluster.metadata.uid, hash, clock.monotonicMs());
+  const purposes = cluster.shard === undefined ? secretPurposes(cluster) : [];
+  const hash = hashOf([desired, purposes, cluster.spec.storage.retention.whenDeleted]);
+  const last = memory.last(groupUidOf(cluster), hash, clock.monotonicMs());
   if (last !== null) return last;
   const [children, unwanted, secrets] = await Promise.all([
     Promise.all(desired.map((object) => observeChild(world, cluster, object, signal))),
     Promise.all(unwantedChildren(cluster).map((child) => observeUnwanted(api, cluster, child, signal))),
-    Promise.all(secretPurposes(cluster).map((purpose) => observeSecret(api, cluster, purpose, signal))),
+    Promise.all(purposes.map((purpose) => observeSecret(api, cluster, purpose, signal))),
   ]);
   const found = { children: [...children, ...unwanted.flat()], secrets };
-  memory.keep(cluster.metadata.uid, hash, clock.monotonicMs(), found);
+  memory.keep(groupUidOf(cluster), hash, clock.monotonicMs(), found);
   return found;
 }
 
@@ -155,11 +160,15 @@ interface UnwantedChild {
 /** Children that only other settings need. If they exist, they are deleted. */
 function unwantedChildren(cluster: StorageCluster): readonly UnwantedChild[] {
   const { name } = cluster.metadata;
+  const budgets = needsDisruptionBudget(cluster)
+    ? []
+    : [{ kind: DISRUPTION_BUDGET_TYPE.kind, name: disruptionBudgetName(cluster) }];
+  if (cluster.shard !== undefined) return budgets;
   // Most clusters have no cert-manager, so a Certificate is only looked for if it was used.
   const hadIssuer = cluster.status?.tls?.source === 'Issuer' && cluster.spec.tls.issuerRef === undefined;
   return [
     ...(hadIssuer ? [{ kind: CERTIFICATE_TYPE.kind, name: tlsSecretName(name, 'issued') }] : []),
-    ...(needsDisruptionBudget(cluster) ? [] : [{ kind: DISRUPTION_BUDGET_TYPE.kind, name: disruptionBudgetName(name) }]),
+    ...budgets,
     ...(wantsNetworkPolicy(cluster) ? [] : [{ kind: NETWORK_POLICY_TYPE.kind, name: networkPolicyName(name) }]),
   ];
 }

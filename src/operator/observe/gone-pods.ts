@@ -59,7 +59,10 @@ export class PodDeletionNotifier {
     const cluster = labels[LABELS.cluster];
     const id = parseMemberId(labels[LABELS.memberId] ?? '');
     if (cluster === undefined || id === null) return;
-    const others = this.#parts.pods().ofCluster(namespace, cluster);
+    const others = this.#parts
+      .pods()
+      .ofCluster(namespace, cluster)
+      .filter(({ metadata }) => metadata.labels?.[LABELS.shard] === labels[LABELS.shard]);
     const { api, usesTls } = this.#parts;
     const ca = usesTls(namespace, cluster) ? await publishedAuthorities(api, { namespace, name: cluster }) : null;
     const addresses = await this.#addressesOf(

@@ -22,6 +22,7 @@ import { refuse, succeed } from '../../shared/result.ts';
 import type { Result } from '../../shared/result.ts';
 import type { NodeAddress, NodeCallOptions, NodeClient, NodeFailure, NodeRefusal, NodeUnreachable } from './node-client.ts';
 import { DeadlineExceededError, deadline } from '../../shared/timing.ts';
+import type { ShardCall } from '../../sharding/plan.ts';
 
 export const NODE_CALL_LIMITS = {
   statusMs: 1_000,
@@ -32,6 +33,12 @@ export const NODE_CALL_LIMITS = {
   poolsMax: 1024,
   keepAliveMs: 4_000,
   answerBytesMax: 256 * 1024,
+} as const;
+
+export const SHARD_CALL_PATHS = {
+  directory: ADMIN_PATHS.directory,
+  'move-slots': ADMIN_PATHS.moveSlots,
+  'cancel-move': ADMIN_PATHS.cancelMove,
 } as const;
 
 interface NodeCall {
@@ -95,6 +102,10 @@ export class HttpNodeClient implements NodeClient {
     options: NodeCallOptions,
   ): Promise<Result<null, NodeFailure>> {
     return this.#admin(address, ADMIN_PATHS.raiseFeatureLevel, request, options, readNothing);
+  }
+
+  async changeShard(address: NodeAddress, call: ShardCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
+    return this.#admin(address, SHARD_CALL_PATHS[call.type], call.request, options, readNothing);
   }
 
   async podGone(address: NodeAddress, request: PodDeletedRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {

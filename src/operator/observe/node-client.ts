@@ -17,6 +17,7 @@ import { LABELS, PORTS } from '../../api/constants.ts';
 import type { Result } from '../../shared/result.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
 import { memberHost } from '../render/tls.ts';
+import type { ShardCall } from '../../sharding/plan.ts';
 
 export interface NodeAddress {
   readonly host: string;
@@ -70,6 +71,8 @@ export interface NodeClient {
     request: RaiseFeatureLevelRequest,
     options: NodeCallOptions,
   ): Promise<Result<null, NodeFailure>>;
+  /** To the leader of the shard that the call names. */
+  changeShard(address: NodeAddress, call: ShardCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
   podGone(address: NodeAddress, request: PodDeletedRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
 }
 

@@ -4,13 +4,13 @@
  */
 import { FIRST_GENERATION } from '../../shared/ids.ts';
 import { ANNOTATIONS, LABELS } from '../../api/storage-cluster.ts';
-import type { RetainedVolume } from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import type { ObjectCache } from '../../kubernetes/cache.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';
-import { claimName, ordinalOf, statefulSetName } from '../render/names.ts';
+import { claimName, ordinalOf, shardNamed, statefulSetName } from '../render/names.ts';
 import { CONTAINER } from '../render/pod-template.ts';
 
 export interface ClusterKey {
@@ -38,7 +38,7 @@ export function objectsFromCaches(caches: OperatorCaches, { namespace, name }: C
   if (cluster === null) return null;
   return {
     cluster,
-    statefulSet: caches.statefulSets.get(namespace, statefulSetName(name)),
+    statefulSet: caches.statefulSets.get(namespace, statefulSetName(cluster)),
     pods: caches.pods.ofCluster(namespace, name),
     claims: caches.claims.ofCluster(namespace, name),
   };
@@ -53,7 +53,7 @@ export async function objectsLive(
   const selected = { labelSelector: `${LABELS.cluster}=${name}`, signal };
   const [cluster, statefulSet, pods, claims] = await Promise.all([
     api.find(STORAGE_CLUSTERS, { namespace, name }, { signal }),
-    api.find(STATEFUL_SETS, { namespace, name: statefulSetName(name) }, { signal }),
+    api.find(STATEFUL_SETS, { namespace, name: statefulSetName(shardNamed(name, 0)) }, { signal }),
     api.list(PODS, namespace, selected),
     api.list(CLAIMS, namespace, selected),
   ]);
@@ -66,18 +66,17 @@ export async function objectsLive(
  */
 export async function unlabelledClaims(
   api: Pick<KubernetesApi, 'find'>,
-  { cluster, pods, claims }: ClusterObjects,
-  retainedVolumes: readonly RetainedVolume[],
+  { pods, claims }: ClusterObjects,
+  cluster: StorageCluster,
   signal: AbortSignal,
 ): Promise<readonly PersistentVolumeClaim[]> {
   const { namespace, name } = cluster.metadata;
+  const { retainedVolumes = [] } = cluster.status ?? {};
   const members = [...pods.map(({ metadata }) => metadata.name), ...retainedVolumes.map(({ member }) => member)];
   const listed = new Set(claims.map(({ metadata }) => metadata.name));
-  const missing = new Set(members.filter((member) => ordinalOf(name, member) !== null).map(claimName));
+  const missing = new Set(members.filter((member) => ordinalOf(cluster, member) !== null).map(claimName));
   const found = await Promise.all(
-    [...missing]
-      .filter((claim) => !listed.has(claim))
-      .map((claim) => api.find(CLAIMS, { namespace: namespace ?? null, name: claim }, { signal })),
+    [...missing].filter((claim) => !listed.has(claim)).map((claim) => api.find(CLAIMS, { namespace, name: claim }, { signal })),
   );
   // Another cluster's label is not ours to change.
   return found.filter((claim) => claim !== null).filter(({ metadata }) => (metadata.labels?.[LABELS.cluster] ?? name) === name);

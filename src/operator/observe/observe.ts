@@ -16,6 +16,7 @@ import type { MemberObservation, Observation } from '../plan/observation.ts';
 import { memberName, ordinalOf, ordinalOfClaim } from '../render/names.ts';
 import { settingsOfCluster } from '../render/settings.ts';
 import type { ReconcileContext } from '../world.ts';
+import type { ShardName } from '../render/names.ts';
 
 /** Higher ordinals are ignored: no cluster has as many members, and this limits the size of the observation. */
 export const ORDINALS_MAX = 64;
@@ -36,12 +37,12 @@ export async function observe(
   cluster: StorageCluster,
   signal: AbortSignal,
 ): Promise<Observed> {
-  const pods = podsOf(listed, cluster.metadata.name);
+  const pods = podsOf(listed, cluster);
   const [children, token, { ca, published, observation: tls }, unlabelled, userSecrets] = await Promise.all([
     observeChildren(world, cluster, signal),
     adminToken(world.api, cluster.metadata, signal),
     world.tls.observe(world, cluster, signal),
-    unlabelledClaims(world.api, listed, cluster.status?.retainedVolumes ?? [], signal),
+    unlabelledClaims(world.api, listed, cluster, signal),
     observeUserSecrets(world, cluster, signal),
   ]);
   const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
@@ -62,6 +63,27 @@ export async function observe(
   };
 }
 
+/** Observes a shard other than 0. Secrets, certificates and users belong to the whole cluster, so they are observed with shard 0. */
+export async function observeShard(
+  world: ReconcileContext,
+  listed: ClusterObjects,
+  cluster: StorageCluster,
+  { token, ca }: Pick<Observed, 'token' | 'ca'>,
+  signal: AbortSignal,
+): Promise<Observed> {
+  const pods = podsOf(listed, cluster);
+  const [children, unlabelled, answers, podCreationFailure] = await Promise.all([
+    observeChildren(world, cluster, signal),
+    unlabelledClaims(world.api, listed, cluster, signal),
+    queryNodes(world.nodes, pods, token, signal, ca),
+    missingPodsReason(world, { ...listed, pods }, signal),
+  ]);
+  const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
+  const surroundings = await surroundingsOf(world, objects, cluster, answers, signal);
+  const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
+  return { observation, token, ca, pods: new Map(pods.map((pod) => [pod.metadata.name, pod])) };
+}
+
 /** Only the claims that are being deleted, with their volumes. Members are not asked, because there may be no time. */
 export async function observeDeletedClaims(
   world: ReconcileContext,
@@ -77,9 +99,9 @@ export async function observeDeletedClaims(
   return { observation: observationOf(world, deleted, cluster, seen, noAnswers), token: null, ca: null, pods: new Map() };
 }
 
-/** Only pods of members; other pods with the same label are ignored. */
-export function podsOf({ pods }: Pick<ClusterObjects, 'pods'>, clusterName: string): readonly Pod[] {
-  return pods.filter((pod) => isOrdinal(ordinalOf(clusterName, pod.metadata.name)));
+/** Only pods of this shard's members; other pods with the same label are ignored. */
+export function podsOf({ pods }: Pick<ClusterObjects, 'pods'>, shard: ShardName): readonly Pod[] {
+  return pods.filter((pod) => isOrdinal(ordinalOf(shard, pod.metadata.name)));
 }
 
 /** The state of the volumes of all claims in use. */
@@ -90,7 +112,7 @@ export async function surroundingsOf(
   answers: NodeAnswers,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, ClaimDetails>> {
-  const pods = podsOf(objects, cluster.metadata.name);
+  const pods = podsOf(objects, cluster);
   const isSuspect = (claim: PersistentVolumeClaim): boolean =>
     claim.metadata.deletionTimestamp !== undefined || !participates(claim, cluster, pods, answers);
   return observeVolumes(world, cluster, claimsInUse(objects, cluster), isSuspect, signal);
@@ -110,7 +132,7 @@ export function observationOf(
   { children, secrets, surroundings, podCreationFailure }: SeenChildren,
   answers: NodeAnswers,
 ): Observation {
-  const ownSettings = settingsOfCluster(settings, cluster, objects.statefulSet, podsOf(objects, cluster.metadata.name));
+  const ownSettings = settingsOfCluster(settings, cluster, objects.statefulSet, podsOf(objects, cluster));
   return {
     cluster,
     statefulSet: observeStatefulSet(objects.statefulSet, cluster, ownSettings, memory),
@@ -130,7 +152,7 @@ function isOrdinal(ordinal: number | null): ordinal is number {
 function claimsInUse({ claims, statefulSet }: ClusterObjects, cluster: StorageCluster): readonly PersistentVolumeClaim[] {
   const end = Math.min(Math.max(cluster.spec.replicas, statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
   return claims.filter((claim) => {
-    const ordinal = ordinalOfClaim(cluster.metadata.name, claim.metadata.name) ?? ORDINALS_MAX;
+    const ordinal = ordinalOfClaim(cluster, claim.metadata.name) ?? ORDINALS_MAX;
     return ordinal < end || (ordinal < ORDINALS_MAX && claim.metadata.deletionTimestamp !== undefined);
   });
 }
@@ -142,9 +164,9 @@ function participates(
   pods: readonly Pod[],
   answers: NodeAnswers,
 ): boolean {
-  const ordinal = ordinalOfClaim(cluster.metadata.name, claim.metadata.name);
+  const ordinal = ordinalOfClaim(cluster, claim.metadata.name);
   if (ordinal === null) return false;
-  const name = memberName(cluster.metadata.name, ordinal);
+  const name = memberName(cluster, ordinal);
   const pod = pods.find(({ metadata }) => metadata.name === name);
   const node = answers.nodes.get(name);
   return pod?.metadata.deletionTimestamp === undefined && node?.kind === 'answered' && node.status.halt === null;
@@ -156,14 +178,13 @@ function membersOf(
   answers: NodeAnswers,
   surroundings: ReadonlyMap<string, ClaimDetails>,
 ): readonly MemberObservation[] {
-  const { name } = cluster.metadata;
-  const pods = new Map(objects.pods.map((pod) => [ordinalOf(name, pod.metadata.name), pod]));
-  const claims = new Map(objects.claims.map((claim) => [ordinalOfClaim(name, claim.metadata.name), claim]));
+  const pods = new Map(objects.pods.map((pod) => [ordinalOf(cluster, pod.metadata.name), pod]));
+  const claims = new Map(objects.claims.map((claim) => [ordinalOfClaim(cluster, claim.metadata.name), claim]));
   const listed = [
     ...(cluster.status?.configuration?.members ?? []),
     ...(cluster.status?.bootstrap?.members ?? []),
     ...(answers.leader?.replication.committedConfiguration.members ?? []),
-  ].map((member) => ordinalOf(name, member.name));
+  ].map((member) => ordinalOf(cluster, member.name));
   const pastAndPresent = [...pods.keys(), ...claims.keys(), ...listed].filter(isOrdinal);
   const replicas = Math.min(Math.max(cluster.spec.replicas, objects.statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
   const ordinals = new Set([...pastAndPresent, ...Array.from({ length: replicas }, (_, ordinal) => ordinal)]);
@@ -172,7 +193,7 @@ function membersOf(
     .map((ordinal) => {
       const pod = pods.get(ordinal);
       const claim = claims.get(ordinal);
-      const member = memberName(name, ordinal);
+      const member = memberName(cluster, ordinal);
       return {
         name: member,
         ordinal,

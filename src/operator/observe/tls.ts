@@ -71,7 +71,7 @@ export async function usableSource(cluster: StorageCluster, secret: Secret | nul
   const parsed = settingsIn(secret);
   if (!parsed.ok || tlsSourceOf(cluster).kind === 'Operator') return parsed;
   const { metadata } = cluster;
-  const host = memberHost(metadata, memberName(metadata.name, 0));
+  const host = memberHost(metadata, memberName(cluster, 0));
   if (!covers(parsed.value, memberHost(metadata, '*'))) return refuse(`tls.crt lacks the DNS name ${memberHost(metadata, '*')}`);
   const problem = await handshakeProblem(parsed.value, host);
   return problem === null ? succeed(parsed.value) : refuse(problem);

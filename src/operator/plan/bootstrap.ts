@@ -47,7 +47,7 @@ function planForeign(facts: Facts, foreign: readonly ForeignVolume[]): Proposal 
   const ids = [...new Set(foreign.map(({ clusterId }) => clusterId))].sort();
   const members = foreign.map(({ member }) => member).join(', ');
   const serves = isUnmanaged(facts);
-  const isNameable = ids.length === 1;
+  const isNameable = ids.length === 1 && facts.cluster.shard === undefined;
   const otherwise = serves ? '.' : ' to use them, or delete their claims to create a new cluster.';
   const unblock = isNameable
     ? `Set spec.adoptClusterId to ${ids[0] ?? ''}${otherwise}`
@@ -177,7 +177,7 @@ function planNew(facts: Facts): Proposal {
   const initialMembers: InitialMember[] = [];
   const awaited: string[] = [];
   for (let ordinal = 0; ordinal < target; ordinal += 1) {
-    const name = memberName(cluster.metadata.name, ordinal);
+    const name = memberName(cluster, ordinal);
     const member = memberNamed(observation, name);
     const status = member === null ? null : answerOf(member);
     if (status !== null && status.state === 'awaiting-membership' && member?.pod?.terminating === false)

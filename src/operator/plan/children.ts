@@ -49,8 +49,8 @@ export function planChildren(facts: Facts): Proposal {
   }
   const statefulSet = planStatefulSet(facts);
   if (facts.observation.statefulSet?.state === 'taken')
-    blockedBy.push(nameTaken('StatefulSet', statefulSetName(facts.cluster.metadata.name), 'belongs to another owner'));
-  if (facts.observation.statefulSet?.state === 'leaving') leaving = `StatefulSet ${statefulSetName(facts.cluster.metadata.name)}`;
+    blockedBy.push(nameTaken('StatefulSet', statefulSetName(facts.cluster), 'belongs to another owner'));
+  if (facts.observation.statefulSet?.state === 'leaving') leaving = `StatefulSet ${statefulSetName(facts.cluster)}`;
   const activity = leaving === null ? statefulSet.activity : awaitDeletion(leaving);
   return proposal({ steps: [...steps, ...statefulSet.steps], blockedBy, activity });
 }

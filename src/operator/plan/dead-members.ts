@@ -18,6 +18,7 @@ import type { Gate, Proposal } from './proposal.ts';
 import { successorOf } from './succession.ts';
 import type { NodeMember } from '../../api/node-status.ts';
 import type { Step } from './step.ts';
+import { inTurn } from './turns.ts';
 
 /** A gate reports pods that have been not ready or terminating for longer than this for no other reason. */
 export const UNREACHABLE_REPORTED_MS = 60_000;
@@ -38,7 +39,9 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
       blockedBy.push(maintenanceGate(listed.name, 'it would be replaced'));
       continue;
     }
-    const removal = planRemoval(facts, leader, listed, evidence);
+    const planned = planRemoval(facts, leader, listed, evidence);
+    const isHealthy = facts.replaceRequested.has(listed.id) && facts.caughtUp.has(listed.id);
+    const removal = isHealthy ? inTurn(facts, planned) : planned;
     steps.push(...removal.steps);
     blockedBy.push(...removal.blockedBy);
   }
@@ -92,7 +95,8 @@ function planAwaitRecovered({ identity, newestGeneration, observation }: Facts):
 }
 
 export function recoverCommand({ cluster }: Facts): string {
-  return `kubectl quorate recover ${cluster.metadata.name} -n ${cluster.metadata.namespace}`;
+  const shard = cluster.shard === undefined ? '' : ` --shard ${cluster.shard.number}`;
+  return `kubectl quorate recover ${cluster.metadata.name}${shard} -n ${cluster.metadata.namespace}`;
 }
 
 function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, { because, countedOnly }: Evidence): Proposal {

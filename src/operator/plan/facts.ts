@@ -58,7 +58,7 @@ export function quorumOf(voters: number): number {
 export function factsOf(observation: Observation): Facts {
   const { cluster } = observation;
   const identity = identityOf(cluster);
-  const expectedClusterId = identity?.clusterId ?? cluster.spec.adoptClusterId ?? cluster.metadata.uid;
+  const expectedClusterId = identity?.clusterId ?? ownClusterId(cluster);
   const newestGeneration = newestGenerationOf(observation, identity, expectedClusterId);
   const leader = identity?.generation.number === newestGeneration ? leaderOf(observation, identity) : null;
   const recorded = cluster.status?.configuration ?? null;
@@ -100,6 +100,11 @@ function targetOf(
   const isRaised = (replication.minReplicasToAck ?? 0) * 2 >= current;
   const isUpdated = members.every(({ pod }) => pod === null || pod.revision === statefulSet.updateRevision);
   return isRaised && !isUpdated ? current : replicas;
+}
+
+/** The id with which a group is created or adopted. */
+export function ownClusterId({ shard, spec, metadata }: StorageCluster): string {
+  return shard?.clusterId ?? spec.adoptClusterId ?? metadata.uid;
 }
 
 function identityOf(cluster: StorageCluster): Identity | null {
@@ -171,15 +176,15 @@ export function votersOf(configuration: ConfigurationStatus): ConfigurationStatu
  */
 function podsFloorOf(observation: Observation, identity: Identity | null, leader: ConfirmedLeader | null): number {
   const { cluster, members } = observation;
-  const { status, metadata, spec } = cluster;
+  const { status } = cluster;
   const podsFor = (names: readonly { readonly name: string }[]): number =>
-    Math.max(0, ...names.map(({ name }) => (ordinalOf(metadata.name, name) ?? -1) + 1).filter((pods) => pods <= MEMBERS_MAX));
+    Math.max(0, ...names.map(({ name }) => (ordinalOf(cluster, name) ?? -1) + 1).filter((pods) => pods <= MEMBERS_MAX));
   const configured = Math.max(
     podsFor(status?.configuration?.members ?? []),
     podsFor(leader?.replication.committedConfiguration.members ?? []),
   );
   if (configured > 0) return configured;
   if (status?.bootstrap !== undefined) return podsFor(status.bootstrap.members);
-  const expected = identity?.clusterId ?? spec.adoptClusterId ?? metadata.uid;
+  const expected = identity?.clusterId ?? ownClusterId(cluster);
   return podsFor(members.filter(({ claim }) => claim?.clusterId === expected));
 }

@@ -17,13 +17,15 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   if (leader === null || identity === null || !configurationRecorded || !isFullyScaled(facts)) return NOTHING;
   if (outdatedMembers(facts)?.length !== 0) return NOTHING;
   const level = leader.status.featureLevel + 1;
+  if (level > (facts.observation.otherShards?.featureLevelMax ?? level)) return NOTHING;
   const canAll = leader.replication.committedConfiguration.members.every(({ id, name }) => {
     const member = memberNamed(facts.observation, name);
     const status = member === null || member.pod?.terminating !== false ? null : answerOf(member);
     return status !== null && status.memberId === id && belongsTo(identity, status) && status.featureLevelMax >= level;
   });
   if (!canAll) return NOTHING;
-  const soak = soakGate(facts, level, nowMs);
+  // Shard 0 waits for the whole cluster, and the others follow it.
+  const soak = facts.cluster.shard === undefined ? soakGate(facts, level, nowMs) : null;
   if (soak !== null) return proposal({ blockedBy: [soak] });
   const because = `every member supports feature level ${level}, and every pod is updated`;
   return proposal({

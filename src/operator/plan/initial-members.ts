@@ -3,7 +3,7 @@
  * of the listed ids forms the cluster. If fewer are left, the cluster is only formed if a new attempt is requested (S6).
  */
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import { memberName } from '../render/names.ts';
+import { memberName, statefulSetName } from '../render/names.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
@@ -140,13 +140,14 @@ function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): P
   const isRetryRequested = cluster.metadata.annotations?.[ANNOTATIONS.retryBootstrap] === String(epoch);
   if (isRetryRequested) return planBootstrapRetry(facts, epoch);
   const { name, namespace } = cluster.metadata;
+  const resource = cluster.shard === undefined ? `stc ${name}` : `storageshard ${statefulSetName(cluster)}`;
   return proposal({
     blockedBy: [
       gate(
         'InitialMembers',
         null,
         `Fewer than half of the initial members are left, so the cluster cannot be created. Missing: ${namesAndIds(lost)}.`,
-        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate stc ${name} --overwrite ${ANNOTATIONS.retryBootstrap}=${epoch}`,
+        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate ${resource} --overwrite ${ANNOTATIONS.retryBootstrap}=${epoch}`,
       ),
     ],
   });
@@ -162,7 +163,7 @@ function planBootstrapRetry(facts: Facts, epoch: number): Proposal {
   const awaited: string[] = [];
   // Initial members that are no longer wanted are awaited, too: one that does not answer may have data.
   for (let ordinal = 0; ordinal < Math.max(target, podsMin); ordinal += 1) {
-    const name = memberName(cluster.metadata.name, ordinal);
+    const name = memberName(cluster, ordinal);
     const member = memberNamed(observation, name);
     const status = member === null ? null : answerOf(member);
     if (member === null || status === null || member.pod === null || member.pod.terminating)

@@ -23,7 +23,7 @@ export function planJoining(facts: Facts): Proposal {
   const blockedBy: Gate[] = [];
   const joining: string[] = [];
   for (let ordinal = 0; ordinal < target; ordinal += 1) {
-    const member = memberNamed(facts.observation, memberName(facts.cluster.metadata.name, ordinal));
+    const member = memberNamed(facts.observation, memberName(facts.cluster, ordinal));
     if (member === null || isVoter(leader, member.name)) continue;
     joining.push(member.name);
     const next = planMember(facts, identity, leader, member);
@@ -120,7 +120,7 @@ function planNextPod(facts: Facts): readonly Step[] {
   const { statefulSet, target, configurationRecorded, observation, cluster } = facts;
   if (statefulSet === null || !configurationRecorded || statefulSet.replicas >= target) return [];
   const { replicas, resourceVersion } = statefulSet;
-  const last = memberNamed(observation, memberName(cluster.metadata.name, replicas - 1));
+  const last = memberNamed(observation, memberName(cluster, replicas - 1));
   if (last?.pod === null || last === null) return [];
   return [
     {

@@ -28,6 +28,25 @@ export interface Observation {
   readonly leader: ConfirmedLeader | null;
   /** The report of the archiver, or why there is none; absent if it wasn't asked. */
   readonly archiver?: Result<ArchiverReport, string> | undefined;
+  /** Absent if the cluster has one shard. */
+  readonly otherShards?: OtherShards | undefined;
+}
+
+/** What the plan for one shard needs to know about the rest of the cluster. */
+export interface OtherShards {
+  /** Whether `status.sharding.disrupted` lists this shard. */
+  readonly hasTurn: boolean;
+  /** A shard in which the current template failed; null if there is none. */
+  readonly rolledBack: number | null;
+  /** This shard must not raise its feature level above this one (S16). */
+  readonly featureLevelMax: number;
+  /** Only for shard 0, whose plan changes the certificates and users that all shards share. */
+  readonly members: readonly MemberObservation[];
+}
+
+/** The members that mount the cluster's Secrets. */
+export function membersOfAllShards({ members, otherShards }: Observation): readonly MemberObservation[] {
+  return otherShards === undefined ? members : [...members, ...otherShards.members];
 }
 
 export interface StatefulSetObservation {

@@ -20,9 +20,7 @@ export function isFullyScaled(facts: Facts): boolean {
   const { configuration, target, statefulSet, cluster } = facts;
   if (configuration?.members.length !== target || statefulSet?.replicas !== target) return false;
   const voters = new Set(votersOf(configuration).map(({ name }) => name));
-  return Array.from({ length: target }, (_, ordinal) => memberName(cluster.metadata.name, ordinal)).every((name) =>
-    voters.has(name),
-  );
+  return Array.from({ length: target }, (_, ordinal) => memberName(cluster, ordinal)).every((name) => voters.has(name));
 }
 
 /** Ready, a healthy member, and caught up. */

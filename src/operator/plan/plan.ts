@@ -34,6 +34,7 @@ import { isExclusive, writesStatefulSet } from './step.ts';
 import type { Step } from './step.ts';
 import { planTls } from './tls.ts';
 import { planPasswordOwners, planUsers } from './users.ts';
+import { inTurn, unlessFailedElsewhere } from './turns.ts';
 
 export interface Plan {
   readonly steps: readonly Step[];
@@ -106,8 +107,9 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     planMaintenance(facts),
     planLateInitialMembers(facts),
     planJoining(facts),
-    planScaleIn(facts),
-    ...(isSwitchedBeforeUpdates(facts) ? [planProtocol(facts)] : [planRolling(facts, nowMs), planProtocol(facts)]),
+    inTurn(facts, planScaleIn(facts)),
+    ...(isSwitchedBeforeUpdates(facts) ? [] : [inTurn(facts, unlessFailedElsewhere(facts, planRolling(facts, nowMs)))]),
+    inTurn(facts, planProtocol(facts)),
     planDiscardedWrites(facts),
     planFeatureLevel(facts, nowMs),
     planRoles(facts),

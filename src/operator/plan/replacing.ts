@@ -163,7 +163,7 @@ export function planReleases(facts: Facts): Proposal {
     }
     const claim = memberNamed(facts.observation, kept.member)?.claim;
     const isInUse = claim?.terminating === false && claim.volumeName === kept.volume;
-    const isDesired = (ordinalOf(cluster.metadata.name, kept.member) ?? 0) < facts.target;
+    const isDesired = (ordinalOf(cluster, kept.member) ?? 0) < facts.target;
     if (listed !== undefined || isDesired) return [];
     // A claim keeps its volume without our help.
     const keepForever = cluster.spec.storage.retention.whenScaled === 'Retain' && !isInUse;

@@ -8,7 +8,7 @@ import type { TlsModes } from '../../api/tls.ts';
 import { tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import { awaitDeletion, nameTaken } from './children.ts';
 import type { Facts } from './facts.ts';
-import { answerOf } from './observation.ts';
+import { answerOf, membersOfAllShards } from './observation.ts';
 import type { Observation } from './observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
@@ -129,8 +129,8 @@ function nextModes(current: TlsModes, { clients, members, http }: TlsModes, isLo
 }
 
 /** Members that may be using older files. One that is not running reads the newest files when it starts. */
-export function membersBehind({ members }: Observation, revision: string): readonly string[] {
-  return members
+export function membersBehind(observation: Observation, revision: string): readonly string[] {
+  return membersOfAllShards(observation)
     .filter((member) => {
       const status = answerOf(member);
       return status === null ? member.pod?.containerRuns === true : status.tls !== undefined && status.tls.revision !== revision;

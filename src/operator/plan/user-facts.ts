@@ -5,7 +5,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { PREVIOUS_PASSWORD_SECONDS } from '../../api/user-fields.ts';
 import { aclSecretName, bindingName, generatedPasswordName, lineOf, passwordSource, recordsIn } from '../render/users.ts';
 import type { UserRecord } from '../render/users.ts';
-import { answerOf } from './observation.ts';
+import { answerOf, membersOfAllShards } from './observation.ts';
 import type { MemberObservation, Observation, UserSecret, UsersObservation } from './observation.ts';
 
 /** If a password changes more often than this, the oldest ones are revoked early. */
@@ -31,7 +31,8 @@ export function storedRecords({ metadata }: StorageCluster, { secrets }: UsersOb
 }
 
 /** The default user and those of the spec; none if clients need no password. */
-export function userFactsOf({ cluster, members }: Observation, seen: UsersObservation, nowMs: number): readonly UserFacts[] {
+export function userFactsOf(observation: Observation, seen: UsersObservation, nowMs: number): readonly UserFacts[] {
+  const [{ cluster }, members] = [observation, membersOfAllShards(observation)];
   if (!cluster.spec.auth.enabled) return [];
   const records = storedRecords(cluster, seen);
   return [{ name: DEFAULT_USER, rules: ALL_PERMISSIONS }, ...(cluster.spec.users ?? [])].map(({ name, rules: text }) => {

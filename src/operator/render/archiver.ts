@@ -13,6 +13,7 @@ import { archiverLabels, childLabels, memberName, SECRET_KEYS, secretName } from
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
+import { hasShards } from './shards.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
@@ -64,19 +65,21 @@ export function archiverDeployment(cluster: StorageCluster, members: StatefulSet
 /** Admits the operator, even if the namespace denies connections by default. */
 export function archiverPolicy(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  const ingress = [ruleFor(cluster, PORTS.http, cluster.spec.networkPolicy?.monitoring)];
+  const ingress = [ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring)];
   const spec = { podSelector: { matchLabels: archiverLabels(name) }, policyTypes: ['Ingress'], ingress };
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name) }, spec);
 }
 
-function taskOf({ metadata, spec, status = {} }: StorageCluster): Task | null {
-  const { name, namespace, uid } = metadata;
+function taskOf(cluster: StorageCluster): Task | null {
+  const { metadata, spec, status = {} } = cluster;
+  const { namespace, uid } = metadata;
+  if (hasShards(cluster)) return null;
   const { backup, restoreFrom } = spec;
   const addressOf = (member: string): string => `${memberHost(metadata, member)}:${PORTS.http}`;
   if (spec.hibernate && status.replicas === 0) return null;
   if (restoreFrom !== undefined && status.restore?.memberId !== undefined) {
     const flags = {
-      address: addressOf(memberName(name, 0)),
+      address: addressOf(memberName(cluster, 0)),
       'member-id': status.restore.memberId,
       'new-cluster-id': uid,
       protocol: spec.replication.protocol,
@@ -88,7 +91,7 @@ function taskOf({ metadata, spec, status = {} }: StorageCluster): Task | null {
     return { command: 'seed', storage: restoreFrom.storage, source, flags };
   }
   if (backup === undefined || status.configuration === undefined) return null;
-  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(name, ordinal));
+  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(cluster, ordinal));
   const address = [...new Set([...wanted, ...status.configuration.members.map((member) => member.name)])].map(addressOf);
   const flags = { address, 'recovery-window': backup.recoveryWindow, 'log-interval': backup.logIntervalSeconds };
   return { command: 'run', storage: backup.storage, source: metadata, flags };

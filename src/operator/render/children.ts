@@ -8,12 +8,15 @@ import { certificates } from './tls.ts';
 
 /** In the order of creation: objects that pods need to start come first. */
 export function renderedChildren(cluster: StorageCluster): readonly RenderedObject[] {
+  const budgets = needsDisruptionBudget(cluster) ? [disruptionBudget(cluster)] : [];
+  // All shards share the other children.
+  if (cluster.shard !== undefined) return budgets;
   return [
     ...certificates(cluster),
     membersService(cluster),
     ...(wantsNetworkPolicy(cluster) ? [networkPolicy(cluster)] : []),
     clientService(cluster),
     leaderService(cluster),
-    ...(needsDisruptionBudget(cluster) ? [disruptionBudget(cluster)] : []),
+    ...budgets,
   ];
 }

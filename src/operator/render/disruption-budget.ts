@@ -1,16 +1,17 @@
 /**
- * Allows one disruption at a time, by node drains and by the operator (S8). Unhealthy pods may always be evicted, so that they
+ * Allows one disruption at a time in each shard, by node drains and by the operator (S8). Unhealthy pods may always be evicted, so that they
  * never block a drain. A cluster with a single member has no budget, which would block every drain.
  */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
-import { membersServiceName, selectorLabels } from './names.ts';
+import { membersServiceName, selectorLabels, shardNumber, statefulSetName } from './names.ts';
+import type { ShardName } from './names.ts';
 
 export const DISRUPTION_BUDGET_TYPE = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' } as const;
 
-export function disruptionBudgetName(cluster: string): string {
-  return membersServiceName(cluster);
+export function disruptionBudgetName(cluster: ShardName): string {
+  return shardNumber(cluster) === 0 ? membersServiceName(cluster.metadata.name) : statefulSetName(cluster);
 }
 
 /** While a cluster shrinks to one member, it still has more voters and keeps its budget. */
@@ -20,10 +21,9 @@ export function needsDisruptionBudget(cluster: StorageCluster): boolean {
 }
 
 export function disruptionBudget(cluster: StorageCluster): RenderedObject {
-  const { name } = cluster.metadata;
   return renderedObject(
     cluster,
-    { ...DISRUPTION_BUDGET_TYPE, name: disruptionBudgetName(name) },
-    { maxUnavailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow', selector: { matchLabels: selectorLabels(name) } },
+    { ...DISRUPTION_BUDGET_TYPE, name: disruptionBudgetName(cluster) },
+    { maxUnavailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow', selector: { matchLabels: selectorLabels(cluster) } },
   );
 }

@@ -3,8 +3,6 @@ import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-clust
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { OwnerReference } from '../../kubernetes/objects.ts';
 
-/** The one shard of this version. */
-export const SHARD = 0;
 export const CLAIM_TEMPLATE = 'data';
 
 /** Annotation with a hash of the applied fields, which also reveals fields that are no longer needed. */
@@ -13,11 +11,38 @@ export const APPLIED_ANNOTATION = 'quorate.io/applied';
 export const SECRET_KEYS = { client: 'password', admin: 'token', peer: 'secret' } as const;
 export type SecretPurpose = keyof typeof SECRET_KEYS;
 
-export function statefulSetName(cluster: string): string {
-  return `${cluster}-shard-${SHARD}`;
+/** One shard of a cluster; shard 0 if `shard` is absent. */
+export interface ShardName {
+  readonly metadata: { readonly name: string };
+  readonly shard?: { readonly number: number } | undefined;
 }
 
-export function memberName(cluster: string, ordinal: number): string {
+export function shardNamed(cluster: string, number: number): ShardName {
+  return { metadata: { name: cluster }, shard: { number } };
+}
+
+export function shardNumber({ shard }: ShardName): number {
+  return shard?.number ?? 0;
+}
+
+/** Also the name of the shard's StorageShard. */
+export function statefulSetName(cluster: ShardName): string {
+  return `${cluster.metadata.name}-shard-${shardNumber(cluster)}`;
+}
+
+/** The number of the shard in a member's name, or null if it is not the name of a member of this cluster. */
+export function shardOfMember(cluster: string, member: string): number | null {
+  const [, name, digits] = /^(.+)-shard-(0|[1-9]\d{0,2})-(?:0|[1-9]\d{0,5})$/.exec(member) ?? [];
+  return name === cluster ? Number(digits) : null;
+}
+
+/** The name of the member that would use this claim; empty for other claims. */
+export function memberOfClaim(claim: string): string {
+  const prefix = `${CLAIM_TEMPLATE}-`;
+  return claim.startsWith(prefix) ? claim.slice(prefix.length) : '';
+}
+
+export function memberName(cluster: ShardName, ordinal: number): string {
   return `${statefulSetName(cluster)}-${ordinal}`;
 }
 
@@ -37,8 +62,8 @@ export function secretName(cluster: string, purpose: SecretPurpose): string {
   return `${cluster}-${purpose}`;
 }
 
-/** The ordinal in a member's name, or null if it does not belong to this cluster's StatefulSet. */
-export function ordinalOf(cluster: string, member: string): number | null {
+/** The ordinal in a member's name, or null if it does not belong to this shard's StatefulSet. */
+export function ordinalOf(cluster: ShardName, member: string): number | null {
   const prefix = `${statefulSetName(cluster)}-`;
   if (!member.startsWith(prefix)) return null;
   const digits = member.slice(prefix.length);
@@ -46,14 +71,18 @@ export function ordinalOf(cluster: string, member: string): number | null {
 }
 
 /** The ordinal of the member that a claim belongs to, or null for other claims. */
-export function ordinalOfClaim(cluster: string, claim: string): number | null {
-  const prefix = `${CLAIM_TEMPLATE}-`;
-  return claim.startsWith(prefix) ? ordinalOf(cluster, claim.slice(prefix.length)) : null;
+export function ordinalOfClaim(cluster: ShardName, claim: string): number | null {
+  return ordinalOf(cluster, memberOfClaim(claim));
 }
 
 /** The selector is immutable, so it only identifies the cluster and the shard. */
-export function selectorLabels(cluster: string): Record<string, string> {
-  return { [LABELS.cluster]: cluster, [LABELS.shard]: String(SHARD), [LABELS.component]: LABEL_VALUES.componentStorage };
+export function selectorLabels(cluster: ShardName): Record<string, string> {
+  return { ...memberLabels(cluster.metadata.name), [LABELS.shard]: String(shardNumber(cluster)) };
+}
+
+/** Selects the members of all shards. */
+export function memberLabels(cluster: string): Record<string, string> {
+  return { [LABELS.cluster]: cluster, [LABELS.component]: LABEL_VALUES.componentStorage };
 }
 
 /** The pod that restores and archives a cluster. It calls the members' HTTP port. */
@@ -62,8 +91,8 @@ export function archiverLabels(cluster: string): Record<string, string> {
 }
 
 /** As text, for the scale subresource and for lists. */
-export function selectorText(cluster: string): string {
-  return Object.entries(selectorLabels(cluster))
+export function selectorText(labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels)
     .map(([label, value]) => `${label}=${value}`)
     .sort()
     .join(',');

@@ -7,7 +7,7 @@ import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { renderedObject } from './applied.ts';
 import type { JsonObject, RenderedObject } from './applied.ts';
-import { membersServiceName, selectorLabels } from './names.ts';
+import { membersServiceName, memberLabels } from './names.ts';
 
 export const NETWORK_POLICY_TYPE = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' } as const;
 
@@ -21,7 +21,7 @@ export function wantsNetworkPolicy({ spec }: StorageCluster): boolean {
 
 export function networkPolicy(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  const members = { matchLabels: selectorLabels(name) };
+  const members = { matchLabels: memberLabels(name) };
   return renderedObject(
     cluster,
     { ...NETWORK_POLICY_TYPE, name: networkPolicyName(name) },
@@ -30,16 +30,20 @@ export function networkPolicy(cluster: StorageCluster): RenderedObject {
       policyTypes: ['Ingress'],
       ingress: [
         { from: [{ podSelector: members }], ports: [{ port: PORTS.peer, protocol: 'TCP' }] },
-        ruleFor(cluster, PORTS.client, cluster.spec.networkPolicy?.clients),
-        ruleFor(cluster, PORTS.http, cluster.spec.networkPolicy?.monitoring),
+        ruleFor(cluster, [PORTS.client, PORTS.cluster], cluster.spec.networkPolicy?.clients),
+        ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring),
       ],
     },
   );
 }
 
 /** An empty `from` would allow everyone, but it always contains the cluster's own pods, such as those that make backups. */
-export function ruleFor(cluster: StorageCluster, port: number, allowed: readonly NetworkPeer[] | undefined): JsonObject {
-  const ports = [{ port, protocol: 'TCP' }];
+export function ruleFor(
+  cluster: StorageCluster,
+  numbers: readonly number[],
+  allowed: readonly NetworkPeer[] | undefined,
+): JsonObject {
+  const ports = numbers.map((port) => ({ port, protocol: 'TCP' }));
   if (allowed === undefined) return { ports };
   const ownPods = { podSelector: { matchLabels: { [LABELS.cluster]: cluster.metadata.name } } };
   return { from: [ownPods, ...operatorPeers(cluster), ...allowed], ports };

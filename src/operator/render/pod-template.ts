@@ -1,5 +1,5 @@
 /**
- * The pod template of a StorageCluster. It must not depend on the number of replicas, or scaling would restart every member (a
+ * The pod template of a StorageCluster. It must not depend on the number of replicas or shards, or scaling would restart every member (a
  * golden test checks this). From status, it only uses the image that `spec.version` referred to so far, and the protocol in use.
  * All pods meet the restricted Pod Security Standard.
  */
@@ -10,7 +10,7 @@ import { dataBytesMaxOf, environmentOfMemory, PORTS } from '../../api/storage-cl
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../shared/assert.ts';
 import type { JsonObject } from './applied.ts';
-import { childLabels, CLAIM_TEMPLATE, SECRET_KEYS, secretName, selectorLabels } from './names.ts';
+import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
 import type { SecretPurpose } from './names.ts';
 import type { RenderSettings } from './settings.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
@@ -39,7 +39,7 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
   const { metadata, spec } = cluster.spec.podTemplate;
   return {
     metadata: {
-      labels: { ...metadata.labels, ...childLabels(name), ...selectorLabels(name) },
+      labels: { ...metadata.labels, ...childLabels(name), ...selectorLabels(cluster) },
       ...(metadata.annotations === undefined ? {} : { annotations: metadata.annotations }),
     },
     spec: {
@@ -47,8 +47,8 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
       enableServiceLinks: false,
       terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
       securityContext: podSecurityContext(cluster, settings),
-      affinity: spec.affinity ?? preferredAntiAffinity(name),
-      topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(name),
+      affinity: spec.affinity ?? preferredAntiAffinity(cluster),
+      topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
       ...optional('tolerations', spec.tolerations),
       ...optional('nodeSelector', spec.nodeSelector),
       ...optional('priorityClassName', spec.priorityClassName),
@@ -78,6 +78,7 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
     env: environment(cluster),
     ports: [
       { name: 'client', containerPort: PORTS.client, protocol: 'TCP' },
+      { name: 'cluster', containerPort: PORTS.cluster, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },
       { name: 'http', containerPort: PORTS.http, protocol: 'TCP' },
     ],
@@ -119,8 +120,10 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
   return [
     setting('name', { valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } }),
     value('dataFolder', DATA_PATH),
+    value('shard', shardNumber(cluster)),
     value('peers', memberHost(cluster.metadata, '{name}')),
     value('clientPort', PORTS.client),
+    value('clusterPort', PORTS.cluster),
     value('peerPort', PORTS.peer),
     value('httpPort', PORTS.http),
     value('tlsFolder', TLS_PATH),
@@ -155,21 +158,25 @@ export function podSecurityContext(cluster: StorageCluster, { openshift }: Rende
   };
 }
 
-function preferredAntiAffinity(cluster: string): JsonObject {
+/** The members of a shard avoid each other first. Among the machines that are left, those with fewer members of any shard win. */
+function preferredAntiAffinity(cluster: StorageCluster): JsonObject {
+  const term = (weight: number, topologyKey: string, matchLabels: JsonObject): JsonObject => ({
+    weight,
+    podAffinityTerm: { topologyKey, labelSelector: { matchLabels } },
+  });
   return {
     podAntiAffinity: {
       preferredDuringSchedulingIgnoredDuringExecution: [
-        {
-          weight: 100,
-          podAffinityTerm: { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: selectorLabels(cluster) } },
-        },
+        term(100, 'kubernetes.io/hostname', selectorLabels(cluster)),
+        term(50, 'topology.kubernetes.io/zone', selectorLabels(cluster)),
+        term(1, 'kubernetes.io/hostname', memberLabels(cluster.metadata.name)),
       ],
     },
   };
 }
 
 /** Constraints of a pod replace the scheduler's defaults, so they have to include zones as well as nodes. */
-function preferredSpread(cluster: string): readonly JsonObject[] {
+function preferredSpread(cluster: StorageCluster): readonly JsonObject[] {
   return ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map((topologyKey) => ({
     maxSkew: 1,
     topologyKey,

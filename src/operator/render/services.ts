@@ -1,6 +1,6 @@
 /**
- * `<name>` is the main Service: it selects all ready members, and followers forward commands. `<name>-leader` selects the leader
- * by a label, best effort. `<name>-members` gives each member a DNS name even before it is ready, since members must connect to
+ * `<name>` is the main Service: it selects the ready members of all shards, which forward commands. `<name>-leader` selects the
+ * leaders by a label, best effort. `<name>-members` gives each member a DNS name even before it is ready, since members must connect to
  * each other to become ready (S21).
  */
 import type { Exposure } from '../../api/network.ts';
@@ -8,9 +8,10 @@ import { LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { renderedObject } from './applied.ts';
 import type { JsonObject, RenderedObject } from './applied.ts';
-import { leaderServiceName, membersServiceName, selectorLabels } from './names.ts';
+import { leaderServiceName, membersServiceName, memberLabels } from './names.ts';
 
 const clientPort = { name: 'client', port: PORTS.client, targetPort: 'client', protocol: 'TCP' } as const;
+const clusterPort = { name: 'cluster', port: PORTS.cluster, targetPort: 'cluster', protocol: 'TCP' } as const;
 const peerPort = { name: 'peer', port: PORTS.peer, targetPort: 'peer', protocol: 'TCP' } as const;
 const httpPort = { name: 'http', port: PORTS.http, targetPort: 'http', protocol: 'TCP' } as const;
 
@@ -18,19 +19,25 @@ const serviceType = { apiVersion: 'v1', kind: 'Service' } as const;
 
 export function clientService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  return exposedService(cluster, name, selectorLabels(name), cluster.spec.service);
+  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, [clusterPort]);
 }
 
 export function leaderService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  const selector = { ...selectorLabels(name), [LABELS.role]: 'leader' };
+  const selector = { ...memberLabels(name), [LABELS.role]: 'leader' };
   return exposedService(cluster, leaderServiceName(name), selector, cluster.spec.service?.leader);
 }
 
 /** Fields that the user did not set are not applied, so Kubernetes and other controllers can own them. */
-function exposedService(cluster: StorageCluster, name: string, selector: JsonObject, exposure: Exposure = {}): RenderedObject {
+function exposedService(
+  cluster: StorageCluster,
+  name: string,
+  selector: JsonObject,
+  exposure: Exposure = {},
+  otherPorts: readonly JsonObject[] = [],
+): RenderedObject {
   const { type, nodePort, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } = exposure;
-  const ports = [{ ...clientPort, nodePort }];
+  const ports = [{ ...clientPort, nodePort }, ...otherPorts];
   const spec = { type, selector, ports, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges };
   return renderedObject(cluster, { ...serviceType, name }, spec, exposure);
 }
@@ -43,8 +50,8 @@ export function membersService(cluster: StorageCluster): RenderedObject {
     {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
-      selector: selectorLabels(name),
-      ports: [peerPort, httpPort, clientPort],
+      selector: memberLabels(name),
+      ports: [peerPort, httpPort, clientPort, clusterPort],
     },
   );
 }

@@ -45,11 +45,11 @@ export function statefulSet(cluster: StorageCluster, settings: RenderSettings, s
     updateStrategy: { type: 'OnDelete' },
     persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain', whenDeleted: 'Retain' },
     revisionHistoryLimit: 10,
-    selector: { matchLabels: selectorLabels(name) },
+    selector: { matchLabels: selectorLabels(cluster) },
     template,
     volumeClaimTemplates: [claimTemplate(cluster, shape.claims)],
   };
-  const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(name) }, spec);
+  const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(cluster) }, spec);
   // The hash does not include replicas and the size of claims: neither makes the stored object outdated.
   const annotations = {
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
@@ -66,18 +66,17 @@ export function statefulSet(cluster: StorageCluster, settings: RenderSettings, s
  * Omits `app.kubernetes.io/instance`: Argo CD treats objects with that label and without an owner as its own and prunes them.
  * Claims lose their owner, the StatefulSet, when it is deleted or recreated.
  */
-export function claimLabels(cluster: string): Readonly<Record<string, string>> {
-  const labels = Object.entries(childLabels(cluster)).filter(([label]) => label !== LABELS.instance);
+export function claimLabels(cluster: StorageCluster): Readonly<Record<string, string>> {
+  const labels = Object.entries(childLabels(cluster.metadata.name)).filter(([label]) => label !== LABELS.instance);
   return { ...Object.fromEntries(labels), ...selectorLabels(cluster) };
 }
 
 function claimTemplate(cluster: StorageCluster, stored: StoredClaimTemplate | null): JsonObject {
-  const { name } = cluster.metadata;
   const { storageClassName, size } = cluster.spec.storage;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
-    metadata: { name: CLAIM_TEMPLATE, labels: stored?.labels ?? claimLabels(name) },
+    metadata: { name: CLAIM_TEMPLATE, labels: stored?.labels ?? claimLabels(cluster) },
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: stored?.size ?? size } },

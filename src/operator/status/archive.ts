@@ -7,6 +7,7 @@ import { mayHibernate } from '../plan/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { timestampOf, truncate } from './text.ts';
+import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
 export const ARCHIVER_SILENT_MS_MAX = 120_000;
@@ -64,6 +65,7 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
     ...stateOf(previous, state, message, nowMs),
     ...(report?.recoverable ?? recoverableSchema.parse(previous ?? {})),
   });
+  if (hasShards(facts.cluster)) return is('Failing', SHARDS_NOT_ARCHIVED);
   if (isStopped) return is('Stopped', 'the cluster is not running');
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);

@@ -242,7 +242,7 @@ function unfinishedGrowth(snapshot: Snapshot): string | null {
 const waitsForUser: ReadonlySet<ConditionReason> = new Set(['UpdatePaused', 'AwaitingPodDeletion']);
 
 export function desiredMembers(facts: Facts): readonly string[] {
-  return Array.from({ length: facts.target }, (_, ordinal) => memberName(facts.cluster.metadata.name, ordinal));
+  return Array.from({ length: facts.target }, (_, ordinal) => memberName(facts.cluster, ordinal));
 }
 
 /** The leader lists the member as a voter under the id that it reports, and its pod is ready and not terminating. */
@@ -271,7 +271,7 @@ const ALL_UPDATED: Finding<'Updated'> = {
 };
 
 /** Whether the condition was already True for this generation. */
-function wasTrue({ cluster }: Facts, type: ConditionType): boolean {
+export function wasTrue({ cluster }: Pick<Facts, 'cluster'>, type: ConditionType): boolean {
   const before = cluster.status?.conditions?.find((condition) => condition.type === type);
   return before?.status === 'True' && before.observedGeneration === cluster.metadata.generation;
 }

@@ -11,7 +11,7 @@ import type { Finding, Snapshot } from './conditions.ts';
 export const PROGRESS_DEADLINE_MS = 600_000;
 
 /** `Blocked`: only a person can open the gate. `ProgressDeadlineExceeded`: it usually opens soon, but may never open. */
-const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalled'>>> = {
+export const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalled'>>> = {
   InitialMembers: 'Blocked',
   NameTaken: 'Blocked',
   ValidUsers: 'Blocked',
@@ -28,6 +28,9 @@ const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalled'>>> =
   LeadershipTransfer: 'ProgressDeadlineExceeded',
   PodStart: 'ProgressDeadlineExceeded',
   Reachable: 'ProgressDeadlineExceeded',
+  ShardRoom: 'Blocked',
+  SlotMove: 'ProgressDeadlineExceeded',
+  SlotOwner: 'ProgressDeadlineExceeded',
 };
 
 /** These also occur during restarts, elections and replacements, so the gates decide. */

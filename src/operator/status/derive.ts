@@ -14,7 +14,7 @@ import { isFullyScaled, isSteady } from '../plan/outdated.ts';
 import type { Plan } from '../plan/plan.ts';
 import { distinctGates } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';
-import { selectorText } from '../render/names.ts';
+import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
 import { memberStatuses } from './members.ts';
@@ -23,6 +23,7 @@ import { truncate, timestampOf } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
+import { crossSlotWarningOf } from './cross-slot.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
 export const OBSERVED_AT_REFRESH_MS = 285_000;
@@ -44,19 +45,24 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...leadershipOf(facts),
     observedGeneration: observation.cluster.metadata.generation,
     ...(outcome.operator === null ? {} : { operator: outcome.operator }),
-    ...(previous.observedAt === undefined ? {} : { observedAt: previous.observedAt }),
-    selector: selectorText(observation.cluster.metadata.name),
+    selector: selectorText(selectorLabels(observation.cluster)),
     members: memberStatuses(facts),
     ...usersStatus,
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
     ...archive,
+    ...crossSlotWarningOf(observation),
     blockedBy,
     conditions,
     phase: phaseOf(conditions),
   };
-  return isFresh(previous, next, nowMs) ? next : { ...next, observedAt: timestampOf(nowMs) };
+  return withObservedAt(previous, next, nowMs);
+}
+
+export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {
+  const unchanged = { ...next, observedAt: previous.observedAt };
+  return isFresh(previous, unchanged, nowMs) ? unchanged : { ...next, observedAt: timestampOf(nowMs) };
 }
 
 function isFresh(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): boolean {
@@ -162,7 +168,7 @@ function lowestVersion(facts: Facts): string | null {
   return first === null ? null : truncate(first, 64);
 }
 
-function blockedByOf({ gate, member, message, unblock }: Gate, previous: StorageClusterStatus, nowMs: number): BlockedBy {
+export function blockedByOf({ gate, member, message, unblock }: Gate, previous: StorageClusterStatus, nowMs: number): BlockedBy {
   const before = previous.blockedBy?.find((candidate) => candidate.gate === gate && (candidate.member ?? null) === member);
   return {
     gate,

@@ -32,6 +32,7 @@ const OBSERVED_FIELDS = [
   'users',
   'version',
   'backup',
+  'slots',
 ] as const;
 
 /**
@@ -50,6 +51,9 @@ export function unseenStatus(
   return {
     ...Object.fromEntries(OBSERVED_FIELDS.map((field) => [field, undefined])),
     ...(read.ok && read.value.members !== undefined ? { members: read.value.members.map(unseenMember) } : {}),
+    ...(read.ok && read.value.sharding !== undefined
+      ? { sharding: { shards: read.value.sharding.shards, disrupted: read.value.sharding.disrupted } }
+      : {}),
     blockedBy: unseen.reason === 'InvalidSpec' ? [validSpec(read.ok ? read.value : {}, unseen.message, nowMs)] : [],
     conditions,
     phase: phaseOf(conditions),

@@ -3,7 +3,7 @@ import { DEFAULT_USER } from '../../acl/users-file.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { USER_STATUSES_MAX } from '../../api/user-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
-import { answerOf } from '../plan/observation.ts';
+import { answerOf, membersOfAllShards } from '../plan/observation.ts';
 import type { MemberObservation, Observation } from '../plan/observation.ts';
 import { mayDiffer, previousPasswordMs, userFactsOf } from '../plan/user-facts.ts';
 import type { UserFacts } from '../plan/user-facts.ts';
@@ -42,7 +42,8 @@ function stateOf({ cluster, members, users }: Observation, user: UserFacts): Pic
   return isPublished ? { state: 'Applied' } : { state: 'Pending', message: `the Secret ${binding} is not up to date yet` };
 }
 
-function removedUsers({ cluster, members }: Observation, declared: readonly UserStatus[]): readonly UserStatus[] {
+function removedUsers(observation: Observation, declared: readonly UserStatus[]): readonly UserStatus[] {
+  const [{ cluster }, members] = [observation, membersOfAllShards(observation)];
   const known = [...(cluster.status?.users ?? []), ...members.flatMap((member) => answerOf(member)?.users?.loaded ?? [])];
   return [...new Set(known.map(({ name }) => truncate(name, 63)))].flatMap((name): readonly UserStatus[] => {
     if (declared.some((user) => user.name === name)) return [];

@@ -56,6 +56,7 @@
                     .: {}
                     f:claimName: {}
                 f:time: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -116,6 +117,7 @@
           volume:
             claimName: archive
         time: <time>
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -217,6 +219,7 @@
                     .: {}
                     f:claimName: {}
                 f:time: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -302,6 +305,7 @@
           volume:
             claimName: archive
         time: <time>
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -376,6 +380,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -447,6 +452,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -521,6 +527,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -582,6 +589,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

@@ -42,6 +42,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -88,6 +89,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -329,6 +331,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -374,6 +377,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -439,6 +443,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -485,6 +490,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -561,6 +567,7 @@
                   f:replication:
                     .: {}
                     f:protocol: {}
+                  f:shards: {}
                   f:storage:
                     .: {}
                     f:retention:
@@ -607,6 +614,7 @@
           replicas: 3
           replication:
             protocol: Raft
+          shards: 1
           storage:
             retention:
               whenDeleted: Retain
@@ -677,6 +685,7 @@
                   f:replication:
                     .: {}
                     f:protocol: {}
+                  f:shards: {}
                   f:storage:
                     .: {}
                     f:retention:
@@ -723,6 +732,7 @@
           replicas: 3
           replication:
             protocol: Raft
+          shards: 1
           storage:
             retention:
               whenDeleted: Retain
@@ -809,6 +819,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -869,6 +880,7 @@
       replicas: 5
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -975,6 +987,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1043,6 +1056,7 @@
       replicas: 5
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1141,6 +1155,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1209,6 +1224,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1333,6 +1349,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1421,6 +1438,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1492,6 +1510,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1580,6 +1599,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1668,6 +1688,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1765,6 +1786,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1838,6 +1860,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1914,6 +1937,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1976,6 +2000,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2052,6 +2077,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2114,6 +2140,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2190,6 +2217,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2341,6 +2369,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2443,6 +2472,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

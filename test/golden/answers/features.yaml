@@ -2152,6 +2152,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2198,6 +2199,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2258,6 +2260,7 @@
                   f:replication:
                     .: {}
                     f:protocol: {}
+                  f:shards: {}
                   f:storage:
                     .: {}
                     f:retention:
@@ -2304,6 +2307,7 @@
           replicas: 3
           replication:
             protocol: Raft
+          shards: 1
           storage:
             retention:
               whenDeleted: Retain

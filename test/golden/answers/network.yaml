@@ -53,6 +53,7 @@
                   v:"<address>": {}
                   v:"2001:db8::1": {}
                 f:type: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -117,6 +118,7 @@
           - <address>
           - 2001:db8::1
         type: NodePort
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -191,6 +193,7 @@
                   v:"<address>": {}
                   v:"2001:db8::1": {}
                 f:type: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -261,6 +264,7 @@
           - <address>
           - 2001:db8::1
         type: NodePort
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

@@ -36,6 +36,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -82,6 +83,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -1869,6 +1871,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -1993,6 +1996,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2103,6 +2107,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2228,6 +2233,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2339,6 +2345,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2465,6 +2472,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2577,6 +2585,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2710,6 +2719,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -2829,6 +2839,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -2984,6 +2995,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -3116,6 +3128,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -3303,6 +3316,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -3459,6 +3473,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -3672,6 +3687,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -3853,6 +3869,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -4049,6 +4066,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -4221,6 +4239,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -4362,6 +4381,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -4485,6 +4505,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -4633,6 +4654,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -4760,6 +4782,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -4902,6 +4925,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -5026,6 +5050,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -5168,6 +5193,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

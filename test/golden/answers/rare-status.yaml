@@ -36,6 +36,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -82,6 +83,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -166,6 +168,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -212,6 +215,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

@@ -69,6 +69,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -144,6 +145,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Delete
@@ -202,6 +204,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -247,6 +250,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -338,6 +342,7 @@
               f:replication:
                 .: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -413,6 +418,7 @@
       replicas: 3
       replication:
         protocol: Raft
+      shards: 1
       storage:
         retention:
           whenDeleted: Delete
@@ -505,6 +511,7 @@
                   f:replication:
                     .: {}
                     f:protocol: {}
+                  f:shards: {}
                   f:storage:
                     .: {}
                     f:retention:
@@ -580,6 +587,7 @@
           replicas: 3
           replication:
             protocol: Raft
+          shards: 1
           storage:
             retention:
               whenDeleted: Delete

@@ -40,6 +40,7 @@
                 .: {}
                 f:minReplicasToAck: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -90,6 +91,7 @@
       replication:
         minReplicasToAck: 1
         protocol: PrimaryReplica
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -171,6 +173,7 @@
                 .: {}
                 f:minReplicasToAck: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -223,6 +226,7 @@
       replication:
         minReplicasToAck: 1
         protocol: PrimaryReplica
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -286,6 +290,7 @@
                 .: {}
                 f:minReplicasToAck: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -352,6 +357,7 @@
       replication:
         minReplicasToAck: 1
         protocol: PrimaryReplica
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain
@@ -421,6 +427,7 @@
                 .: {}
                 f:minReplicasToAck: {}
                 f:protocol: {}
+              f:shards: {}
               f:storage:
                 .: {}
                 f:retention:
@@ -473,6 +480,7 @@
       replication:
         minReplicasToAck: 1
         protocol: PrimaryReplica
+      shards: 1
       storage:
         retention:
           whenDeleted: Retain

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
-import { selectorLabels } from '../../../src/operator/render/names.ts';
+import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
 import { certificateHosts } from '../../../src/operator/render/tls.ts';
 import { assert } from '../../../src/shared/assert.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
@@ -19,7 +19,7 @@ import { newTlsFiles } from '../../support/tls.ts';
 
 const CLUSTERS = 'quorate.io/v1alpha1/storageclusters';
 const POD = {
-  metadata: { name: 'orders-shard-0-0', namespace: 'shop', labels: selectorLabels('orders') },
+  metadata: { name: 'orders-shard-0-0', namespace: 'shop', labels: selectorLabels(shardNamed('orders', 0)) },
   status: { phase: 'Running', podIP: '10.0.0.1', conditions: [{ type: 'Ready', status: 'True' }] },
 };
 

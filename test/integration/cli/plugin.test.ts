@@ -11,7 +11,7 @@ import type { Advice } from '../../../src/cli/view/advice-text.ts';
 import type { ExplainView } from '../../../src/cli/view/explain-text.ts';
 import type { StoredStorageCluster } from '../../../src/kubernetes/objects.ts';
 import { renderedChildren } from '../../../src/operator/render/children.ts';
-import { selectorLabels } from '../../../src/operator/render/names.ts';
+import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
 import { present } from '../../../src/shared/assert.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
@@ -48,7 +48,7 @@ function putObjects(): void {
   });
   for (const [at, member] of cluster.members.entries()) {
     put('v1/pods', {
-      metadata: { name: member.name, namespace: NAMESPACE, labels: selectorLabels('orders') },
+      metadata: { name: member.name, namespace: NAMESPACE, labels: selectorLabels(shardNamed('orders', 0)) },
       spec: { nodeName: `worker-${at}` },
       status: { phase: 'Running', podIP: `10.0.0.${at + 1}`, conditions: [{ type: 'Ready', status: 'True' }] },
     });

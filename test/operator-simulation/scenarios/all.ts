@@ -43,6 +43,7 @@ import { scaleInOnSlowDisks } from './scale-in-on-slow-disks.ts';
 import { scaleInWithoutQuorum } from './scale-in-without-quorum.ts';
 import { scaleInBesideAPartition } from './scale-in-beside-a-partition.ts';
 import { leaderCutOff } from './leader-cut-off.ts';
+import { rollOfShards, shardsAndBack } from './shards.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   bootstrap,
@@ -88,4 +89,6 @@ export const SCENARIOS: readonly Scenario[] = [
   scaleInWithoutQuorum,
   scaleInBesideAPartition,
   leaderCutOff,
+  shardsAndBack,
+  rollOfShards,
 ];

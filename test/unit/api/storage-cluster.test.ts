@@ -20,6 +20,7 @@ describe('parsing a spec that the API server has not validated', () => {
       ok: true,
       value: {
         replicas: 3,
+        shards: 1,
         version: '0.1.0',
         imagePullPolicy: 'IfNotPresent',
         replication: { protocol: 'Raft' },

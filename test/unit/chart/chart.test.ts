@@ -35,6 +35,8 @@ describe('the operator has minimal permissions', () => {
       'quorate.io/storageclusters': ['get', 'list', 'watch'],
       'quorate.io/backups': ['list', 'watch', 'create', 'delete'],
       'quorate.io/backups/status': ['patch'],
+      'quorate.io/storageshards': ['list', 'watch', 'create', 'patch', 'delete'],
+      'quorate.io/storageshards/status': ['patch'],
       'quorate.io/scheduledbackups': ['list', 'watch'],
       'quorate.io/scheduledbackups/status': ['patch'],
       'apps/deployments': ['get', 'list', 'watch', 'create', 'patch', 'delete'],

@@ -14,6 +14,7 @@ test('the namespace and the CRD come first, and nothing that Helm would install 
     'CustomResourceDefinition storageclusters.quorate.io',
     'CustomResourceDefinition backups.quorate.io',
     'CustomResourceDefinition scheduledbackups.quorate.io',
+    'CustomResourceDefinition storageshards.quorate.io',
     'ServiceAccount quorate',
     'ClusterRole quorate-system-quorate',
     'ClusterRole quorate-system-quorate-view',

@@ -81,7 +81,7 @@ describe('spec.service and spec.networkPolicy', () => {
     ];
     expect(model.get(POLICY).spec['ingress']).toMatchObject([
       { ports: [{ port: 7946 }] },
-      { ports: [{ port: 6379 }], from: [...always, shop] },
+      { ports: [{ port: 6379 }, { port: 6380 }], from: [...always, shop] },
       { ports: [{ port: 8080 }], from: always },
     ]);
     await model.deploy({ replicas: 1 });

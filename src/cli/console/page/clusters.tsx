@@ -13,7 +13,7 @@ const COLUMNS: readonly Column<ClusterView>[] = [
   ['Namespace', ({ namespace }) => namespace],
   ['Phase', ({ phase }) => <Badge text={phase} />],
   ['Ready', ({ ready }) => ready],
-  ['Leader', ({ leader }) => leader],
+  ['Leader', ({ leader, sharding }) => (sharding ? `${sharding.shards} shards` : leader)],
   ['Protocol', ({ protocol }) => protocol],
   ['Version', ({ version }) => version],
   [

@@ -14,15 +14,14 @@ interface Props {
 
 export function Overview({ place, cluster }: Props) {
   const plan = useQuery('plan', place, REFRESH_MS.slow);
-  const { ready, quorum, leader, term, protocol, observedAt } = cluster;
+  const { ready, quorum, leader, term, protocol, observedAt, sharding } = cluster;
   return (
     <>
       <Facts
         facts={{
           Ready: ready,
           Quorum: quorum,
-          Leader: leader,
-          Term: term,
+          ...(sharding ? { Shards: sharding.shards } : { Leader: leader, Term: term }),
           Protocol: protocol,
           Observed: <Time at={observedAt} />,
         }}
@@ -80,7 +79,7 @@ function Members({ place, cluster }: Props) {
   const none = <Empty title="No members" text="The plan shows what the operator is waiting for." />;
   if (query.last === null && query.failure !== null) {
     return (
-      <Card title="Members" hint="As the operator last recorded them">
+      <Card title={cluster.sharding ? 'Members of shard 0' : 'Members'} hint="As the operator last recorded them">
         <Notes notes={[`No live numbers; ${query.failure.message}`]} />
         <Table rows={cluster.members} columns={MEMBER_COLUMNS}>
           {none}

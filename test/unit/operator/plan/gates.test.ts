@@ -33,6 +33,10 @@ import {
   voters,
 } from '../../../support/operator-observation.ts';
 import { failure } from '../../../support/operator-store.ts';
+import type { ShardReport } from '../../../../src/api/shards.ts';
+import { factsOf } from '../../../../src/operator/plan/facts.ts';
+import { planSharding } from '../../../../src/operator/plan/sharding.ts';
+import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 
 const outdated = (spec: object = {}) => healthy(3, spec, (ordinal) => ({ pod: podOf(ordinal, { revision: 'old' }) }));
 const only = (ordinal: number, changes: Partial<MemberObservation>, spec: object = {}) =>
@@ -54,6 +58,35 @@ const unformed = (status: StorageClusterStatus, member: (ordinal: number) => Par
   leader: null,
 });
 const identity = { clusterId: CLUSTER_ID, generation: { number: 1, id: '0000000000000000' } };
+
+/** A cluster whose two shards have healthy members, and report these slots. */
+function twoShards(wanted: number, ...reports: readonly Partial<ShardReport>[]): StorageClusterStatus {
+  const shards = reports.map((changes, number) => {
+    const whole = healthy(3, { shards: wanted });
+    const { leader } = whole;
+    const shard = { number, directory: null, owned: [], load: [], outgoing: null, ...changes };
+    const reference = { number, clusterId: CLUSTER_ID, uid: 'shard', resourceVersion: '1' };
+    const observation = { ...whole, leader: leader && { ...leader, status: { ...leader.status, shard } } };
+    const facts = { ...factsOf(observation), cluster: { ...whole.cluster, ...(number > 0 && { shard: reference }) } };
+    return { number, facts, plan: planOf(observation), status: statusOf(observation) };
+  });
+  const { cluster } = healthy(3, { shards: wanted });
+  const plan = planSharding({
+    cluster,
+    shards,
+    removing: [],
+    lost: new Map(),
+    unowned: [],
+    taken: new Map(),
+    hasArchiver: false,
+  });
+  return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
+}
+
+const half = (first: number, bytes = 0): Partial<ShardReport> => ({
+  owned: [{ first, last: first + 8191, epoch: 1 }],
+  load: [{ first, last: first + 8191, bytes, writesPerSecond: 0 }],
+});
 
 const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus | readonly [Step, Error]>> = {
   QuorumMargin: {
@@ -110,6 +143,10 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
     ...healthy(3),
     tls: { conflict: null, source: { state: 'pending', problem: 'The certificate is not issued yet.' }, deployed: null },
   },
+  ShardTurn: { ...outdated(), otherShards: { hasTurn: false, rolledBack: null, featureLevelMax: 1, members: [] } },
+  SlotOwner: twoShards(2, half(0), {}),
+  SlotMove: twoShards(2, half(0), { ...half(8192), outgoing: { target: 0, slots: [], phase: 'copying', problem: 'no answer' } }),
+  ShardRoom: twoShards(1, half(0, 2 ** 40), half(8192, 2 ** 40)),
   NameTaken: { ...healthy(3), children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] },
 };
 

@@ -72,7 +72,9 @@ describe('placement', () => {
 
   test('by default, pods prefer separate nodes and zones, but can start anywhere', () => {
     expect(specOf({})).toMatchObject({
-      affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100 }] } },
+      affinity: {
+        podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100 }, { weight: 50 }, { weight: 1 }] },
+      },
       topologySpreadConstraints: ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map((topologyKey) => ({
         topologyKey,
         whenUnsatisfiable: 'ScheduleAnyway',

@@ -4,7 +4,7 @@ import { REPLICA_COUNTS } from '../../../../src/api/storage-cluster.ts';
 import { podSpecSchema } from '../../../../src/api/pod-template.ts';
 import { renderedChildren } from '../../../../src/operator/render/children.ts';
 import { containsFields } from '../../../../src/operator/render/holds.ts';
-import { ordinalOf, ordinalOfClaim, selectorText } from '../../../../src/operator/render/names.ts';
+import { ordinalOf, ordinalOfClaim, selectorLabels, selectorText, shardNamed } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { secret } from '../../../../src/operator/render/secrets.ts';
 import { statefulSet } from '../../../../src/operator/render/stateful-set.ts';
@@ -152,7 +152,7 @@ describe('other children', () => {
     const peerRules = rules.filter(({ ports }) => ports.some(({ port }) => port === 7946));
     expect(peerRules).toMatchObject([{ from: [{ podSelector: { matchLabels: { 'quorate.io/cluster': 'orders' } } }] }]);
     expect(rules.filter(({ from }) => from === undefined).flatMap(({ ports }) => ports.map(({ port }) => port))).toEqual([
-      6379, 8080,
+      6379, 6380, 8080,
     ]);
   });
 
@@ -194,12 +194,14 @@ describe('names', () => {
     ['orders-shard-1-0', null],
     ['orders-2-shard-0-0', null],
   ])('%s has ordinal %s', (name, ordinal) => {
-    expect(ordinalOf('orders', name)).toBe(ordinal);
-    expect(ordinalOfClaim('orders', `data-${name}`)).toBe(ordinal);
+    expect(ordinalOf(shardNamed('orders', 0), name)).toBe(ordinal);
+    expect(ordinalOfClaim(shardNamed('orders', 0), `data-${name}`)).toBe(ordinal);
   });
 
   test('status.selector has the text form that the scale subresource needs', () => {
-    expect(selectorText('orders')).toBe('app.kubernetes.io/component=storage,quorate.io/cluster=orders,quorate.io/shard=0');
+    expect(selectorText(selectorLabels(shardNamed('orders', 0)))).toBe(
+      'app.kubernetes.io/component=storage,quorate.io/cluster=orders,quorate.io/shard=0',
+    );
   });
 });
 

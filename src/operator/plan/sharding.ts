@@ -1,0 +1,269 @@
+/**
+ * Plans what concerns several shards: which exist, which may be disrupted, and which slots move. Like the plan for one shard, it
+ * keeps no state. Only the turns are recorded, in `status.sharding.disrupted`.
+ */
+import { DISRUPTIONS_MAX } from '../../api/sharding-fields.ts';
+import type { MoveStatus } from '../../api/sharding-fields.ts';
+import type { ShardReport } from '../../api/shards.ts';
+import { dataBytesMaxOf } from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { planShards } from '../../sharding/plan.ts';
+import type { ShardCall, ShardObservation, ShardPlan } from '../../sharding/plan.ts';
+import { countSlots, slotsText } from '../../shared/slots.ts';
+import { shardNamed, shardNumber, statefulSetName } from '../render/names.ts';
+import { nameTaken } from './children.ts';
+import { votersOf } from './facts.ts';
+import type { Facts } from './facts.ts';
+import { isFullyScaled, isSteady } from './outdated.ts';
+import type { Plan } from './plan.ts';
+import { gate } from './proposal.ts';
+import type { Activity, Gate } from './proposal.ts';
+import { isExclusive } from './step.ts';
+
+/** So many shards are added, and so many are deleted, in one reconcile. */
+export const SHARD_CHANGES_MAX = 32;
+const NAMED_MAX = 8;
+
+export interface PlannedShard {
+  readonly facts: Facts;
+  readonly plan: Plan;
+}
+
+export interface ShardingObservation {
+  readonly cluster: StorageCluster;
+  /** In order, starting with shard 0, and without those that are being deleted. */
+  readonly shards: readonly PlannedShard[];
+  /** Shards that are being deleted. */
+  readonly removing: readonly number[];
+  /** Shards that have volumes of this cluster but no StorageShard, with the cluster ID on these volumes. */
+  readonly lost: ReadonlyMap<number, string>;
+  /** StorageShards of this cluster that lack their owner, for example after `kubectl delete --cascade=orphan`. */
+  readonly unowned: readonly number[];
+  /** Shards whose name another StorageShard has, with whether Kubernetes is about to delete it. */
+  readonly taken: ReadonlyMap<number, { readonly isLeaving: boolean }>;
+  readonly hasArchiver: boolean;
+}
+
+export type ShardingStep =
+  | ShardCall
+  /** `clusterId` null: the executor chooses a new one. */
+  | { readonly type: 'add-shard'; readonly shard: number; readonly clusterId: string | null; readonly because: string }
+  /** `remove-shard` records the decision, and `delete-shard` is repeated until nothing of the shard is left. */
+  | { readonly type: 'own-shard' | 'remove-shard' | 'delete-shard'; readonly shard: number; readonly because: string };
+
+export interface ShardingPlan {
+  /** Independent of each other. */
+  readonly steps: readonly ShardingStep[];
+  /** The shards that have a turn once this is in status. */
+  readonly disrupted: readonly number[];
+  readonly moves: readonly MoveStatus[];
+  readonly slotsLeft: number | null;
+  /** Every slot belongs to a shard with a leader. */
+  readonly isCovered: boolean;
+  /** Every shard has a leader, but some slots belong to none of them. */
+  readonly lacksOwner: boolean;
+  /** The shards are those of the spec, and no slot has to move. */
+  readonly isDone: boolean;
+  readonly blockedBy: readonly Gate[];
+  readonly activity: Activity | null;
+}
+
+export function planSharding(seen: ShardingObservation): ShardingPlan {
+  const { cluster, shards, removing } = seen;
+  const { spec, status, metadata } = cluster;
+  const isActive = !spec.paused && !spec.hibernate && metadata.deletionTimestamp === undefined && status?.clusterId !== undefined;
+  const running = shards.flatMap(runningMove);
+  const disrupted = turnsOf(seen, running);
+  // A turn that ends still counts, because its end is not recorded yet.
+  const busy = new Set([...disrupted, ...(status?.sharding?.disrupted ?? [])]);
+  const observations = shards.map((shard) => shardObservationOf(shard, busy));
+  const movesMax = seen.hasArchiver ? 0 : Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
+  const slots = planShards(observations, { shards: spec.shards, movesMax });
+  const missing = missingShards(seen);
+  const steps = isActive ? [...slots.calls, ...shardChanges(seen, missing, slots)] : [];
+  const moves = [...running, ...steps.flatMap(startedMove)].slice(0, DISRUPTIONS_MAX);
+  const isCovered = slots.unclaimed.length === 0;
+  // The shards are asked at different times, so slots that are just changing hands can seem to have no owner.
+  const mayBeMoving = moves.length + (status?.sharding?.moves?.length ?? 0) > 0;
+  const lacksOwner = !isCovered && !mayBeMoving && missing.length === 0 && observations.every(({ report }) => report !== null);
+  const isDone = slots.isDone && missing.length + removing.length === 0;
+  const message = isActive && !isDone ? progressText(seen, missing, slots, moves) : null;
+  return {
+    steps,
+    disrupted,
+    moves,
+    slotsLeft: slots.slotsLeft,
+    isCovered,
+    lacksOwner,
+    isDone,
+    blockedBy: isActive ? [...takenGates(seen, missing), ...slotGates(seen, observations, slots, moves, lacksOwner)] : [],
+    activity: message === null ? null : { reason: 'Resharding', message },
+  };
+}
+
+export function numberOf({ facts }: PlannedShard): number {
+  return shardNumber(facts.cluster);
+}
+
+/** Null without a confirmed leader, and if its version has no shards. */
+export function reportOf({ cluster, leader }: Facts): ShardReport | null {
+  const report = leader?.status.shard ?? null;
+  return report?.number === shardNumber(cluster) ? report : null;
+}
+
+/** All members are healthy, and none is about to be disrupted. */
+export function isSettled({ facts, plan }: PlannedShard): boolean {
+  if (!facts.configurationRecorded || !isFullyScaled(facts) || plan.steps.some(isExclusive) || wantsTurn(plan)) return false;
+  return facts.observation.members.every((member) => isSteady(facts, member) && member.pod?.terminating !== true);
+}
+
+function wantsTurn({ blockedBy }: Plan): boolean {
+  return blockedBy.some((closed) => closed.gate === 'ShardTurn');
+}
+
+/**
+ * A shard keeps its turn until its change is complete and its members are healthy again. So a change that breaks one shard never
+ * reaches the next. A move that keeps failing doesn't count, because the change may be its fix.
+ */
+function turnsOf({ cluster, shards }: ShardingObservation, moves: readonly MoveStatus[]): readonly number[] {
+  const before = cluster.status?.sharding?.disrupted ?? [];
+  const isFinished = (shard: PlannedShard): boolean => shard.plan.activity === null && isSettled(shard);
+  const kept = shards.filter((shard) => before.includes(numberOf(shard)) && !isFinished(shard)).map(numberOf);
+  const progressing = moves.filter(({ problem }) => problem === undefined);
+  const free = Math.max(0, (cluster.spec.disruptionsMax ?? 1) - kept.length - progressing.length);
+  const isMoving = (number: number): boolean => progressing.some(({ source, target }) => number === source || number === target);
+  const waiting = shards.filter(({ plan }) => wantsTurn(plan)).map(numberOf);
+  return [...kept, ...waiting.filter((number) => !isMoving(number)).slice(0, free)].sort((left, right) => left - right);
+}
+
+function shardObservationOf(shard: PlannedShard, busy: ReadonlySet<number>): ShardObservation {
+  const { facts } = shard;
+  return {
+    number: numberOf(shard),
+    members: facts.configuration === null ? [] : votersOf(facts.configuration).map(({ name }) => name),
+    report: reportOf(facts),
+    dataBytesMax: facts.leader?.status.dataBytesMax ?? dataBytesMaxOf(facts.cluster.spec),
+    isSettled: isSettled(shard) && !busy.has(numberOf(shard)),
+  };
+}
+
+function runningMove(shard: PlannedShard): readonly MoveStatus[] {
+  const outgoing = reportOf(shard.facts)?.outgoing ?? null;
+  if (outgoing === null) return [];
+  const { target, slots, phase, problem } = outgoing;
+  const move = { source: numberOf(shard), target, slots: countSlots(slots), phase };
+  return [problem === null ? move : { ...move, problem: problem.slice(0, 512) }];
+}
+
+function startedMove(step: ShardingStep): readonly MoveStatus[] {
+  if (step.type !== 'move-slots') return [];
+  return [{ source: step.shard, target: step.request.target, slots: countSlots(step.request.slots), phase: 'starting' }];
+}
+
+/** Shards that need a StorageShard. Those with volumes come first, even if the spec doesn't want them: they may own slots. */
+function missingShards({ cluster, shards, removing, lost }: ShardingObservation): readonly number[] {
+  const existing = new Set([...shards.map(numberOf), ...removing]);
+  const wanted = Array.from({ length: cluster.spec.shards }, (_, number) => number);
+  return [...new Set([...lost.keys(), ...wanted])].filter((number) => !existing.has(number));
+}
+
+function shardChanges(seen: ShardingObservation, missing: readonly number[], slots: ShardPlan): readonly ShardingStep[] {
+  const { cluster, removing, lost, unowned, taken } = seen;
+  const added = missing
+    .filter((shard) => !taken.has(shard))
+    .map((shard): ShardingStep => {
+      const clusterId = lost.get(shard) ?? null;
+      const why = clusterId === null ? `spec.shards is ${cluster.spec.shards}` : 'its volumes exist';
+      return { type: 'add-shard', shard, clusterId, because: `shard ${shard} is added, because ${why}` };
+    });
+  const each = (type: 'own-shard' | 'remove-shard' | 'delete-shard', numbers: readonly number[], why: string) =>
+    numbers.slice(0, SHARD_CHANGES_MAX).map((shard): ShardingStep => ({ type, shard, because: `shard ${shard} ${why}` }));
+  return [
+    ...added.slice(0, SHARD_CHANGES_MAX),
+    ...each('own-shard', unowned, 'must be deleted together with its cluster'),
+    ...each('remove-shard', slots.removable, `owns no slots, and spec.shards is ${cluster.spec.shards}`),
+    ...each('delete-shard', removing, 'was removed'),
+  ];
+}
+
+/** Null if the shards are only waiting for a leader, which their own conditions report. */
+function progressText(
+  { cluster, shards, removing }: ShardingObservation,
+  missing: readonly number[],
+  { slotsLeft, calls }: ShardPlan,
+  moves: readonly MoveStatus[],
+): string | null {
+  const unformed = shards.filter(({ facts }) => facts.cluster.shard !== undefined && facts.configuration === null).map(numberOf);
+  const leaving = [...shards.map(numberOf).filter((number) => number >= cluster.spec.shards), ...removing];
+  const parts = [
+    ...(missing.length + unformed.length > 0 ? [`adding ${shardsText([...unformed, ...missing])}`] : []),
+    ...(leaving.length > 0 ? [`removing ${shardsText(leaving)}`] : []),
+    ...moves
+      .slice(0, NAMED_MAX)
+      .map(({ slots, source, target }) => `moving ${slots} slots from shard ${source} to shard ${target}`),
+    ...((slotsLeft ?? 0) > 0 ? [`about ${slotsLeft} slots still have to move`] : []),
+  ];
+  if (parts.length > 0) return parts.join('; ');
+  return calls.length > 0 ? 'telling the shards where the others are' : null;
+}
+
+export function shardsText(numbers: readonly number[]): string {
+  const more = numbers.length > NAMED_MAX ? ` and ${numbers.length - NAMED_MAX} more` : '';
+  return `${numbers.length === 1 ? 'shard' : 'shards'} ${numbers.slice(0, NAMED_MAX).join(', ')}${more}`;
+}
+
+function takenGates({ cluster, taken }: ShardingObservation, missing: readonly number[]): readonly Gate[] {
+  const number = missing.find((shard) => taken.get(shard)?.isLeaving === false);
+  if (number === undefined) return [];
+  return [nameTaken('StorageShard', statefulSetName(shardNamed(cluster.metadata.name, number)), 'belongs to another cluster')];
+}
+
+function slotGates(
+  seen: ShardingObservation,
+  observations: readonly ShardObservation[],
+  { unclaimed, withoutRoom, slotsLeft }: ShardPlan,
+  moves: readonly MoveStatus[],
+  lacksOwner: boolean,
+): readonly Gate[] {
+  const outdated = seen.shards.filter(({ facts }) => facts.leader !== null && facts.leader.status.shard === undefined);
+  if (outdated.length > 0) {
+    const message = `The members of ${shardsText(outdated.map(numberOf))} run a version that does not support shards.`;
+    return [gate('SlotMove', null, message, 'Update spec.version or spec.image.')];
+  }
+  const gates: Gate[] = [];
+  const silent = observations.filter(({ report }) => report === null).map(({ number }) => number);
+  const wasFormed = seen.cluster.status?.configuration !== undefined;
+  if (lacksOwner || (unclaimed.length > 0 && silent.length > 0 && wasFormed)) {
+    const message = `No shard with a leader owns ${countSlots(unclaimed)} slots (${slotsText(unclaimed.slice(0, NAMED_MAX))}${unclaimed.length > NAMED_MAX ? ',…' : ''}), so their keys are unavailable, and no slots are moved.`;
+    const unblock = lacksOwner
+      ? 'Restore the volumes of the shard that owned them.'
+      : `Waiting for a leader in ${shardsText(silent)}.`;
+    gates.push(gate('SlotOwner', null, message, unblock));
+  }
+  if (withoutRoom.length > 0) {
+    const message = `The keys of ${shardsText(withoutRoom)} do not fit into the ${seen.cluster.spec.shards} remaining shards.`;
+    gates.push(gate('ShardRoom', null, message, 'Delete keys, raise the memory limit, or raise spec.shards again.'));
+  }
+  const failing = moves.find(({ problem }) => problem !== undefined);
+  if (failing !== undefined) {
+    const message = `The move from shard ${failing.source} to shard ${failing.target} keeps failing: ${failing.problem ?? ''}`;
+    gates.push(gate('SlotMove', null, message, 'The members retry. Check the members of both shards and their logs.'));
+  } else if (moves.length === 0 && (slotsLeft ?? 0) > 0) gates.push(...idleGates(seen, observations));
+  return gates;
+}
+
+/** Why no move starts although slots have to move. */
+function idleGates({ cluster, hasArchiver }: ShardingObservation, observations: readonly ShardObservation[]): readonly Gate[] {
+  if (hasArchiver) {
+    const message = 'No slots are moved while the archiver runs, because its backups would lack their keys.';
+    return [gate('SlotMove', null, message, 'Waiting until its pod has terminated.')];
+  }
+  if (cluster.status?.sharding?.disrupted !== undefined) {
+    const unblock = 'Waiting for the shards in status.sharding.disrupted. To change more at once, raise spec.disruptionsMax.';
+    return [gate('ShardTurn', null, 'Slots have to move, but members are being restarted or removed.', unblock)];
+  }
+  const unsettled = observations.filter((shard) => !shard.isSettled).map(({ number }) => number);
+  if (unsettled.length === 0) return [];
+  const unblock = `Waiting until all members of ${shardsText(unsettled)} are ready and no change is in progress there.`;
+  return [gate('SlotMove', null, 'Slots have to move, but a shard is not ready for it.', unblock)];
+}

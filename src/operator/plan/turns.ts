@@ -1,0 +1,32 @@
+/**
+ * In a cluster with several shards, a shard disrupts healthy members only while it has its turn (sharding.ts). Repairs never
+ * wait for it.
+ */
+import type { Facts } from './facts.ts';
+import { gate } from './proposal.ts';
+import type { Gate, Proposal } from './proposal.ts';
+import type { ActionType } from './step.ts';
+
+const needsTurn: ReadonlySet<ActionType> = new Set(['evict-pod', 'remove-member', 'transfer-leadership', 'switch-protocol']);
+
+/** The gate `ShardTurn` is also the shard's request for a turn. Its text is constant, or each turn would change every shard's status. */
+export function inTurn({ observation }: Facts, planned: Proposal): Proposal {
+  if (observation.otherShards?.hasTurn !== false) return planned;
+  const message = 'This shard has to restart or remove a member, but other shards are being changed, or slots are moving.';
+  const unblock = 'Waiting for what status.sharding shows. To change more shards at once, raise spec.disruptionsMax.';
+  return heldBack(planned, gate('ShardTurn', null, message, unblock));
+}
+
+/** A template that failed in one shard is not tried in the next. */
+export function unlessFailedElsewhere({ observation }: Facts, update: Proposal): Proposal {
+  const shard = observation.otherShards?.rolledBack ?? null;
+  if (shard === null || (observation.statefulSet?.rolledBack ?? null) !== null) return update;
+  const message = `The update is on hold, because it was rolled back in shard ${shard}.`;
+  const held = heldBack(update, gate('RolledBack', null, message, 'Correct the version, image or podTemplate.'));
+  return held === update ? update : { ...held, activity: null };
+}
+
+function heldBack(planned: Proposal, closed: Gate): Proposal {
+  if (!planned.steps.some(({ type }) => needsTurn.has(type))) return planned;
+  return { ...planned, steps: [], events: [], blockedBy: [...planned.blockedBy, closed] };
+}
