@@ -110,6 +110,42 @@ spec:
                   minimum: 1
                   maximum: 32
                   format: int32
+                autoscale:
+                  description: >-
+                    Lets the cluster grow with its data. It never shrinks by itself. If you remove a bound, the value in the spec
+                    applies again, so copy the one from status.autoscale first.
+                  type: object
+                  properties:
+                    storageSizeMax:
+                      description: Volumes that are 80% full grow up to this size. Their StorageClass must allow expansion.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                          message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                          messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                        - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                          message: a size this large is not supported; the limit is 4Pi
+                    memoryMax:
+                      description: >-
+                        If the data of a shard reaches 80% of its limit, the memory limit is raised up to this value, and the
+                        members restart one at a time. It has no effect with limits.dataBytesMax.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                          message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                          messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                        - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                          message: a size this large is not supported; the limit is 4Pi
+                    shardsMax:
+                      description: >-
+                        If the memory cannot be raised, shards are added up to this number, unless clients have sent commands with
+                        keys in different slots.
+                      type: integer
+                      minimum: 1
+                      maximum: 1000
+                      format: int32
                 version:
                   description: >-
                     Version that the members run: the tag of an image in the operator's own repository. A change is rolled out to
@@ -1407,6 +1443,12 @@ spec:
                   message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
                   reason: FieldValueForbidden
                   fieldPath: .shards
+                - rule: >-
+                    !has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1 || !has(self.backup)
+                    && !has(self.restoreFrom)
+                  message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
+                  reason: FieldValueForbidden
+                  fieldPath: .autoscale.shardsMax
                 - rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled'
                   message: 'users require auth.enabled: without it, every client has all permissions'
                   fieldPath: .users
@@ -1703,6 +1745,26 @@ spec:
                     more than one shard.
                   type: string
                   maxLength: 1024
+                autoscale:
+                  description: >-
+                    What the operator has decided because of spec.autoscale. A value applies up to its bound, and only if the spec
+                    has a lower one.
+                  type: object
+                  properties:
+                    storageSize:
+                      description: Replaces spec.storage.size.
+                      type: string
+                      maxLength: 32
+                    memory:
+                      description: Replaces spec.podTemplate.spec.resources.limits.memory.
+                      type: string
+                      maxLength: 32
+                    shards:
+                      description: Replaces spec.shards.
+                      type: integer
+                      minimum: 1
+                      maximum: 1000
+                      format: int32
                 tls:
                   description: The last TLS settings that all running members had loaded.
                   type: object

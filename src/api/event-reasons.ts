@@ -39,6 +39,9 @@ export const EVENT_REASONS = [
   'MoveSlots',
   'CancelMove',
   'CrossSlotCommands',
+  // Autoscaling.
+  'Autoscaled',
+  'AutoscaleLimited',
   // Failures of the operator itself.
   'ReconcileFailed',
 ] as const;

@@ -16,6 +16,7 @@ import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTE
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
 import { tlsSpec } from './tls.ts';
 import { previousPasswordSecondsField, usersField } from './user-fields.ts';
+import { autoscaleField } from './autoscale.ts';
 import { disruptionsMaxField, shardsField } from './sharding-fields.ts';
 
 export const REPLICA_COUNTS = [1, 3, 5, 7] as const;
@@ -138,6 +139,12 @@ const specRules: readonly ValidationRule[] = [
     fieldPath: '.shards',
   },
   {
+    rule: '!has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1 || !has(self.backup) && !has(self.restoreFrom)',
+    message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.autoscale.shardsMax',
+  },
+  {
     rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled',
     message: 'users require auth.enabled: without it, every client has all permissions',
     fieldPath: '.users',
@@ -176,6 +183,7 @@ export const storageClusterSpecSchema = field(
       ),
       shards: shardsField,
       disruptionsMax: disruptionsMaxField,
+      autoscale: autoscaleField,
       version: field(
         z.string().min(1).max(64).regex(new RegExp(versionPattern)).optional(),
         "Version that the members run: the tag of an image in the operator's own repository. A change is rolled out to the followers first and to the leader last. Set either this or spec.image.",

@@ -12,6 +12,7 @@ import type { DeepReadonly } from './schema.ts';
 import { archiveStatusSchema, restoreStatusSchema } from './archive-fields.ts';
 import { tlsStatus } from './tls.ts';
 import { bindingField, userStatusesField } from './user-fields.ts';
+import { autoscaleStatusField } from './autoscale.ts';
 import { crossSlotWarningField, shardingField, slotsField } from './sharding-fields.ts';
 
 /** `NonMember`: the node responds, but no configuration lists it. `Unknown`: it doesn't respond. */
@@ -226,6 +227,7 @@ export const storageClusterStatusSchema = field(
     slots: slotsField,
     sharding: shardingField,
     crossSlotWarning: crossSlotWarningField,
+    autoscale: autoscaleStatusField,
     tls: tlsStatus,
     phase: field(z.enum(PHASES).optional(), 'Summary of the conditions in one word. Scripts should use the conditions.'),
     members: field(z.array(memberStatusSchema).max(MEMBERS_MAX).optional(), 'The members, as last observed.', {

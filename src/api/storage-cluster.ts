@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { BUILD_VERSION } from '../shared/build.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
+import { autoscaledSpec } from './autoscale.ts';
 import { PHASES } from './conditions.ts';
 import { API_VERSION, KIND } from './constants.ts';
 import { storageClusterSpecSchema } from './storage-cluster-spec.ts';
@@ -107,7 +108,7 @@ export function parseMetadata(value: unknown): Result<ResourceMetadata, string> 
   return parsed.success ? succeed(parsed.data) : refuse(reasonOf('metadata', parsed.error));
 }
 
-/** Parses a complete resource from the API server. The reason is that of the first invalid part. */
+/** Parses a complete resource from the API server, with the spec that is in effect. The reason is that of the first invalid part. */
 export function parseStorageCluster(value: unknown): Result<StorageCluster, string> {
   const parsed = z
     .object({ metadata: z.unknown(), spec: z.unknown().optional(), status: z.unknown().optional() })
@@ -120,7 +121,9 @@ export function parseStorageCluster(value: unknown): Result<StorageCluster, stri
   const resource = { apiVersion: API_VERSION, kind: KIND, metadata: metadata.value, spec: spec.value } as const;
   if (parsed.data.status === undefined) return succeed(resource);
   const status = parseStatus(parsed.data.status);
-  return status.ok ? succeed({ ...resource, status: status.value }) : status;
+  return status.ok
+    ? succeed({ ...resource, spec: autoscaledSpec(spec.value, status.value.autoscale), status: status.value })
+    : status;
 }
 
 function reasonOf(root: string, error: z.ZodError): string {

@@ -56,6 +56,7 @@ export const CLUSTER_WIDE_STATUS = {
   users: true,
   sharding: true,
   crossSlotWarning: true,
+  autoscale: true,
 } as const;
 
 export function storageShardDefinition(): JsonObject {

@@ -9,6 +9,7 @@ import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { StoredStorageCluster } from '../kubernetes/objects.ts';
 import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../shared/error-message.ts';
+import { autoscale } from './execute/autoscale.ts';
 import { patchStatus } from './execute/status.ts';
 import { ApiOutage } from './observe/api-outage.ts';
 import { ChildrenCache } from './observe/children.ts';
@@ -21,7 +22,7 @@ import { VolumesCache } from './observe/volumes.ts';
 import { planClaimDeletion } from './plan/claim-deletion.ts';
 import { factsOf } from './plan/facts.ts';
 import { plan } from './plan/plan.ts';
-import { executePlan, IDLE_REQUEUE_MS, requeueAfterMs, statusAfter, writeStatus } from './reconcile-plan.ts';
+import { BUSY_REQUEUE_MS, executePlan, IDLE_REQUEUE_MS, requeueAfterMs, statusAfter, writeStatus } from './reconcile-plan.ts';
 import type { Planned } from './reconcile-plan.ts';
 import { ordinalOfClaim } from './render/names.ts';
 import { reconcileShards, shardsLive } from './shards/reconcile-shards.ts';
@@ -102,6 +103,7 @@ async function reconcileCluster(
     if (cluster === null) return { requeueAfterMs: IDLE_REQUEUE_MS };
     const planned = isSharded(cluster, objects.claims) ? null : await observeAndPlan(world, objects, cluster, signal);
     if (planned === null || sharesSlots(planned.observation)) return reconcileShards(world, objects, cluster, signal);
+    if (await autoscale(world, cluster, [planned.observation], signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
     if (objects !== cached || planned.plan.steps.length === 0) {
       const executed = await executePlan(world, planned, signal);
       const status = statusAfter(world, planned, executed);

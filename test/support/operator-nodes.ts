@@ -80,6 +80,8 @@ export class FakeNodes {
   /** By cluster and generation. */
   readonly #groups = new Map<string, Group>();
   /** By current member id. */
+  /** What every member reports. */
+  usage: Partial<Pick<NodeStatus, 'dataBytes' | 'diskFreeBytes' | 'diskTotalBytes'>> = {};
   readonly #disks = new Map<MemberId, Disk>();
   readonly calls: string[] = [];
   /** Called before a configuration change is checked, so that a test can act as a second operator first. */
@@ -238,6 +240,7 @@ export class FakeNodes {
       dataBytesMax: 1,
       diskFreeBytes: null,
       diskTotalBytes: null,
+      ...this.usage,
       full: 'no',
       clockOffsetMs: 0,
       asideFolder: null,

@@ -9,6 +9,7 @@ import type { StorageShard } from '../../kubernetes/objects.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
 import { present } from '../../shared/assert.ts';
 import { countSlots } from '../../shared/slots.ts';
+import { autoscale } from '../execute/autoscale.ts';
 import type { Executed } from '../execute/execute.ts';
 import { statusHolderOf } from '../execute/status.ts';
 import type { ClusterKey, ClusterObjects } from '../observe/objects.ts';
@@ -56,6 +57,8 @@ export async function reconcileShards(
     world,
     await survey(world, cluster, views, { ...cached, shards, statefulSet }, new Map(), signal),
   );
+  const observations = first.shards.map(({ observation }) => observation);
+  if (await autoscale(world, cluster, observations, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
   // A turn only ends on live objects, because the cache may not show the last eviction yet.
   const isIdle = [
     first.plan.steps,

@@ -86,10 +86,11 @@ function identityOf(facts: Facts, { recorded }: Outcome): StorageClusterStatus {
 
 /** Like the initial members, these are kept until they are explicitly removed (S9). */
 function keptOf({ cluster, configuration }: Facts, { written }: Outcome): StorageClusterStatus {
-  const { retainedVolumes = [], replaceRequests = [] } = { ...cluster.status, ...written };
+  const { retainedVolumes = [], replaceRequests = [], autoscale } = { ...cluster.status, ...written };
   const requests = withWithdrawals(replaceRequests, cluster, configuration);
   return {
     ...(retainedVolumes.length === 0 ? {} : { retainedVolumes }),
+    ...(autoscale === undefined ? {} : { autoscale }),
     ...(requests.length === 0 ? {} : { replaceRequests: requests }),
   };
 }

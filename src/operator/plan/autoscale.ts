@@ -1,0 +1,121 @@
+/**
+ * Decides when volumes, memory and shards grow (`spec.autoscale`). It compares the data with the spec that is in effect, and not with what
+ * the members have so far. So a decision isn't repeated while it is rolled out, and one that was erased from the status is made again.
+ */
+import type { AutoscaleDecisions } from '../../api/autoscale.ts';
+import type { NodeStatus } from '../../api/node-status.ts';
+import {
+  DATA_MEMORY_FRACTION,
+  dataBytesMaxOf,
+  quantityToInteger,
+  VOLUME_BYTES_FIXED,
+  VOLUME_BYTES_PER_DATA_BYTE,
+  volumeBytesMin,
+} from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import type { Observation } from './observation.ts';
+
+const MIB = 1024 * 1024;
+/** Something grows once it is this full. */
+const FILL_MAX = 0.8;
+/** Afterwards, it is at most this full. */
+const FILL_WANTED = 0.6;
+/** Volumes and memory grow by at least this factor, because each change is slow or restarts the members. */
+const GROWTH_MIN = 1.5;
+/** A file system that differs more from the size of its claim is still being resized, or is shared with other volumes. */
+const SIZE_TOLERANCE = 0.2;
+
+export type AutoscalePlan =
+  | { readonly type: 'grow'; readonly decisions: AutoscaleDecisions; readonly because: string }
+  /** It should grow, but can't. */
+  | { readonly type: 'limited'; readonly because: string };
+
+/** @param shards one observation for each. Null if nothing is needed. */
+export function planAutoscale(cluster: StorageCluster, shards: readonly Pick<Observation, 'members'>[]): AutoscalePlan | null {
+  const { spec, metadata } = cluster;
+  if (spec.autoscale === undefined || spec.paused || spec.hibernate || metadata.deletionTimestamp !== undefined) return null;
+  const reports = shards.map(({ members }) => members.flatMap(({ node }) => (node.kind === 'answered' ? [node.status] : [])));
+  const size = bytesOf(spec.storage.size);
+  const isGrowable = shards.every(({ members }) => members.every(({ claim }) => claim?.growable !== false));
+  const sizeMax = Math.max(size, isGrowable ? bytesOf(quantityOf(bytesOf(spec.autoscale.storageSizeMax))) : 0);
+  const plans = [planData(cluster, reports, sizeMax), planVolumes(cluster, reports.flat(), sizeMax)];
+  return plans.find((plan) => plan?.type === 'grow') ?? plans.find((plan) => plan !== null) ?? null;
+}
+
+function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
+  const size = bytesOf(spec.storage.size);
+  const full = reports.find(
+    ({ diskFreeBytes: free, diskTotalBytes: total }) =>
+      free !== null && total !== null && Math.abs(total - size) <= size * SIZE_TOLERANCE && total - free > total * FILL_MAX,
+  );
+  if (full === undefined || spec.autoscale?.storageSizeMax === undefined) return null;
+  const observed = `The volume of ${full.name} is more than ${percent(FILL_MAX)} full`;
+  if (sizeMax <= size)
+    return {
+      type: 'limited',
+      because: `${observed}. Raise spec.autoscale.storageSizeMax, and check that its StorageClass allows expansion.`,
+    };
+  const storageSize = quantityOf(Math.min(size * GROWTH_MIN, sizeMax));
+  return {
+    type: 'grow',
+    decisions: { storageSize },
+    because: `${observed}, so the volumes grow from ${spec.storage.size} to ${storageSize}.`,
+  };
+}
+
+function planData(
+  { spec, status }: StorageCluster,
+  reports: readonly (readonly NodeStatus[])[],
+  sizeMax: number,
+): AutoscalePlan | null {
+  const { memoryMax, shardsMax } = spec.autoscale ?? {};
+  const limit = dataBytesMaxOf(spec);
+  const data = reports.map((members) => Math.max(0, ...members.map(({ dataBytes }) => dataBytes)));
+  const [fullest, total] = [Math.max(...data), data.reduce((sum, bytes) => sum + bytes, 0)];
+  if (fullest <= limit * FILL_MAX || (memoryMax === undefined && shardsMax === undefined)) return null;
+  const observed = `The data of a shard exceeds ${percent(FILL_MAX)} of its limit`;
+
+  const { memory: given } = spec.podTemplate.spec.resources.limits;
+  const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
+  const wanted = Math.max(bytesOf(given) * GROWTH_MIN, fullest / FILL_WANTED / DATA_MEMORY_FRACTION);
+  const memory = quantityOf(Math.min(wanted, fitsVolume, bytesOf(memoryMax)));
+  if (spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
+    const sizeMin = volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION);
+    const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;
+    const volumes = storageSize === undefined ? '' : `, and the volumes from ${spec.storage.size} to ${storageSize}`;
+    const because = `${observed}, so the memory grows from ${given} to ${memory}${volumes}.`;
+    return { type: 'grow', decisions: storageSize === undefined ? { memory } : { memory, storageSize }, because };
+  }
+
+  const needed = Math.ceil(total / (limit * FILL_WANTED));
+  // The shards have room together, so rebalancing helps, unless a single slot is too large.
+  if (needed <= spec.shards) return null;
+  if (spec.shards >= (shardsMax ?? 1)) return { type: 'limited', because: `${observed}. Raise the bounds in spec.autoscale.` };
+  const hasCrossSlot =
+    status?.crossSlotWarning !== undefined || reports.flat().some(({ crossSlotCommands = 0 }) => crossSlotCommands > 0);
+  if (spec.shards === 1 && hasCrossSlot)
+    return {
+      type: 'limited',
+      because: `${observed}, but no shard is added: clients send commands with keys in different slots.`,
+    };
+  const shards = Math.min(needed, shardsMax ?? 1);
+  return {
+    type: 'grow',
+    decisions: { shards },
+    because: `${observed}, so the number of shards grows from ${spec.shards} to ${shards}.`,
+  };
+}
+
+function bytesOf(quantity: string | undefined): number {
+  return quantityToInteger(quantity ?? '0') ?? 0;
+}
+
+/** Rounds down to whole MiB. */
+function quantityOf(bytes: number): string {
+  const mebibytes = Math.floor(bytes / MIB);
+  return mebibytes > 0 && mebibytes % 1024 === 0 ? `${mebibytes / 1024}Gi` : `${mebibytes}Mi`;
+}
+
+function percent(fraction: number): string {
+  return `${fraction * 100}%`;
+}

@@ -1,0 +1,79 @@
+/** `spec.autoscale`: the production operator on the model of Kubernetes, with members that report their data. */
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { field } from '../../support/model-api.ts';
+import { CLAIMS, ORDERS, SETS, ShardedModel } from './shards/sharded-model.ts';
+
+const MIB = 1024 * 1024;
+const GIB = 1024 * MIB;
+
+let model: ShardedModel;
+beforeEach(() => {
+  model = new ShardedModel();
+});
+afterEach(() => model.stop());
+
+async function ready(autoscale: object): Promise<void> {
+  model.run('one');
+  model.create({ replicas: 1, storage: { size: '1Gi' }, autoscale });
+  await model.untilReconciled();
+}
+
+function memory(): unknown {
+  return field(model.get(`${SETS}/orders-shard-0`), 'spec.template.spec.containers.0.resources.limits.memory');
+}
+
+function claimSize(): unknown {
+  return field(model.get(`${CLAIMS}/data-orders-shard-0-0`), 'spec.resources.requests.storage');
+}
+
+function count(reason: string): number {
+  return model.eventReasons().filter((each) => each === reason).length;
+}
+
+test('the memory grows once with the data, the volumes grow with it, and the spec stays as it is', async () => {
+  await ready({ memoryMax: '4Gi', storageSizeMax: '10Gi' });
+  model.nodes.usage = { dataBytes: 170 * MIB };
+  await model.until('the memory has grown', () => memory() === '768Mi' && claimSize() === '1178Mi');
+  await model.untilReconciled();
+  expect([model.status().autoscale, count('Autoscaled')]).toEqual([{ memory: '768Mi', storageSize: '1178Mi' }, 1]);
+  expect(field(model.get(ORDERS), 'metadata.generation')).toBe(1);
+
+  model.change({ autoscale: { memoryMax: '600Mi' } });
+  await model.until('the lower bound applies', () => memory() === '600Mi');
+});
+
+test('the memory grows only as far as the volumes have room for its data', async () => {
+  await ready({ memoryMax: '4Gi' });
+  model.nodes.usage = { dataBytes: 250 * MIB };
+  await model.until('a warning', () => count('AutoscaleLimited') > 0);
+  expect([model.status().autoscale, claimSize()]).toEqual([{ memory: '640Mi' }, '1Gi']);
+});
+
+test('full volumes grow up to their bound, and not again while they are being resized', async () => {
+  await ready({ storageSizeMax: '2Gi' });
+  model.nodes.usage = { diskTotalBytes: GIB, diskFreeBytes: 100 * MIB };
+  await model.until('the claim has grown', () => claimSize() === '1536Mi');
+  await model.untilReconciled();
+  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi' });
+  model.nodes.usage = { diskTotalBytes: 1.5 * GIB, diskFreeBytes: 0 };
+  await model.until('the claim has its bound', () => claimSize() === '2Gi');
+  model.nodes.usage = { diskTotalBytes: 2 * GIB, diskFreeBytes: 0 };
+  await model.until('a warning', () => count('AutoscaleLimited') > 0);
+});
+
+test('shards are added up to their bound if the memory cannot grow', async () => {
+  await ready({ shardsMax: 3 });
+  // Every shard reports this much, however many there are.
+  model.nodes.usage = { dataBytes: 170 * MIB };
+  await model.until('there are three shards', () => model.slots().length === 3 && count('AutoscaleLimited') > 0);
+  await model.untilReconciled();
+  expect(model.status()).toMatchObject({ autoscale: { shards: 3 }, sharding: { shards: 3, slotsLeft: 0 } });
+});
+
+test('no shard is added after clients have sent commands with keys in different slots', async () => {
+  await ready({ shardsMax: 3 });
+  model.node('orders-shard-0-0').crossSlotCommands = 1;
+  model.nodes.usage = { dataBytes: 170 * MIB };
+  await model.until('a warning', () => count('AutoscaleLimited') > 0);
+  expect([model.status().autoscale, model.slots().length]).toEqual([undefined, 1]);
+});
