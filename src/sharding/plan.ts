@@ -14,6 +14,8 @@ export interface ShardObservation {
   readonly members: readonly string[];
   /** From a leader that a quorum has just confirmed; otherwise null. */
   readonly report: ShardReport | null;
+  /** Its volumes have belonged to a member, even if no member is known now. */
+  readonly hasVolumes?: boolean;
   /** Limit for the data of a member, in bytes. */
   readonly dataBytesMax: number;
   /** False while the shard is busy with something disruptive: no new move involves it. */
@@ -58,9 +60,9 @@ export function planShards(shards: readonly ShardObservation[], goal: ShardGoal)
   const moves = shards.flatMap(({ number, report }) => (report?.outgoing ? [{ source: number, ...report.outgoing }] : []));
   const busy = new Set(moves.flatMap(({ source, target }) => [source, target]));
   const inUse = new Set([...map.claims.map(({ shard }) => shard), ...busy]);
-  // While some slots are unclaimed, any shard may be their owner.
-  const isNeeded = ({ number, report }: ShardObservation): boolean =>
-    number < goal.shards || inUse.has(number) || (!isComplete && report === null);
+  // A shard that doesn't report may own slots, even if another one claims them: that one may have been restored to an earlier time.
+  const isNeeded = ({ number, report, members, hasVolumes = false }: ShardObservation): boolean =>
+    number < goal.shards || inUse.has(number) || (report === null && (!isComplete || members.length > 0 || hasVolumes));
   const directory = directoryOf(shards.filter(isNeeded), map);
 
   const wanted = shards.filter(({ number }) => number < goal.shards);

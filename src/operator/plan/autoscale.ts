@@ -31,14 +31,22 @@ export type AutoscalePlan =
   | { readonly type: 'limited'; readonly because: string };
 
 /** @param shards one observation for each. Null if nothing is needed. */
-export function planAutoscale(cluster: StorageCluster, shards: readonly Pick<Observation, 'members'>[]): AutoscalePlan | null {
+export function planAutoscale(
+  cluster: StorageCluster,
+  shards: readonly Pick<Observation, 'members' | 'statefulSet'>[],
+): AutoscalePlan | null {
   const { spec, metadata } = cluster;
   if (spec.autoscale === undefined || spec.paused || spec.hibernate || metadata.deletionTimestamp !== undefined) return null;
+  const kept = Math.min(shards.length, spec.autoscale.shardsMax ?? 1);
+  // For example, the status was erased, or the volumes were adopted.
+  if (kept > spec.shards)
+    return { type: 'grow', decisions: { shards: kept }, because: `The cluster keeps ${kept} shards, because they exist.` };
+  const isRolledBack = shards.some(({ statefulSet }) => (statefulSet?.rolledBack ?? null) !== null);
   const reports = shards.map(({ members }) => members.flatMap(({ node }) => (node.kind === 'answered' ? [node.status] : [])));
   const size = bytesOf(spec.storage.size);
   const isGrowable = shards.every(({ members }) => members.every(({ claim }) => claim?.growable !== false));
   const sizeMax = Math.max(size, isGrowable ? bytesOf(quantityOf(bytesOf(spec.autoscale.storageSizeMax))) : 0);
-  const plans = [planData(cluster, reports, sizeMax), planVolumes(cluster, reports.flat(), sizeMax)];
+  const plans = [planData(cluster, reports, sizeMax, isRolledBack), planVolumes(cluster, reports.flat(), sizeMax)];
   return plans.find((plan) => plan?.type === 'grow') ?? plans.find((plan) => plan !== null) ?? null;
 }
 
@@ -67,9 +75,11 @@ function planData(
   { spec, status }: StorageCluster,
   reports: readonly (readonly NodeStatus[])[],
   sizeMax: number,
+  isRolledBack: boolean,
 ): AutoscalePlan | null {
   const { memoryMax, shardsMax } = spec.autoscale ?? {};
-  const limit = dataBytesMaxOf(spec);
+  // After a rollback, the members don't get the memory that was decided.
+  const limit = Math.min(dataBytesMaxOf(spec), ...(isRolledBack ? reports.flat().map(({ dataBytesMax }) => dataBytesMax) : []));
   const data = reports.map((members) => Math.max(0, ...members.map(({ dataBytes }) => dataBytes)));
   const [fullest, total] = [Math.max(...data), data.reduce((sum, bytes) => sum + bytes, 0)];
   if (fullest <= limit * FILL_MAX || (memoryMax === undefined && shardsMax === undefined)) return null;
@@ -79,7 +89,7 @@ function planData(
   const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
   const wanted = Math.max(bytesOf(given) * GROWTH_MIN, fullest / FILL_WANTED / DATA_MEMORY_FRACTION);
   const memory = quantityOf(Math.min(wanted, fitsVolume, bytesOf(memoryMax)));
-  if (spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
+  if (!isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
     const sizeMin = volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION);
     const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;
     const volumes = storageSize === undefined ? '' : `, and the volumes from ${spec.storage.size} to ${storageSize}`;

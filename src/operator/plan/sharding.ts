@@ -142,6 +142,7 @@ function shardObservationOf(shard: PlannedShard, busy: ReadonlySet<number>): Sha
     number: numberOf(shard),
     members: facts.configuration === null ? [] : votersOf(facts.configuration).map(({ name }) => name),
     report: reportOf(facts),
+    hasVolumes: facts.observation.members.some(({ claim }) => claim?.clusterId === facts.expectedClusterId),
     dataBytesMax: facts.leader?.status.dataBytesMax ?? dataBytesMaxOf(facts.cluster.spec),
     isSettled: isSettled(shard) && !busy.has(numberOf(shard)),
   };

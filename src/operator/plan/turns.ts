@@ -3,7 +3,7 @@
  * wait for it.
  */
 import type { Facts } from './facts.ts';
-import { gate } from './proposal.ts';
+import { gate, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import type { ActionType } from './step.ts';
 
@@ -18,9 +18,26 @@ export function inTurn({ observation }: Facts, planned: Proposal): Proposal {
 }
 
 /** A template that failed in one shard is not tried in the next. */
-export function unlessFailedElsewhere({ observation }: Facts, update: Proposal): Proposal {
+export function unlessFailedElsewhere({ observation, cluster, statefulSet }: Facts, update: Proposal): Proposal {
   const shard = observation.otherShards?.rolledBack ?? null;
   if (shard === null || (observation.statefulSet?.rolledBack ?? null) !== null) return update;
+  const revision = cluster.status?.lastHealthyTemplate?.revision;
+  // Otherwise, a pod that is deleted for any reason would come back with the failed template.
+  if (
+    statefulSet?.updateRevision &&
+    revision !== undefined &&
+    revision !== statefulSet.updateRevision &&
+    observation.members.every(({ pod }) => pod === null || pod.revision === revision)
+  ) {
+    const { replicas, resourceVersion } = statefulSet;
+    const rolledBack = {
+      generation: cluster.metadata.generation,
+      member: `a member of shard ${shard}`,
+      reason: 'see the status of that shard',
+    };
+    const because = `the update was rolled back in shard ${shard}`;
+    return proposal({ steps: [{ type: 'roll-back', revision, replicas, resourceVersion, rolledBack, because }] });
+  }
   const message = `The update is on hold, because it was rolled back in shard ${shard}.`;
   const held = heldBack(update, gate('RolledBack', null, message, 'Correct the version, image or podTemplate.'));
   return held === update ? update : { ...held, activity: null };

@@ -19,7 +19,9 @@ const serviceType = { apiVersion: 'v1', kind: 'Service' } as const;
 
 export function clientService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, [clusterPort]);
+  // Cluster clients connect to the names of pods, so their port is of no use outside of Kubernetes.
+  const isInternal = (cluster.spec.service?.type ?? 'ClusterIP') === 'ClusterIP';
+  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, isInternal ? [clusterPort] : []);
 }
 
 export function leaderService(cluster: StorageCluster): RenderedObject {

@@ -2,7 +2,7 @@
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import { CLAIMS, DISRUPTION_BUDGETS, STATEFUL_SETS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
+import { CLAIMS, DISRUPTION_BUDGETS, PODS, STATEFUL_SETS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
 import type { ShardCall } from '../../sharding/plan.ts';
 import { assertNever, present } from '../../shared/assert.ts';
 import { countSlots } from '../../shared/slots.ts';
@@ -158,6 +158,11 @@ async function deleteShard(
   if (statefulSet !== null && ownershipOf(view, statefulSet) === 'ours') {
     const { name, uid } = statefulSet.metadata;
     return api.delete(STATEFUL_SETS, { namespace, name }, { ...byUid(uid), propagation: 'Background' });
+  }
+  // If the StatefulSet was being recreated, its pods have no owner that would delete them.
+  for (const { metadata } of pods) {
+    if (metadata.deletionTimestamp === undefined && (metadata.ownerReferences ?? []).length === 0)
+      await api.delete(PODS, { namespace, name: metadata.name }, byUid(metadata.uid));
   }
   if (pods.length > 0) return;
   const ours = claims.filter(({ metadata }) => [undefined, view.shard?.clusterId].includes(metadata.labels?.[LABELS.clusterId]));

@@ -10,7 +10,10 @@ export const CROSS_SLOT_WARNING =
 /** Members count since their start, so the warning ends when all of them answer and none has seen such a command. */
 export function crossSlotWarningOf(observation: Observation): Pick<StorageClusterStatus, 'crossSlotWarning'> {
   const answers = membersOfAllShards(observation).map(answerOf);
-  const isReported = answers.some((status) => (status?.crossSlotCommands ?? 0) > 0);
-  const mayRemain = observation.cluster.status?.crossSlotWarning !== undefined && answers.includes(null);
+  const isReported = answers.some((answer) => (answer?.crossSlotCommands ?? 0) > 0);
+  const { spec, status } = observation.cluster;
+  // Autoscaling restarts the members when it raises their memory, and must still remember it when it considers shards.
+  const mayBeSharded = spec.shards === 1 && (spec.autoscale?.shardsMax ?? 1) > 1;
+  const mayRemain = status?.crossSlotWarning !== undefined && (mayBeSharded || answers.includes(null));
   return isReported || mayRemain ? { crossSlotWarning: CROSS_SLOT_WARNING } : {};
 }
