@@ -1,4 +1,5 @@
 /** What a shard knows about the slots and the other shards (rule S25). It is part of the replicated state, and immutable. */
+import { MalformedBytesError } from '../../shared/bytes.ts';
 import { joinRanges, otherSlots, rangeAround, SlotMap, slotsText, slotsWithout } from '../../shared/slots.ts';
 import type { SlotClaim, SlotRange } from '../../shared/slots.ts';
 
@@ -100,8 +101,14 @@ export class ShardState implements Fields {
     return JSON.stringify({ number, directory, claims: map.claims, outgoing, incoming });
   }
 
+  /** @throws MalformedBytesError */
   static fromText(text: string): ShardState {
-    const { claims, ...fields } = JSON.parse(text) as Omit<Fields, 'map'> & { readonly claims: readonly SlotClaim[] };
-    return new ShardState({ ...fields, map: SlotMap.initial.merge(claims) });
+    try {
+      const { claims, ...fields } = JSON.parse(text) as Omit<Fields, 'map'> & { readonly claims: readonly SlotClaim[] };
+      return new ShardState({ ...fields, map: SlotMap.initial.merge(claims) });
+    } catch (error) {
+      if (!(error instanceof SyntaxError) && !(error instanceof TypeError)) throw error;
+      throw new MalformedBytesError('the data contains an invalid description of its shard');
+    }
   }
 }

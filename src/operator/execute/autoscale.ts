@@ -14,10 +14,10 @@ export async function autoscale(
 ): Promise<boolean> {
   const plan = planAutoscale(cluster, shards);
   if (plan === null) return false;
-  const event = { action: 'Autoscale', note: plan.because };
+  const [subject, note] = [eventSubject(cluster), plan.because];
   if (plan.type === 'limited')
-    world.events.event(eventSubject(cluster), { ...event, type: 'Warning', reason: 'AutoscaleLimited' });
+    world.events.event(subject, { type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note });
   else if (await patchStatus(world, statusHolderOf(cluster), { autoscale: plan.decisions }, signal))
-    world.events.event(eventSubject(cluster), { ...event, type: 'Normal', reason: 'Autoscaled' });
+    world.events.event(subject, { type: 'Normal', reason: 'Autoscaled', action: 'Autoscale', note });
   return plan.type === 'grow';
 }
