@@ -97,7 +97,10 @@ async function subjectWith(layout: Layout): Promise<Subject> {
 
 async function runPipeline(client: Client, command: Command, keys: readonly string[], value = VALUE): Promise<void> {
   const pipeline = client.pipeline();
-  for (const key of keys) void (command === 'SET' ? pipeline.set(key, value) : pipeline.get(key));
+  for (const key of keys) {
+    if (command === 'SET') pipeline.set(key, value);
+    else pipeline.get(key);
+  }
   for (const [error] of present(await pipeline.exec(), 'a pipeline has replies')) if (error) throw error;
 }
 
@@ -261,7 +264,12 @@ for (const [title, measure] of [
   ['Waits during a move', measureMove],
 ] as const) {
   const loadBefore = loadavg()[0]?.toFixed(1);
-  const text = await measure().finally(stopAll);
+  let text: string;
+  try {
+    text = await measure();
+  } finally {
+    await stopAll();
+  }
   sections.push(`## ${title}\n\n${text}\n\nLoad average: ${loadBefore} before, ${loadavg()[0]?.toFixed(1)} after.`);
   console.log(sections.at(-1));
 }

@@ -13,7 +13,7 @@ const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
 /** The values of the reply. */
 async function call(...words) {
   child.stdin.write(`${words.map((word) => JSON.stringify(word)).join(' ')}\n`);
-  let line = '';
+  let line;
   do line = (await lines.next()).value;
   while (line.startsWith('-> Redirected'));
   if (line.startsWith('ERROR,')) throw new Error(line.slice('ERROR,'.length));

@@ -210,7 +210,11 @@ export class RoutedCalls implements CommandService, DispatchRules {
       done(shards && topologyOf(shards));
     };
     const cancelTimeout = this.#target.clock.schedule(DESCRIBE_MS, finish);
-    for (const shard of numbers) dispatcher.send({ type: 'describe' }, () => void ((missing -= 1) === 0 && finish()), shard);
+    const answered = (): void => {
+      missing -= 1;
+      if (missing === 0) finish();
+    };
+    for (const shard of numbers) dispatcher.send({ type: 'describe' }, answered, shard);
   }
 }
 
