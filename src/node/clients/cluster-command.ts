@@ -5,7 +5,7 @@ import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../share
 import type { Reply } from '../../shared/reply.ts';
 import { countSlots, slotsText, SLOTS } from '../../shared/slots.ts';
 import type { Topology, TopologyMember, TopologyShard } from '../shards/topology.ts';
-import { container, helpReply } from './local-command.ts';
+import { container, HELP_FLAGS, helpReply } from './local-command.ts';
 import type { Container, Handler, LocalCommand } from './local-command.ts';
 import { NOT_OPEN } from './outcome-reply.ts';
 
@@ -111,7 +111,7 @@ const subcommands = container(
   'cluster',
   [],
   [
-    ['help', 2, FLAGS, () => helpReply('cluster', helpLines)],
+    ['help', 2, HELP_FLAGS, () => helpReply('cluster', helpLines)],
     ['keyslot', 3, FLAGS, (_context, words) => integerReply(slotOf(words[2] ?? Buffer.alloc(0)))],
     ...[...views.keys()].map((name) => [name, 2, FLAGS, () => IN_TRANSACTION] as const),
   ],

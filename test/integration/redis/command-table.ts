@@ -48,6 +48,7 @@ export const commandComparisons: ReadonlyMap<string, Row> = new Map([
   ...rows('same bytes', SESSION, 'subscribe unsubscribe psubscribe punsubscribe ssubscribe sunsubscribe'),
   ...rows('same bytes', SESSION, 'publish spublish pubsub'),
   ...rows('same bytes', SESSION, 'auth echo ping select multi exec discard watch unwatch reset quit readonly readwrite'),
+  ...rows('same bytes', 'cluster support is disabled for plain clients', 'asking cluster'),
   ...rows('same shape', 'the remaining time to live depends on when the command runs', 'ttl pttl'),
   ...rows('same set', 'the order of keys is undefined', 'keys scan'),
   ...rows('same set', 'the key is chosen at random', 'randomkey'),

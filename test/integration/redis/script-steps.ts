@@ -493,6 +493,8 @@ const connection = calls(
   WAIT 0
   READONLY
   READWRITE
+  ASKING
+  CLUSTER INFO
   NOTHING
   NOTHING a b "c d"
   "with space" a
