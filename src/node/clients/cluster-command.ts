@@ -121,7 +121,11 @@ const IN_TRANSACTION = errorReply('ERR this subcommand of CLUSTER is not allowed
 
 export const clusterCommand: Container = {
   subcommands: subcommands.subcommands,
-  run: (context, words) => (context.environment.service.cluster ? subcommands.run(context, words) : NO_CLUSTER),
+  run: (context, words) => {
+    // It runs in any case, so that the statistics count the subcommand.
+    const reply = subcommands.run(context, words);
+    return context.environment.service.cluster ? reply : NO_CLUSTER;
+  },
 };
 
 export const askShards: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
