@@ -129,7 +129,7 @@ test('--database writes to no other database, and reports what other databases c
   await runAll(source, 'SELECT 2', 'MSET arriving 1 passing 1', 'COPY arriving copied DB 1', 'MOVE arriving 1', 'MOVE passing 3');
   await runAll(source, 'FUNCTION FLUSH', 'SWAPDB 2 3', 'FLUSHDB', 'SWAPDB 1 2', 'FLUSHALL');
   const { code, out } = await finish();
-  expect([code, out]).toEqual([1, expect.stringContaining('different: 4')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('different: 5')]);
   expect(out).toMatch(/"copied" in database 1: COPY.*"arriving" in database 1: MOVE.*FUNCTION.*SWAPDB.*FLUSHALL/s);
   expect([await target.run('EXISTS staying twin'), await target.run('DBSIZE')]).toEqual(['2', '2']);
   await target.run('SELECT 5');
