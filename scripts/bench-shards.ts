@@ -256,9 +256,7 @@ async function measureMove(): Promise<string> {
   return `The second shard received ${movedMib.toFixed(1)} MiB of values in ${seconds.toFixed(1)} s. No write failed.\n\n${waits}`;
 }
 
-const sections = [
-  `Measured on ${availableParallelism()} cores that other jobs also used, with Node.js ${process.versions.node}.`,
-];
+const sections = [`Measured on ${availableParallelism()} cores, with Node.js ${process.versions.node}.`];
 for (const [title, measure] of [
   ['CPU time per command', measureCost],
   ['Waits during a move', measureMove],
