@@ -74,6 +74,8 @@ export const RECOVER_LEADERLESS_MS = 10_000;
 export const SWITCH_LINGER_MS = 250;
 /** A member that has not received a switch after this time asks for a snapshot, and repeats this at the same interval. */
 export const MISSED_SWITCH_MS = 2000;
+/** The longest delay of a timer, 24 days. A blocked command that depends on one returns after this time. */
+export const DELAY_MS_MAX = 2 ** 31 - 1;
 export const ADMIN_TIMEOUT_MS = 8000;
 export const CONFIRM_TIMEOUT_MS = 2000;
 

@@ -13,6 +13,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
+import { DELAY_MS_MAX } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
@@ -27,9 +28,6 @@ interface WaitingRead {
   ending: Reply | null;
   cancelTimeout: () => void;
 }
-
-/** The longest delay of a timer, 24 days. A read that should wait longer returns after this time. */
-const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export class WaitingReads implements ReplicaComponent {
   readonly #replica: Replica;

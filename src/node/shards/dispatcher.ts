@@ -9,7 +9,7 @@ import { UNBLOCKED } from '../../keyspace/errors.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback, ShardService } from '../clients/command-service.ts';
-import { HOLD_CHECK_MS, HOLD_MS } from '../limits.ts';
+import { DELAY_MS_MAX, HOLD_CHECK_MS, HOLD_MS } from '../limits.ts';
 import { operationBytes } from '../writes/batching.ts';
 import { Gate } from './gate.ts';
 import { MOVING_HOLD_MS } from './limits.ts';
@@ -40,9 +40,6 @@ interface Call {
   /** What it counts towards the member's limit while it is held or on another shard; 0 if it doesn't count. */
   bytes: number;
 }
-
-/** The longest delay of a timer. */
-const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export class Dispatcher {
   readonly #target: ShardTarget;

@@ -109,7 +109,7 @@ class Attempt {
     const begun = replyOf(
       await this.#send(phase === 'cancelling' ? { type: 'refuse', ...move } : { type: 'begin', ...move, token: this.#token }),
     );
-    if (begun.type === 'bulk') return claimsOf(begun);
+    if (begun.type === 'bulk') return decisionIn(begun);
     if (phase !== 'sealed') {
       await this.#catchUp(onProgress);
       await this.#enter('sealed');
@@ -119,7 +119,7 @@ class Attempt {
     for (const { first, last } of slots)
       for (const count of this.#sent.slotWrites.counts.subarray(first, last + 1)) writes.uint32(count);
     const step = { type: 'take-over', token: this.#token, chunks: this.#chunks, timeMs: this.#replica.timeMs() } as const;
-    return claimsOf(replyOf(await this.#send(step, writes.view())));
+    return decisionIn(replyOf(await this.#send(step, writes.view())));
   }
 
   async #catchUp(onProgress: () => void): Promise<void> {
@@ -175,7 +175,7 @@ function replyOf(outcome: Outcome): Reply {
   return outcome.reply;
 }
 
-function claimsOf(reply: Reply): readonly SlotClaim[] {
+function decisionIn(reply: Reply): readonly SlotClaim[] {
   if (reply.type !== 'bulk') throw new AttemptFailed('the target did not decide');
   return parseJson(asBuffer(reply.bytes)) as readonly SlotClaim[];
 }
