@@ -83,10 +83,10 @@ export class ModelCluster {
   }
 
   /** Adds workers with 4 processors and 16 GiB each, named `name-1` and so on. */
-  addNodes(count: number, name = 'worker'): void {
+  addNodes(count: number, name = 'worker', labels?: NodeDescription['labels']): void {
     const capacity = { cpu: '4', memory: '16Gi', pods: '110' };
     for (let index = 1; index <= count; index += 1)
-      this.addNode({ name: `${name}-${index}`, address: `10.0.0.${index}`, capacity });
+      this.addNode({ name: `${name}-${index}`, address: `10.0.0.${index}`, labels, capacity });
   }
 
   node(name: string): Kubelet {

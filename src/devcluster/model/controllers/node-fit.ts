@@ -77,12 +77,12 @@ export function domainOf(node: Node, topologyKey: string): string | undefined {
   return node.metadata.labels?.[topologyKey];
 }
 
-/** Returns whether a pod affinity term selects this pod. */
-export function termSelects(term: unknown, owner: Pod, pod: Pod): boolean {
-  const namespaces = listAt(term, 'namespaces');
-  const isNear =
-    namespaces.length === 0 ? pod.metadata.namespace === owner.metadata.namespace : namespaces.includes(pod.metadata.namespace);
-  return isNear && selects(labelSelectorOf(objectAt(term)['labelSelector']) ?? [], pod.metadata.labels);
+/** Returns the function that tells whether a pod affinity term or a spread constraint of `owner` selects a pod. */
+export function selectorOfTerm(term: unknown, owner: Pod): (pod: Pod) => boolean {
+  const listed = listAt(term, 'namespaces');
+  const namespaces = listed.length === 0 ? [owner.metadata.namespace] : listed;
+  const selector = labelSelectorOf(objectAt(term)['labelSelector']) ?? [];
+  return ({ metadata }) => namespaces.includes(metadata.namespace) && selects(selector, metadata.labels);
 }
 
 export function topologyKeyOf(term: unknown): string {

@@ -7,7 +7,6 @@ import { listAt, numberAt, objectAt, stringAt } from '../json.ts';
 import type { Claim, Node, Pod } from '../kinds.ts';
 import { conditionOf, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';
@@ -18,7 +17,7 @@ import {
   matchesTerm,
   missingResources,
   repellingTaint,
-  termSelects,
+  selectorOfTerm,
   topologyKeyOf,
 } from './node-fit.ts';
 import { isTerminalPod } from './pod-template.ts';
@@ -80,7 +79,7 @@ export class Scheduler implements Controller {
     const others = new Map<string, Pod[]>();
     for (const other of this.#client.list(PODS, null)) {
       const place = other === pod || isTerminalPod(other) ? null : this.#placeOf(other);
-      if (place !== null) others.set(place, [...(others.get(place) ?? []), other]);
+      if (place !== null) others.set(place, (others.get(place) ?? []).concat(other));
     }
     const candidates = this.#client.list(NODES, null).map((node): Candidate => {
       return { node, pods: others.get(node.metadata.name) ?? [] };
@@ -90,12 +89,13 @@ export class Scheduler implements Controller {
       return;
     }
     const rejections = new Map<string, number>();
+    const neighbours = new Neighbours(pod, candidates);
     const fitting = candidates.filter((candidate) => {
-      const why = this.#rejectionReason(pod, claims, candidate, candidates);
+      const why = this.#rejectionReason(pod, claims, candidate, neighbours);
       if (why !== null) rejections.set(why, (rejections.get(why) ?? 0) + 1);
       return why === null;
     });
-    const [best] = fitting.toSorted((left, right) => this.#inPreference(pod, left, right, candidates));
+    const [best] = fitting.map((candidate) => ({ ...candidate, score: score(pod, candidate, neighbours) })).sort(inPreference);
     if (best === undefined) this.#unschedulable(pod, rejectionText(candidates.length, rejections));
     else this.#assign(pod, claims, best.node);
   }
@@ -115,7 +115,7 @@ export class Scheduler implements Controller {
   }
 
   /** Returns why the pod cannot run on the node, or null if it can. */
-  #rejectionReason(pod: Pod, claims: readonly Claim[], { node, pods }: Candidate, all: readonly Candidate[]): string | null {
+  #rejectionReason(pod: Pod, claims: readonly Claim[], { node, pods }: Candidate, neighbours: Neighbours): string | null {
     if (node.spec.unschedulable === true && repellingTaint(pod, { ...node, spec: { taints: [UNSCHEDULABLE] } }) !== null)
       return 'node(s) were unschedulable';
     const taint = repellingTaint(pod, node);
@@ -124,8 +124,8 @@ export class Scheduler implements Controller {
     if (!claims.every((claim) => this.#reaches(claim, node))) return 'node(s) had volume node affinity conflict';
     const missing = missingResources(pod, node, pods);
     if (missing.length > 0) return missing[0] === 'pods' ? 'Too many pods' : `Insufficient ${missing[0] ?? ''}`;
-    if (violatesAntiAffinity(pod, node, all)) return "node(s) didn't match pod anti-affinity rules";
-    if (violatesSpread(pod, node, all)) return "node(s) didn't match pod topology spread constraints";
+    if (neighbours.repel(node)) return "node(s) didn't match pod anti-affinity rules";
+    if (violatesSpread(pod, node, neighbours)) return "node(s) didn't match pod topology spread constraints";
     return null;
   }
 
@@ -138,13 +138,6 @@ export class Scheduler implements Controller {
   #waitsForPod({ spec }: Claim): boolean {
     const storageClass = this.#client.find(CLASSES, { namespace: null, name: spec.storageClassName ?? '' });
     return storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
-  }
-
-  #inPreference(pod: Pod, left: Candidate, right: Candidate, all: readonly Candidate[]): number {
-    const difference = score(pod, right, all) - score(pod, left, all);
-    if (difference !== 0) return difference;
-    if (left.pods.length !== right.pods.length) return left.pods.length - right.pods.length;
-    return left.node.metadata.name < right.node.metadata.name ? -1 : 1;
   }
 
   /**
@@ -194,57 +187,85 @@ function rejectionText(count: number, rejections: ReadonlyMap<string, number>): 
   return `0/${count} nodes are available: ${text.join(', ')}.`;
 }
 
-function inSameDomain(node: Node, all: readonly Candidate[], topologyKey: string): readonly Pod[] {
-  const domain = domainOf(node, topologyKey);
-  return domain === undefined
-    ? []
-    : all.filter((other) => domainOf(other.node, topologyKey) === domain).flatMap(({ pods }) => pods);
-}
+type Scored = Candidate & { readonly score: number };
 
-/** Checks the anti-affinity rules of this pod and of all running pods. */
-function violatesAntiAffinity(pod: Pod, node: Node, all: readonly Candidate[]): boolean {
-  const own = listAt(pod.spec.affinity, 'podAntiAffinity', REQUIRED);
-  if (own.some((term) => inSameDomain(node, all, topologyKeyOf(term)).some((other) => termSelects(term, pod, other))))
-    return true;
-  return all.some(({ node: elsewhere, pods }) =>
-    pods.some((other) =>
-      listAt(other.spec.affinity, 'podAntiAffinity', REQUIRED).some((term) => {
-        const domain = domainOf(elsewhere, topologyKeyOf(term));
-        return domain !== undefined && domain === domainOf(node, topologyKeyOf(term)) && termSelects(term, other, pod);
-      }),
-    ),
+function inPreference(left: Scored, right: Scored): number {
+  return (
+    right.score - left.score ||
+    left.pods.length - right.pods.length ||
+    (left.node.metadata.name < right.node.metadata.name ? -1 : 1)
   );
 }
 
-/** Counts the pods that a spread constraint selects in each topology domain. */
-function counts(pod: Pod, constraint: unknown, all: readonly Candidate[]): ReadonlyMap<string, number> {
-  const key = topologyKeyOf(constraint);
-  const selector = labelSelectorOf(objectAt(constraint)['labelSelector']) ?? [];
-  const result = new Map<string, number>();
-  for (const { node, pods } of all) {
-    const domain = domainOf(node, key);
-    if (domain === undefined || !matchesPodSelectors(pod, node)) continue;
-    const counted = pods.filter(
-      (other) =>
-        other.metadata.namespace === pod.metadata.namespace && !isTerminating(other) && selects(selector, other.metadata.labels),
-    );
-    result.set(domain, (result.get(domain) ?? 0) + counted.length);
+/** The other pods that matter for placing a pod. They are counted once for each of its rules, not again for each node. */
+class Neighbours {
+  readonly #pod: Pod;
+  readonly #all: readonly Candidate[];
+  readonly #counts = new Map<unknown, ReadonlyMap<string, number>>();
+  /** Where the required anti-affinity of other pods excludes this one. */
+  readonly #excluded: { readonly topologyKey: string; readonly domain: string }[] = [];
+
+  constructor(pod: Pod, all: readonly Candidate[]) {
+    this.#pod = pod;
+    this.#all = all;
+    for (const { node, pods } of all) {
+      for (const other of pods) {
+        for (const term of listAt(other.spec.affinity, 'podAntiAffinity', REQUIRED)) {
+          const topologyKey = topologyKeyOf(term);
+          const domain = domainOf(node, topologyKey);
+          if (domain !== undefined && selectorOfTerm(term, other)(pod)) this.#excluded.push({ topologyKey, domain });
+        }
+      }
+    }
   }
-  return result;
+
+  /** Checks the anti-affinity rules of this pod and of all running pods. */
+  repel(node: Node): boolean {
+    return (
+      listAt(this.#pod.spec.affinity, 'podAntiAffinity', REQUIRED).some((term) => this.near(node, term) > 0) ||
+      this.#excluded.some(({ topologyKey, domain }) => domainOf(node, topologyKey) === domain)
+    );
+  }
+
+  /** The number of pods that an affinity term selects in the topology domain of the node. */
+  near(node: Node, term: unknown): number {
+    const domain = domainOf(node, topologyKeyOf(term));
+    const counts = this.#counts.get(term) ?? this.#count(term, this.#all, selectorOfTerm(term, this.#pod));
+    return domain === undefined ? 0 : (counts.get(domain) ?? 0);
+  }
+
+  /** Counts the pods that a spread constraint selects in each topology domain. */
+  spread(constraint: unknown): ReadonlyMap<string, number> {
+    const known = this.#counts.get(constraint);
+    if (known) return known;
+    const isSelected = selectorOfTerm(constraint, this.#pod);
+    const eligible = this.#all.filter(({ node }) => matchesPodSelectors(this.#pod, node));
+    return this.#count(constraint, eligible, (other) => !isTerminating(other) && isSelected(other));
+  }
+
+  #count(rule: unknown, candidates: readonly Candidate[], isCounted: (other: Pod) => boolean): ReadonlyMap<string, number> {
+    const counts = new Map<string, number>();
+    for (const { node, pods } of candidates) {
+      const domain = domainOf(node, topologyKeyOf(rule));
+      if (domain !== undefined) counts.set(domain, (counts.get(domain) ?? 0) + pods.filter(isCounted).length);
+    }
+    this.#counts.set(rule, counts);
+    return counts;
+  }
 }
 
-function violatesSpread(pod: Pod, node: Node, all: readonly Candidate[]): boolean {
+function violatesSpread(pod: Pod, node: Node, neighbours: Neighbours): boolean {
   return (pod.spec.topologySpreadConstraints ?? []).some((constraint) => {
     if (stringAt(constraint, 'whenUnsatisfiable') !== 'DoNotSchedule') return false;
     const domain = domainOf(node, topologyKeyOf(constraint));
     if (domain === undefined) return true;
-    const counted = counts(pod, constraint, all);
+    const counted = neighbours.spread(constraint);
     const least = Math.min(...counted.values());
     return (counted.get(domain) ?? 0) + 1 - least > (numberAt(constraint, 'maxSkew') ?? 1);
   });
 }
 
-function score(pod: Pod, { node, pods }: Candidate, all: readonly Candidate[]): number {
+function score(pod: Pod, { node, pods }: Candidate, neighbours: Neighbours): number {
   // By default, spread the pods of the same controller.
   const owner = controllerOf(pod)?.uid;
   let total = owner === undefined ? 0 : -pods.filter((other) => controllerOf(other)?.uid === owner).length;
@@ -256,15 +277,14 @@ function score(pod: Pod, { node, pods }: Candidate, all: readonly Candidate[]): 
     ['podAffinity', 1],
   ] as const) {
     for (const preferred of listAt(pod.spec.affinity, kind, PREFERRED)) {
-      const term = objectAt(preferred)['podAffinityTerm'];
-      const met = inSameDomain(node, all, topologyKeyOf(term)).filter((other) => termSelects(term, pod, other)).length;
+      const met = neighbours.near(node, objectAt(preferred)['podAffinityTerm']);
       total += sign * met * (numberAt(preferred, 'weight') ?? 0);
     }
   }
   for (const constraint of pod.spec.topologySpreadConstraints ?? []) {
     if (stringAt(constraint, 'whenUnsatisfiable') !== 'ScheduleAnyway') continue;
     const domain = domainOf(node, topologyKeyOf(constraint));
-    total -= SPREAD_WEIGHT * (domain === undefined ? 1 : (counts(pod, constraint, all).get(domain) ?? 0));
+    total -= SPREAD_WEIGHT * (domain === undefined ? 1 : (neighbours.spread(constraint).get(domain) ?? 0));
   }
   return total;
 }
