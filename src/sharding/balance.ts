@@ -15,6 +15,8 @@ const RELEVANT_BYTES = 8 * MIB;
 const RELEVANT_WRITES_PER_SECOND = 1000;
 /** Slots count, too, because that is where new keys go. */
 const SLOTS_IMPORTANCE = 0.25;
+/** So few bytes may as well move several times. */
+const PASSED_ON_BYTES_MAX = MIB;
 /** No move fills a shard beyond this fraction of its limit. */
 const FILL_MAX = 0.9;
 
@@ -38,6 +40,7 @@ interface Weighed {
   readonly number: number;
   readonly parts: readonly Part[];
   readonly weight: number;
+  readonly bytes: number;
   readonly isLeaving: boolean;
   readonly isFree: boolean;
   /** Weight above its share; negative if it has less. */
@@ -59,9 +62,10 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
     const parts = report?.load ?? [];
     const weight = sum(parts, weigh);
     const isLeaving = number >= wanted;
-    const roomBytes = dataBytesMax * FILL_MAX - sum(parts, ({ bytes }) => bytes);
+    const bytes = sum(parts, (part) => part.bytes);
+    const roomBytes = dataBytesMax * FILL_MAX - bytes;
     const isFree = isSettled && !busy.has(number);
-    return { number, parts, weight, isLeaving, isFree, surplus: isLeaving ? weight : weight - share, roomBytes };
+    return { number, parts, weight, bytes, isLeaving, isFree, surplus: isLeaving ? weight : weight - share, roomBytes };
   });
   const sources = weighed
     .filter(({ surplus, parts }) => surplus > 0 && parts.length > 0)
@@ -76,6 +80,10 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
     const slotsFor = (target: Weighed): readonly SlotRange[] => {
       if (source.isLeaving) return choose(source, target, Math.max(-target.surplus, share * TOLERANCE), weigh);
       if (!isOff(source) && !isOff(target)) return [];
+      // A new shard takes half of the shares and passes them on, so that the first shard isn't the source of every move.
+      const shares = Math.round(source.weight / share);
+      if (shares >= 4 && target.parts.length === 0 && source.bytes <= PASSED_ON_BYTES_MAX)
+        return choose(source, target, (source.weight * Math.floor(shares / 2)) / shares, weigh);
       return choose(source, target, Math.min(source.surplus, -target.surplus), weigh);
     };
     const fits = (target: Weighed): boolean => slotsFor(target).length > 0;

@@ -13,6 +13,7 @@ class Model {
   map = SlotMap.initial;
   shards = 1;
   moves = 0;
+  rounds = 0;
   dataBytesMax = 1024 * MIB;
   bytesOf = (_slot: number): number => 0;
   writesOf = (_slot: number): number => 0;
@@ -55,6 +56,7 @@ class Model {
       const plan = planShards(this.observe(), { shards: wanted, movesMax });
       for (const number of plan.removable) expect(this.map.rangesOf(number)).toEqual([]);
       if (plan.calls.length === 0) return plan;
+      this.rounds += 1;
       expect(plan.calls.filter(({ type }) => type === 'move-slots').length).toBeLessThanOrEqual(movesMax);
       for (const call of plan.calls) {
         if (call.type === 'directory') this.#directories.set(call.shard, call.request.id);
@@ -79,11 +81,22 @@ describe('the planner', () => {
     expect(planShards(new Model().observe(), { shards: 1, movesMax: 1 })).toMatchObject({ calls: [], isDone: true });
   });
 
-  test.each([2, 3, 8])('gives %d empty shards equal numbers of slots, with one move for each new shard', (count) => {
+  test.each([2, 3, 8, 13])('gives %d empty shards equal numbers of slots, with one move for each new shard', (count) => {
     const model = new Model();
     expect(model.run(count).isDone).toBe(true);
     for (const slots of model.each(() => 1)) expect(Math.abs(slots - SLOTS / count)).toBeLessThan(count);
     expect(model.moves).toBe(count - 1);
+  });
+
+  test('fills many empty shards in parallel, and moves real data only once', () => {
+    const empty = new Model();
+    expect(empty.run(100, 32).isDone).toBe(true);
+    expect(empty.moves).toBe(99);
+    expect(empty.rounds).toBeLessThan(15);
+    const filled = new Model();
+    filled.bytesOf = () => 1024;
+    filled.run(8, 32);
+    expect(filled.rounds).toBeGreaterThanOrEqual(7);
   });
 
   test.each(['bytesOf', 'writesOf'] as const)('divides a load that is in a few slots: %s', (kind) => {
