@@ -3,6 +3,7 @@
  * history linearizable.
  */
 import { expect } from '@jest/globals';
+import type { ClusterAccess } from '../support/history/cluster-connection.ts';
 import { compareCheckers } from '../support/history/porcupine.ts';
 import { summarize, verifyWorkload } from '../support/history/verification.ts';
 import { Workload } from '../support/history/workload.ts';
@@ -27,8 +28,8 @@ export class LoadedCluster {
     return new LoadedCluster(await cluster.expose(), await cluster.password(), writesMin, readsMayBeStale);
   }
 
-  async underLoad(name: string, act: (load: Workload) => Promise<void>): Promise<void> {
-    const load = Workload.start({ name, ...this.#access, seed: 11, readsMayBeStale: this.#readsMayBeStale });
+  async underLoad(name: string, act: (load: Workload) => Promise<void>, cluster?: ClusterAccess): Promise<void> {
+    const load = Workload.start({ name, ...this.#access, cluster, seed: 11, readsMayBeStale: this.#readsMayBeStale });
     await load.acknowledge(50);
     let report: WorkloadReport;
     try {

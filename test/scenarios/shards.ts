@@ -1,6 +1,9 @@
-/** Adds a shard to a StorageCluster and removes it again, under a write load. */
+/** Adds a shard to a StorageCluster and removes it again, under a load from plain clients and cluster clients. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { StorageCluster } from '../../src/api/storage-cluster.ts';
+import { present } from '../../src/shared/assert.ts';
+import type { ClusterAccess } from '../support/history/cluster-connection.ts';
+import type { RespAddress } from '../support/resp-client.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { LoadedCluster } from './load.ts';
@@ -37,18 +40,36 @@ export function shards(kubernetes: Kubernetes): void {
       });
     }
 
-    test('S25: 1 → 2 → 1 shards under load loses no write, and restarts no pod of the first shard', async () => {
+    /** Members announce the names of their pods, which only resolve inside Kubernetes. So each pod gets a NodePort. */
+    async function exposeClusterPorts(): Promise<ClusterAccess> {
+      const addresses = new Map<string, RespAddress>();
+      for (const pod of [0, 1].flatMap((shard) => [0, 1, 2].map((ordinal) => `orders-shard-${shard}-${ordinal}`))) {
+        const selector = { 'statefulset.kubernetes.io/pod-name': pod };
+        const [address] = await orders.exposePort(`${pod}-outside`, selector, { name: 'cluster', port: 6380 });
+        addresses.set(pod, present(address, 'there is a node'));
+      }
+      return {
+        first: present(addresses.get('orders-shard-0-0'), 'the first member is exposed'),
+        reach: (announced) => addresses.get(announced.split('.')[0] ?? '') ?? null,
+      };
+    }
+
+    test('S25: 1 → 2 → 1 shards under both kinds of clients loses no write, and restarts no pod', async () => {
       await orders.ready(3);
       const pods = await orders.uids('pods');
       const loaded = await LoadedCluster.connect(orders, WRITES_MIN);
-      await loaded.underLoad('shards', async (load) => {
-        const { status } = await readyWith(2);
-        expect(status).toMatchObject({ ready: '6/6', sharding: { shards: 2 } });
-        await load.acknowledgeMore(200);
-        for (const member of ['orders-shard-0-0', 'orders-shard-1-0'])
-          expect((await orders.nodeStatus(member)).keys).toBeGreaterThan(20);
-        expect((await readyWith(1)).status?.sharding).toBeUndefined();
-      });
+      await loaded.underLoad(
+        'shards',
+        async (load) => {
+          const { status } = await readyWith(2);
+          expect(status).toMatchObject({ ready: '6/6', sharding: { shards: 2 } });
+          await load.acknowledgeMore(200);
+          for (const member of ['orders-shard-0-0', 'orders-shard-1-0'])
+            expect((await orders.nodeStatus(member)).keys).toBeGreaterThan(20);
+          expect((await readyWith(1)).status?.sharding).toBeUndefined();
+        },
+        await exposeClusterPorts(),
+      );
       expect(await orders.uids('pods')).toEqual(pods);
       expect(await orders.list('storageshards')).toEqual([]);
       expect(await orders.list('pvc')).toHaveLength(3);

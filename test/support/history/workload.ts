@@ -9,6 +9,8 @@ import { SeededRandom } from '../../../src/shared/random.ts';
 import type { Random } from '../../../src/shared/random.ts';
 import { describeOutcome, RespClient } from '../resp-client.ts';
 import type { CallOutcome, RespAddress } from '../resp-client.ts';
+import { ClusterConnection } from './cluster-connection.ts';
+import type { ClusterAccess } from './cluster-connection.ts';
 import { answerOf, HistoryRecorder } from './history.ts';
 import type { RecordedAnswer, RecordedOperation, RecordedOutcome, Words } from './history.ts';
 
@@ -17,6 +19,8 @@ export interface WorkloadOptions {
   readonly name: string;
   /** Members or Services. A client that loses its connection tries the next one. */
   readonly addresses: readonly RespAddress[];
+  /** If set, every second client is one for Redis Cluster. */
+  readonly cluster?: ClusterAccess | undefined;
   readonly password?: string | undefined;
   readonly seed?: number;
   readonly writers?: number;
@@ -147,8 +151,13 @@ export class Workload {
     };
   }
 
+  #connect(number: number): Connection | ClusterConnection {
+    const { cluster, password } = this.#options;
+    return cluster && number % 2 === 1 ? new ClusterConnection(cluster, password) : new Connection(this.#options, number);
+  }
+
   async #write(writer: number): Promise<void> {
-    const connection = new Connection(this.#options, writer);
+    const connection = this.#connect(writer);
     const intervalMs = this.#options.writeIntervalMs ?? 20;
     for (let number = 0; !this.#isStopping; number += 1) {
       const startedAtMs = performance.now();
@@ -173,7 +182,7 @@ export class Workload {
   }
 
   async #share(client: number, random: Random): Promise<void> {
-    const connection = new Connection(this.#options, client + 1);
+    const connection = this.#connect(client + 1);
     const intervalMs = this.#options.sharedIntervalMs ?? 40;
     while (!this.#isStopping) {
       const startedAtMs = performance.now();
