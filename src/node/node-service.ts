@@ -124,6 +124,7 @@ export class NodeService implements RequestTarget, ShardTarget {
       term: status.term,
       history: isAsynchronous ? `${clusterId}/${status.term}` : clusterId,
       replicasPerWrite: isAsynchronous ? Math.min(config.minReplicasToAck, majority) : majority,
+      isLoading: serving.isLoading,
       commitIndex: status.commitIndex,
       appliedIndex,
       voters,

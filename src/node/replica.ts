@@ -29,7 +29,13 @@ import { LogTime } from './writes/log-time.ts';
 import type { NodeLimits } from '../api/node-settings.ts';
 import { CoreHost } from './core-host.ts';
 import type { CoreInForce, ProtocolEnd } from './core-host.ts';
-import { APPLY_BYTES_PER_TURN, FRAME_BYTES_WAITING_MAX, FRAMES_WAITING_MAX, LENT_BYTES_PER_TURN } from './limits.ts';
+import {
+  APPLY_BYTES_PER_TURN,
+  APPLY_MS_PER_TURN,
+  FRAME_BYTES_WAITING_MAX,
+  FRAMES_WAITING_MAX,
+  LENT_BYTES_PER_TURN,
+} from './limits.ts';
 import { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
 import { phasesOf } from './replica-component.ts';
@@ -82,6 +88,8 @@ export class Replica {
   /** Entries that are committed but not applied yet; after a start, the whole log since the snapshot. */
   #committed: Entry[] = [];
   #unappliedBytes = 0;
+  /** The time that this process has spent applying entries. */
+  applyingMs = 0;
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
   #turnScheduled = false;
@@ -356,18 +364,21 @@ export class Replica {
   }
 
   #applyCommitted(): void {
-    let bytes = 0;
-    let count = 0;
+    if (this.#committed.length === 0) return;
+    const startedMs = this.#clock.monotonicMs();
+    let [bytes, count, passedMs] = [0, 0, 0];
     const lentBytesMax = this.#state.sharedBytes + LENT_BYTES_PER_TURN;
     for (const entry of this.#committed) {
       // What follows the last entry of a protocol has no effect.
-      if (this.#protocolEnd !== null) break;
+      if (this.#protocolEnd !== null || passedMs >= APPLY_MS_PER_TURN) break;
       if (bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax) break;
       this.#apply(entry);
       bytes += entry.payload.length;
       count += 1;
+      passedMs = this.#clock.monotonicMs() - startedMs;
     }
     if (count === 0) return;
+    this.applyingMs += passedMs;
     this.#unappliedBytes -= bytes;
     this.#committed = this.#committed.slice(count);
     if (this.#committed.length > 0) this.wake();

@@ -16,7 +16,7 @@ import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-part.ts';
 import { CommitTimes } from './writes/commit-times.ts';
 import { DiskWatch } from './integrity/disk-watch.ts';
-import { TICK_MS } from './limits.ts';
+import { HOLD_MS, TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
@@ -197,6 +197,11 @@ export class RunningMember implements PeerHandler {
   get replay(): { readonly appliedIndex: number; readonly commitIndex: number } | null {
     const { appliedIndex, status } = this.replica;
     return this.#replayed || appliedIndex >= status.commitIndex ? null : { appliedIndex, commitIndex: status.commitIndex };
+  }
+
+  /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
+  get isLoading(): boolean {
+    return this.replica.status.leader ? this.replay !== null : !this.#replayed && this.leaderlessMs < HOLD_MS;
   }
 
   /** Disk space that the log must leave free for the next snapshot (rule S17). */

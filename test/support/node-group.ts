@@ -45,6 +45,8 @@ export interface GroupMember {
   handler: PeerHandler | null;
   /** The error of its wall clock. */
   clockErrorMs: number;
+  /** Time that it has spent computing. Only its own monotonic clock shows it. */
+  busyMs: number;
   /** Errors that would have stopped the process. */
   readonly fatal: string[];
   readonly logged: LogEvent[];
@@ -77,6 +79,7 @@ export class NodeGroup {
       node: null,
       handler: null,
       clockErrorMs: 0,
+      busyMs: 0,
       fatal: [],
       logged: [],
     }));
@@ -177,7 +180,7 @@ export class NodeGroup {
     const { time } = this;
     return {
       wallMs: () => time.wallMs() + member.clockErrorMs,
-      monotonicMs: () => time.monotonicMs(),
+      monotonicMs: () => time.monotonicMs() + member.busyMs,
       schedule: (delayMs, callback) => time.schedule(delayMs, callback),
     };
   }

@@ -138,6 +138,7 @@ export class SingleMemberService implements CommandService {
       term: 1,
       history: '',
       replicasPerWrite: 0,
+      isLoading: false,
       commitIndex: this.#index,
       appliedIndex: this.#index,
       voters: 1,

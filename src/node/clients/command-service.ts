@@ -49,6 +49,8 @@ export interface NodeFacts {
   readonly history: string;
   /** Number of other members that have every acknowledged write on disk. */
   readonly replicasPerWrite: number;
+  /** True after a start, until the log is applied. */
+  readonly isLoading: boolean;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly voters: number;

@@ -93,7 +93,7 @@ function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null)
  */
 function persistenceFields({ service }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   return [
-    ['loading', facts === null && service.halt() === null ? 1 : 0],
+    ['loading', (facts?.isLoading ?? service.halt() === null) ? 1 : 0],
     ['async_loading', 0],
     ['rdb_bgsave_in_progress', 0],
     ['aof_enabled', 1],

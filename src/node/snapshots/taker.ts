@@ -18,6 +18,11 @@ import { errorMessage } from '../../shared/error-message.ts';
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
 
+/** A restart applies the log again. A log of scripts takes minutes long before it is large. */
+export const REPLAY_MS_MAX = 3000;
+/** With more data, the limit rises, so that snapshots take a small part of the time. */
+const REPLAY_MS_PER_BYTE = 1000 / (16 * 1024 * 1024);
+
 /** A snapshot has about this share of the accounted size of the data. */
 const SNAPSHOT_SHARE_OF_DATA = 1 / 2;
 
@@ -34,6 +39,8 @@ export class SnapshotTaker implements ReplicaComponent {
   #running: Promise<void> | null = null;
   #lastIndex: number;
   #lastStateHash: string | null = null;
+  /** The replica's `applyingMs` when the last snapshot began. */
+  #lastApplyingMs = 0;
   #stopped = false;
   /** Called with true once this index is committed, or with false when the member stops. */
   #awaited: { readonly index: number; readonly resolve: (isCommitted: boolean) => void } | null = null;
@@ -95,7 +102,9 @@ export class SnapshotTaker implements ReplicaComponent {
     // A member reads its whole log into memory when it starts, so the log must stay small enough for that.
     const logBytes = Math.max(limits.snapshotLogBytes, Math.min(replica.state.dataBytes, 2 * limits.logMemoryBytesMax));
     const longEnough = log.diskBytes > logBytes + 2 * limits.segmentBytes;
-    if (longEnough || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
+    const isSlow =
+      replica.applyingMs - this.#lastApplyingMs > Math.max(REPLAY_MS_MAX, replica.state.dataBytes * REPLAY_MS_PER_BYTE);
+    if (longEnough || isSlow || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
   }
 
   /**
@@ -143,6 +152,7 @@ export class SnapshotTaker implements ReplicaComponent {
     if (term === null) return;
     const base = { index, term, configuration: replica.configurationAt(index) };
     const { featureLevel, stateHash } = replica.state;
+    this.#lastApplyingMs = replica.applyingMs;
     const chunks = replica.state.chunks({ isReusing: true });
     if (replica.status.commitIndex < index && !(await this.#isCommitted(index))) return;
     // Pages are copied while the snapshot is written. They can use the memory of these entries.

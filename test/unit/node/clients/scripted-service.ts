@@ -140,6 +140,7 @@ export class ScriptedService implements CommandService {
       term: 4,
       history: 'orders',
       replicasPerWrite: 1,
+      isLoading: false,
       commitIndex: 90,
       appliedIndex: 89,
       voters: this.voters,
