@@ -3,7 +3,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
+import org.redisson.api.ExecutorOptions;
 import org.redisson.api.RExecutorService;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
@@ -38,7 +40,8 @@ public final class RedissonJobs {
     String address = "redis://" + System.getenv("HOST") + ":" + System.getenv("PORT");
     config.useSingleServer().setAddress(address).setPassword(System.getenv("PASSWORD")).setConnectionMinimumIdleSize(4).setConnectionPoolSize(16);
     client = Redisson.create(config);
-    RExecutorService executor = client.getExecutorService("jobs");
+    // Redisson repeats a job that was taken but never started. By default it waits five minutes, longer than this program.
+    RExecutorService executor = client.getExecutorService("jobs", ExecutorOptions.defaults().taskRetryInterval(20, TimeUnit.SECONDS));
     executor.registerWorkers(WorkerOptions.defaults().workers(4));
     Thread input = new Thread(() -> {
       try {
