@@ -26,7 +26,7 @@ import { ReadView } from './moment-view.ts';
 import type { ReadCounts } from './moment-view.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { Operation, ShardOperation, InterleavedReads, StopWaitingOperation, TransactionOperation } from './operation.ts';
-import { commandRefusal, NO_SLOT, scriptRefusal, slotOfOperation, slotRefusal } from './shard/refusals.ts';
+import { commandRefusal, scriptRefusal, slotOfOperation, slotRefusal } from './shard/refusals.ts';
 import { applyShardStep } from './shard/steps.ts';
 import { keyspaceChunks } from './snapshot.ts';
 import { StateFacts } from './state-facts.ts';
@@ -59,8 +59,12 @@ export class StateMachine extends StateFacts {
    * runs these scans, because scripts depend on the replies.
    */
   #scriptWalk: ScanBudget | null = null;
-  /** With several shards: the slot of the current operation or read, which its scripts must not leave. */
-  #slot = NO_SLOT;
+  /** The current operation or read. With several shards, its scripts must not leave its slot. */
+  #operation: Operation = { type: 'tick' };
+  /** Null until it is needed. */
+  #slot: number | null = null;
+  /** Calls of scripts that would have failed with several shards. A statistic, not part of the state. */
+  crossSlotCalls = 0;
 
   constructor(featureLevel = FIRST_FEATURE_LEVEL, keyspace = new Keyspace()) {
     super(keyspace);
@@ -178,9 +182,9 @@ export class StateMachine extends StateFacts {
   /** Returns the reply if this shard must not run the operation (rule S25). */
   #enterSlotOf(operation: Operation): Reply | null {
     const { shard } = this.#keyspace;
-    if (!shard?.isSharded) return null;
-    this.#slot = slotOfOperation(operation);
-    return slotRefusal(shard, this.#slot);
+    this.#operation = operation;
+    this.#slot = null;
+    return shard?.isSharded ? slotRefusal(shard, (this.#slot = slotOfOperation(operation))) : null;
   }
 
   /** Whether the command's slot is no longer served here, or it has several. */
@@ -262,8 +266,9 @@ export class StateMachine extends StateFacts {
     // Other blocking commands reply as if they had timed out.
     if (prepared.definition.name.startsWith('xread') && mayWait(prepared))
       return errorReply(`ERR ${words[0]?.toString('latin1')} command is not allowed with BLOCK option from scripts`);
-    const refusal = this.#keyspace.shard?.isSharded && scriptRefusal(prepared, this.#slot);
-    if (refusal) return refusal;
+    const refusal = scriptRefusal(prepared, (this.#slot ??= slotOfOperation(this.#operation)));
+    if (refusal && this.#keyspace.shard?.isSharded) return refusal;
+    if (refusal) this.crossSlotCalls += 1;
     this.#keyspace.isInScript = true;
     const reply = run(prepared);
     this.#keyspace.isInScript = false;
@@ -319,7 +324,7 @@ export class StateMachine extends StateFacts {
     const { action, keys, definition, database } = command;
     if (action.type === 'invalid') return action.reply;
     if (action.type === 'write') return NOT_A_READ;
-    const refusal = this.#keyspace.shard?.isSharded && (this.#enterSlotOf(command) ?? commandRefusal(command));
+    const refusal = this.#enterSlotOf(command) ?? (this.#keyspace.shard?.isSharded && commandRefusal(command));
     if (refusal) return refusal;
     if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
     this.#reads.answered += 1;

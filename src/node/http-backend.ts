@@ -99,7 +99,7 @@ export class NodeHttpBackend implements HttpBackend {
     if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
     return {
       ...describeNode(node, confirmed, clients()),
-      crossSlotCommands: this.#parts.commands().crossSlot,
+      crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };

@@ -120,7 +120,7 @@ const commandCounters: Readonly<Record<string, { readonly help: string; readonly
   quorate_reads_total: { help: 'Commands of clients that read data.', read: ({ reads }) => reads },
   quorate_writes_total: { help: 'Commands of clients that can change data.', read: ({ writes }) => writes },
   quorate_cross_slot_commands_total: {
-    help: 'Commands and transactions whose keys are in several hash slots.',
+    help: 'Commands and transactions that would fail with several shards.',
     read: ({ crossSlot }) => crossSlot,
   },
 };

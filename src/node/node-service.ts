@@ -16,10 +16,10 @@ import { describeHalt } from './clients/outcome-reply.ts';
 import type { CommandFacts, CommandService, NodeFacts, OutcomeCallback, ShardService } from './clients/command-service.ts';
 import { RoutedCalls } from './shards/routed-calls.ts';
 import type { ShardPart } from './shards/shard-part.ts';
-import type { ShardTarget } from './shards/target.ts';
+import type { LocalNode } from './shards/local-node.ts';
 import type { StorageNode } from './storage-node.ts';
 
-export class NodeService implements RequestTarget, ShardTarget {
+export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
   readonly clock: Clock;
   readonly admission: Admission;

@@ -10,7 +10,7 @@ import type { CreateCore, ProtocolEvents } from './membership/protocol-switch.ts
 import type { NodeConfig } from './node-config.ts';
 import type { NodePorts } from './ports.ts';
 import type { ReplicaParts } from './replica.ts';
-import type { ShardTarget } from './shards/target.ts';
+import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
 
 /** Events that the storage node must handle immediately. */
@@ -36,7 +36,7 @@ export interface RunningMemberParts {
   readonly ports: NodePorts;
   readonly admission: Admission;
   readonly subscriptions: Subscriptions;
-  readonly target: ShardTarget;
+  readonly target: LocalNode;
   readonly log: Log;
   readonly events: RunningMemberEvents;
 }

@@ -353,7 +353,7 @@ export class RunningMember implements PeerHandler {
     this.channels.expire(nowMs);
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);
-    this.shards.expire(nowMs);
+    this.shards.onTick(nowMs);
     if (this.#ticks % TICKS_PER_SECOND !== 0) return;
     this.membership.check(this.leaderlessMs);
     this.#checkHealed();

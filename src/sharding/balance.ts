@@ -9,16 +9,20 @@ const MIB = 1024 * 1024;
 /** A move starts over after a failure, so it has at most this many bytes, unless a single slot has more. */
 export const MOVE_BYTES_MAX = 32 * MIB;
 /** Slots stay where they are while no shard differs from the average by more than this fraction. */
-export const TOLERANCE = 0.1;
+const TOLERANCE = 0.1;
 /** With fewer bytes or writes per shard, an uneven distribution does no harm, and they count less. */
 const RELEVANT_BYTES = 8 * MIB;
 const RELEVANT_WRITES_PER_SECOND = 1000;
 /** Slots count, too, because that is where new keys go. */
 const SLOTS_IMPORTANCE = 0.25;
-/** So few bytes may as well move several times. */
+/** The data of a shard with at most this many bytes may move several times. */
 const PASSED_ON_BYTES_MAX = MIB;
 /** No move fills a shard beyond this fraction of its limit. */
 const FILL_MAX = 0.9;
+/** Balancing fills a shard to this fraction, or further if all are that full. */
+const FILL_BALANCED = 0.75;
+/** A shard that is fuller by this fraction gives up data, even if it has few writes. The gap keeps the data from moving back. */
+const FILL_MARGIN = 0.05;
 
 type Part = ShardReport['load'][number];
 
@@ -45,7 +49,7 @@ interface Weighed {
   readonly isFree: boolean;
   /** Weight above its share; negative if it has less. */
   readonly surplus: number;
-  readonly roomBytes: number;
+  readonly dataBytesMax: number;
 }
 
 /**
@@ -63,32 +67,52 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
     const weight = sum(parts, weigh);
     const isLeaving = number >= wanted;
     const bytes = sum(parts, (part) => part.bytes);
-    const roomBytes = dataBytesMax * FILL_MAX - bytes;
     const isFree = isSettled && !busy.has(number);
-    return { number, parts, weight, bytes, isLeaving, isFree, surplus: isLeaving ? weight : weight - share, roomBytes };
+    return { number, parts, weight, bytes, isLeaving, isFree, surplus: isLeaving ? weight : weight - share, dataBytesMax };
   });
-  const sources = weighed
-    .filter(({ surplus, parts }) => surplus > 0 && parts.length > 0)
-    .sort((left, right) => Number(right.isLeaving) - Number(left.isLeaving) || right.surplus - left.surplus);
   const targets = weighed.filter(({ isLeaving }) => !isLeaving).sort((left, right) => left.surplus - right.surplus);
+  const meanFill =
+    sum(weighed, ({ bytes }) => bytes) /
+    Math.max(
+      1,
+      sum(targets, ({ dataBytesMax }) => dataBytesMax),
+    );
+  const fill = Math.min(FILL_MAX, Math.max(FILL_BALANCED, meanFill + FILL_MARGIN));
+  const isFull = ({ bytes, dataBytesMax }: Weighed): boolean => bytes > dataBytesMax * (fill + FILL_MARGIN);
+  const urgencyOf = (shard: Weighed): number => (shard.isLeaving ? 2 : Number(isFull(shard)));
+  const sources = weighed
+    .filter((shard) => (shard.surplus > 0 || isFull(shard)) && shard.parts.length > 0)
+    .sort((left, right) => urgencyOf(right) - urgencyOf(left) || right.surplus - left.surplus);
   const isOff = ({ surplus }: Weighed): boolean => Math.abs(surplus) > share * TOLERANCE;
   const moves: Move[] = [];
   const taken = new Set<Weighed>();
   const withoutRoom: number[] = [];
   let slotsLeft = 0;
   for (const source of sources) {
+    const excessBytes = source.bytes - source.dataBytesMax * fill;
     const slotsFor = (target: Weighed): readonly SlotRange[] => {
-      if (source.isLeaving) return choose(source, target, Math.max(-target.surplus, share * TOLERANCE), weigh);
-      if (!isOff(source) && !isOff(target)) return [];
+      const roomBytes = target.dataBytesMax * (source.isLeaving ? FILL_MAX : fill) - target.bytes;
+      const upTo = (weight: number): readonly SlotRange[] => choose(source, roomBytes, weight, weigh);
+      if (source.isLeaving) return upTo(Math.max(-target.surplus, share * TOLERANCE));
       // A new shard takes half of the shares and passes them on, so that the first shard isn't the source of every move.
       const shares = Math.round(source.weight / share);
       if (shares >= 4 && target.parts.length === 0 && source.bytes <= PASSED_ON_BYTES_MAX)
-        return choose(source, target, (source.weight * Math.floor(shares / 2)) / shares, weigh);
-      return choose(source, target, Math.min(source.surplus, -target.surplus), weigh);
+        return upTo((source.weight * Math.floor(shares / 2)) / shares);
+      const slots = isOff(source) || isOff(target) ? upTo(Math.min(source.surplus, -target.surplus)) : [];
+      if (slots.length > 0 || !isFull(source)) return slots;
+      return choose(
+        { ...source, parts: source.parts.filter(({ bytes }) => bytes > 0) },
+        roomBytes,
+        excessBytes,
+        ({ bytes }) => bytes,
+      );
     };
     const fits = (target: Weighed): boolean => slotsFor(target).length > 0;
     const isMovable = targets.some(fits);
-    if (isMovable || source.isLeaving) slotsLeft += Math.ceil((countSlots(source.parts) * source.surplus) / source.weight);
+    if (isMovable || source.isLeaving)
+      slotsLeft += Math.ceil(
+        countSlots(source.parts) * Math.max(source.surplus / source.weight, isFull(source) ? excessBytes / source.bytes : 0),
+      );
     if (!isMovable && source.isLeaving) withoutRoom.push(source.number);
     if (!isMovable || !source.isFree || taken.has(source)) continue;
     const target = targets.find((each) => each.isFree && !taken.has(each) && fits(each));
@@ -96,7 +120,9 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
     taken.add(source).add(target);
     const because = source.isLeaving
       ? `shard ${source.number} is being removed`
-      : `shard ${source.number} has ${percent(source.weight)} of the load, and shard ${target.number} has ${percent(target.weight)}`;
+      : isFull(source)
+        ? `shard ${source.number} is ${percent(source.bytes / source.dataBytesMax)} full`
+        : `shard ${source.number} has ${percent(source.weight)} of the load, and shard ${target.number} has ${percent(target.weight)}`;
     moves.push({ source: source.number, target: target.number, slots: slotsFor(target), because });
   }
   return { moves, slotsLeft, withoutRoom };
@@ -117,7 +143,7 @@ function scaleFor(parts: readonly Part[], shards: number): (part: Part) => numbe
  * Takes slots from the end of the source, up to a weight. Staying below it makes every move an improvement, so a hot slot is never
  * passed back and forth. A shard that is being removed gives up at least one slot, however heavy.
  */
-function choose(source: Weighed, target: Weighed, weightMax: number, weigh: (part: Part) => number): readonly SlotRange[] {
+function choose(source: Weighed, roomBytes: number, weightMax: number, weigh: (part: Part) => number): readonly SlotRange[] {
   const chosen: SlotRange[] = [];
   let [weight, bytes] = [0, 0];
   for (const part of source.parts.toReversed()) {
@@ -126,7 +152,7 @@ function choose(source: Weighed, target: Weighed, weightMax: number, weigh: (par
     const within = (bytesMax: number): number => (slotBytes === 0 ? slots : Math.floor((bytesMax - bytes) / slotBytes));
     const least = chosen.length === 0 ? 1 : 0;
     const byWeight = Math.max(Math.floor((weightMax - weight) / slotWeight + 1e-6), source.isLeaving ? least : 0);
-    const count = Math.min(slots, byWeight, within(target.roomBytes), Math.max(within(MOVE_BYTES_MAX), least));
+    const count = Math.min(slots, byWeight, within(roomBytes), Math.max(within(MOVE_BYTES_MAX), least));
     if (count <= 0) continue;
     chosen.push({ first: part.last - count + 1, last: part.last });
     weight += count * slotWeight;
@@ -135,8 +161,8 @@ function choose(source: Weighed, target: Weighed, weightMax: number, weigh: (par
   return joinRanges(chosen);
 }
 
-function sum(parts: readonly Part[], valueOf: (part: Part) => number): number {
-  return parts.reduce((total, part) => total + valueOf(part), 0);
+function sum<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
+  return items.reduce((total, item) => total + valueOf(item), 0);
 }
 
 function percent(fraction: number): string {

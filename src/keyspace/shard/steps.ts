@@ -25,7 +25,7 @@ export type ShardStep =
   | { readonly type: 'start'; readonly target: number; readonly slots: readonly SlotRange[] }
   | { readonly type: 'phase'; readonly epoch: number; readonly phase: Exclude<Outgoing['phase'], 'copying'> }
   | { readonly type: 'learn'; readonly claims: readonly SlotClaim[] }
-  // These four are in the log of the target. Once the move is decided, they reply with the claims for its slots, as JSON.
+  // These four are in the log of the target. The step that decides the move replies with the claims for its slots, as JSON.
   | ({ readonly type: 'begin'; readonly token: string } & Move)
   /** The payload is a chunk of changes. */
   | { readonly type: 'chunk'; readonly token: string; readonly chunks: number }

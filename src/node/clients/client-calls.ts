@@ -1,5 +1,5 @@
 /**
- * The only place where commands wait for a leader (rule S14).
+ * Where commands wait for the leader of their shard (rule S14).
  *
  * If a member cannot execute a command (there is no leader, leadership is being transferred, or the member has not opened its
  * data yet), it rejects it without effect. The client does not notice this: the command is held here and sent again as soon as

@@ -2,6 +2,7 @@
 import type { Command, CommandArguments } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { needsOneShard } from '../shards/all-shards.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
 import { isAdministrative } from './local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
@@ -25,8 +26,8 @@ export class CommandReporter {
   }
 
   /** @param mustWait its bytes are stored elsewhere until there is room for the reply */
-  prepared({ keys }: Command, mustWait: boolean): void {
-    this.#registry.commands.noteKeys(keys);
+  prepared(command: Command, mustWait: boolean): void {
+    if (needsOneShard(command)) this.#registry.commands.crossSlot += 1;
     if (mustWait) this.#words = summaryOf(this.#words);
   }
 

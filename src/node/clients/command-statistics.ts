@@ -1,7 +1,5 @@
 /** Counts commands, their duration and their errors, for the sections `commandstats` and `errorstats` of INFO. */
 import { commandTable } from '../../keyspace/command-table.ts';
-import { slotAt } from '../../keyspace/key.ts';
-import type { Key } from '../../keyspace/key.ts';
 import type { Reply } from '../../shared/reply.ts';
 
 export interface CommandCounts {
@@ -25,14 +23,8 @@ export class CommandStatistics {
   #commands = new Map<string, CommandCounts>();
   #errors = new Map<string, number>();
 
-  /** Commands and transactions whose keys are in several hash slots. They would fail in a sharded cluster. */
+  /** Commands and transactions that fail with several shards, mostly because their keys are in several slots. */
   crossSlot = 0;
-
-  noteKeys(keys: readonly Key[]): void {
-    if (keys.length < 2) return;
-    const slot = slotAt(keys[0]?.position ?? 0);
-    if (keys.some(({ position }) => slotAt(position) !== slot)) this.crossSlot += 1;
-  }
 
   /** Counts by command name with its subcommand: `client|list`. */
   get commands(): ReadonlyMap<string, CommandCounts> {

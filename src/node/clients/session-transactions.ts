@@ -10,6 +10,7 @@ import type { WatchedKey } from '../../keyspace/operation.ts';
 import { assert } from '../../shared/assert.ts';
 import { NULL_ARRAY, OK, arrayReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { needsOneShard } from '../shards/all-shards.ts';
 import type { CommandService, Outcome, OutcomeCallback } from './command-service.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -211,8 +212,8 @@ export class SessionTransactions {
       if (outcome.type !== 'replied' || outcome.reply.type !== 'array') return outcomeReply(outcome);
       return this.#merge(transaction, outcome.reply.items);
     });
-    const keys = transaction.commands.flatMap((command) => command.keys);
-    this.#environment.registry.commands.noteKeys(keys);
-    this.#service.write({ type: 'transaction', watches, commands: transaction.commands }, done);
+    const operation = { type: 'transaction', watches, commands: transaction.commands } as const;
+    if (needsOneShard(operation)) this.#environment.registry.commands.crossSlot += 1;
+    this.#service.write(operation, done);
   }
 }

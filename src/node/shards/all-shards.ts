@@ -7,7 +7,8 @@ import { Command } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
 import { parseCursor } from '../../keyspace/commands/scan-options.ts';
 import { positionOfSlot, slotAt, slotOf } from '../../keyspace/key.ts';
-import { coversAllKeys } from '../../keyspace/shard/refusals.ts';
+import type { TransactionOperation } from '../../keyspace/operation.ts';
+import { commandRefusal, coversAllKeys, SEVERAL_SLOTS, slotOfOperation } from '../../keyspace/shard/refusals.ts';
 import { assert, present } from '../../shared/assert.ts';
 import { asBuffer } from '../../shared/bytes.ts';
 import { arrayReply, bulkReply, integerReply, NULL, OK } from '../../shared/reply.ts';
@@ -20,7 +21,7 @@ import type { Dispatcher } from './dispatcher.ts';
 import { MOVING_HOLD_MS } from './limits.ts';
 import type { ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
 /** Whether the operation has to run on every shard. */
 export function concernsAllShards(operation: Write): boolean {
@@ -29,6 +30,13 @@ export function concernsAllShards(operation: Write): boolean {
   const { name } = operation.definition;
   if (name !== 'script' && name !== 'function') return coversAllKeys(operation);
   return operation.action.type === 'write' || optionAt(operation.arguments, 1) === 'EXISTS';
+}
+
+/** Whether a plain client gets an error for this with several shards. The state machine counts what scripts do. */
+export function needsOneShard(operation: Command | TransactionOperation): boolean {
+  if (slotOfOperation(operation) === SEVERAL_SLOTS) return true;
+  if (operation.type === 'command') return commandRefusal(operation) !== null;
+  return operation.commands.some((command) => concernsAllShards(command) || commandRefusal(command) !== null);
 }
 
 interface Covered {
@@ -42,25 +50,25 @@ const PROBE = Command.arrived(present(commandTable.get('randomkey'), 'a command'
 
 /** Runs one command. */
 export class AllShards {
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #dispatcher: Dispatcher;
   readonly #deadlineMs: number;
 
-  constructor(target: ShardTarget, dispatcher: Dispatcher) {
-    this.#target = target;
+  constructor(node: LocalNode, dispatcher: Dispatcher) {
+    this.#node = node;
     this.#dispatcher = dispatcher;
-    this.#deadlineMs = target.clock.monotonicMs() + MOVING_HOLD_MS;
+    this.#deadlineMs = node.clock.monotonicMs() + MOVING_HOLD_MS;
   }
 
-  /** @param done a shard on which a command for scripts or settings has already run */
-  async run(operation: Write, shards: ShardPart, done: number | null = null): Promise<Outcome> {
+  /** @param except a shard on which a command for scripts or settings has already run */
+  async run(operation: Write, shards: ShardPart, except: number | null = null): Promise<Outcome> {
     const isWrite = operation.type !== 'command' || operation.action.type === 'write';
     if (operation.type === 'command' && coversAllKeys(operation))
       return isWrite ? this.#flush(operation, shards) : this.#read(operation, shards);
     const request: ShardRequest = operation.type === 'command' && !isWrite ? { type: 'read', command: operation } : operation;
     const replies = await this.#ask(
       request,
-      shards.numbers.filter((shard) => shard !== done),
+      shards.numbers.filter((shard) => shard !== except),
       isWrite,
     );
     if ('type' in replies) return replies;
@@ -118,7 +126,7 @@ export class AllShards {
 
   /** False if it is too late for another attempt. */
   async #pause(): Promise<boolean> {
-    const { clock } = this.#target;
+    const { clock } = this.#node;
     await new Promise<void>((resolve) => clock.schedule(HOLD_CHECK_MS, resolve));
     return clock.monotonicMs() < this.#deadlineMs;
   }

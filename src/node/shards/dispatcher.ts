@@ -17,7 +17,7 @@ import type { LinkClient } from './link-client.ts';
 import { isBlocking, slotOfRequest, waitMsOf } from './requests.ts';
 import type { ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
 /** Lets the owner of a dispatcher decide about a request right before it is sent. */
 export interface DispatchRules {
@@ -42,7 +42,7 @@ interface Call {
 }
 
 export class Dispatcher {
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #rules: DispatchRules;
   readonly #gate: Gate;
   readonly #streams = new Map<number, { readonly link: LinkClient; readonly stream: Stream }>();
@@ -51,8 +51,8 @@ export class Dispatcher {
   #calls = 0;
   #open = 0;
   #round = 0;
-  /** `ShardPart.routes` when the open requests were sent. */
-  #routes: object | null = null;
+  /** `ShardPart.routesVersion` when the open requests were sent. */
+  #routesVersion: number | null = null;
   /** For each slot, the newest request that may have taken effect while earlier ones were open. */
   readonly #newestDone = new Map<number, number>();
   #lastStream: Stream | null = null;
@@ -62,21 +62,21 @@ export class Dispatcher {
   #willResume = false;
   #isClosed = false;
 
-  constructor(target: ShardTarget, service: ShardService, rules: DispatchRules = {}) {
-    this.#target = target;
+  constructor(node: LocalNode, service: ShardService, rules: DispatchRules = {}) {
+    this.#node = node;
     this.#rules = rules;
-    this.#gate = new Gate(target, service);
+    this.#gate = new Gate(node, service);
   }
 
   /** Calls back once, never synchronously. */
   send(request: ShardRequest, done: OutcomeCallback, shard: number | null = null): void {
-    const startedAtMs = isBlocking(request) ? this.#target.clock.monotonicMs() : 0;
+    const startedAtMs = isBlocking(request) ? this.#node.clock.monotonicMs() : 0;
     const call = { number: (this.#calls += 1), request, done, shard, startedAtMs, heldAtMs: null, isDeferred: false, bytes: 0 };
-    const shards = this.#target.shards();
-    const routes = shards?.routes ?? null;
+    const shards = this.#node.shards();
+    const routesVersion = shards?.routesVersion ?? null;
     this.#ending = null;
-    const keepsOrder = this.#held.length === 0 && (this.#open === 0 || routes === this.#routes);
-    if (keepsOrder) this.#routes = routes;
+    const keepsOrder = this.#held.length === 0 && (this.#open === 0 || routesVersion === this.#routesVersion);
+    if (keepsOrder) this.#routesVersion = routesVersion;
     if (!keepsOrder || !this.#start(call, shards)) this.#hold(call);
   }
 
@@ -97,7 +97,7 @@ export class Dispatcher {
   #start(call: Call, shards: ShardPart | null): boolean {
     const { request } = call;
     // Until it has a directory, the state of a further shard would accept any key.
-    if (!shards && this.#target.shard > 0) return false;
+    if (!shards && this.#node.shard > 0) return false;
     if (!shards?.isSharded) return this.#sendOn(call, shards?.number ?? 0, this.#gate);
     const slot = slotOfRequest(request);
     if (slot === SEVERAL_SLOTS) return this.#answer(call, CROSS_SLOT);
@@ -117,7 +117,7 @@ export class Dispatcher {
   }
 
   #answer(call: Call, reply: Reply): true {
-    this.#target.clock.schedule(0, () => this.#end(call, { type: 'replied', reply }));
+    this.#node.clock.schedule(0, () => this.#end(call, { type: 'replied', reply }));
     return true;
   }
 
@@ -128,7 +128,7 @@ export class Dispatcher {
     if (stream === this.#gate) this.#uncount(call);
     this.#open += 1;
     this.#lastStream = stream;
-    const sentAtMs = call.heldAtMs === null ? 0 : this.#target.clock.monotonicMs();
+    const sentAtMs = call.heldAtMs === null ? 0 : this.#node.clock.monotonicMs();
     stream.send(call.request, this.#round, (outcome) => this.#onOutcome(call, outcome, sentAtMs));
     return true;
   }
@@ -152,7 +152,7 @@ export class Dispatcher {
 
   /** A blocked command may have waited for long, and its timeout would start again on the next shard. */
   #keepTimeout(call: Call, sentAtMs: number): void {
-    const { clock } = this.#target;
+    const { clock } = this.#node;
     const [waitMs, nowMs] = [waitMsOf(call.request), clock.monotonicMs()];
     if (nowMs - sentAtMs >= HOLD_MS) call.heldAtMs = null;
     if (waitMs === 0 || this.#cancelTimeout) return;
@@ -161,7 +161,7 @@ export class Dispatcher {
   }
 
   #hold(call: Call): void {
-    const { clock } = this.#target;
+    const { clock } = this.#node;
     call.heldAtMs ??= clock.monotonicMs();
     this.#count(call);
     this.#held.splice(this.#held.findLastIndex(({ number }) => number < call.number) + 1, 0, call);
@@ -171,7 +171,7 @@ export class Dispatcher {
   #resumeSoon(): void {
     if (this.#willResume || this.#held.length === 0) return;
     this.#willResume = true;
-    this.#target.clock.schedule(HOLD_CHECK_MS, () => {
+    this.#node.clock.schedule(HOLD_CHECK_MS, () => {
       this.#willResume = false;
       this.#resume();
     });
@@ -179,17 +179,15 @@ export class Dispatcher {
 
   /** Sends the held requests if possible, and rejects those that were held for too long. */
   #resume(): void {
-    const shards = this.#target.shards();
+    const shards = this.#node.shards();
     const failed: (readonly [Call, string])[] = [];
     const maySend = this.#open === 0;
-    if (maySend) [this.#round, this.#routes] = [this.#round + 1, shards?.routes ?? null];
-    const nowMs = this.#target.clock.monotonicMs();
+    if (maySend) [this.#round, this.#routesVersion] = [this.#round + 1, shards?.routesVersion ?? null];
+    const nowMs = this.#node.clock.monotonicMs();
     this.#held = this.#held.filter((call) => {
       const slot = slotOfRequest(call.request);
       const isOvertaken = slot !== NO_SLOT && (this.#newestDone.get(slot) ?? 0) > call.number;
-      const problem = isOvertaken
-        ? 'a later command of this connection was executed first'
-        : problemOf(call, this.#target, nowMs);
+      const problem = isOvertaken ? 'a later command of this connection was executed first' : problemOf(call, this.#node, nowMs);
       if (problem !== null) failed.push([call, problem]);
       return problem === null && !(maySend && this.#start(call, shards));
     });
@@ -201,11 +199,11 @@ export class Dispatcher {
   #count(call: Call): void {
     if (call.bytes > 0) return;
     call.bytes = requestBytes(call.request);
-    this.#target.admission.enterRouted(call.bytes);
+    this.#node.admission.enterRouted(call.bytes);
   }
 
   #uncount(call: Call): void {
-    if (call.bytes > 0) this.#target.admission.leaveRouted(call.bytes);
+    if (call.bytes > 0) this.#node.admission.leaveRouted(call.bytes);
     call.bytes = 0;
   }
 
@@ -222,8 +220,8 @@ export class Dispatcher {
 }
 
 /** Why a held request is rejected now; null if it may wait longer. */
-function problemOf({ request, shard, heldAtMs, isDeferred }: Call, target: ShardTarget, nowMs: number): string | null {
-  const shards = target.shards();
+function problemOf({ request, shard, heldAtMs, isDeferred }: Call, node: LocalNode, nowMs: number): string | null {
+  const shards = node.shards();
   const heldMs = nowMs - (heldAtMs ?? nowMs);
   const slot = slotOfRequest(request);
   const owner = shard ?? (slot === SEVERAL_SLOTS ? undefined : shards?.ownerOf(slot));
@@ -231,7 +229,7 @@ function problemOf({ request, shard, heldAtMs, isDeferred }: Call, target: Shard
   // Messages may be lost in a failure, so they needn't wait.
   if (isDown && (heldMs >= HOLD_MS || request.type === 'channels')) return `no member of shard ${owner} can be reached`;
   if (heldMs < (isDeferred ? MOVING_HOLD_MS : HOLD_MS)) return null;
-  return shards ? `shard ${owner ?? 0} did not accept the command in time` : target.unavailableReason();
+  return shards ? `shard ${owner ?? 0} did not accept the command in time` : node.unavailableReason();
 }
 
 function requestBytes(request: ShardRequest): number {

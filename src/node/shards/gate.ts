@@ -13,16 +13,16 @@ import type { Outcome, ShardService } from '../clients/command-service.ts';
 import { NOT_OPEN } from '../clients/outcome-reply.ts';
 import { DEFERRED, slotOfRequest } from './requests.ts';
 import type { ShardCallback, ShardRequest, Stream } from './requests.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
 export class Gate implements Stream {
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #service: ShardService;
   #deferredRound = -1;
   #cancelWait: () => void = () => undefined;
 
-  constructor(target: ShardTarget, service: ShardService) {
-    this.#target = target;
+  constructor(node: LocalNode, service: ShardService) {
+    this.#node = node;
     this.#service = service;
   }
 
@@ -38,11 +38,11 @@ export class Gate implements Stream {
 
   defer(round: number, done: ShardCallback): void {
     this.#deferredRound = round;
-    this.#target.clock.schedule(0, () => done(DEFERRED));
+    this.#node.clock.schedule(0, () => done(DEFERRED));
   }
 
   repeatedOf(request: ShardRequest): Command | undefined {
-    return request.type === 'read' ? this.#target.shards()?.repeatedOf(request.command) : undefined;
+    return request.type === 'read' ? this.#node.shards()?.repeatedOf(request.command) : undefined;
   }
 
   stopWaiting(reply: 'timeout' | 'error'): void {
@@ -55,7 +55,7 @@ export class Gate implements Stream {
   }
 
   #admits(request: ShardRequest): boolean {
-    const shards = this.#target.shards();
+    const shards = this.#node.shards();
     // Without open data, the service holds the request, and reports the reason.
     if (!shards) return request.type !== 'shard' && request.type !== 'covering';
     if (request.type === 'shard') return shards.isLeader;
@@ -81,13 +81,13 @@ export class Gate implements Stream {
         break;
       case 'channels':
         if (!service.callChannels(request.call, (result) => done(replied(bulkReply(encodeResults([result]))))))
-          this.#target.clock.schedule(0, () => done(replied(NOT_OPEN)));
+          this.#node.clock.schedule(0, () => done(replied(NOT_OPEN)));
         break;
       case 'describe':
-        this.#target.clock.schedule(0, () => done(replied(OK)));
+        this.#node.clock.schedule(0, () => done(replied(OK)));
         break;
       case 'shard':
-        this.#target.shards()?.commit(request, done);
+        this.#node.shards()?.commit(request, done);
         break;
       default:
         service.write(request, done);
@@ -96,7 +96,7 @@ export class Gate implements Stream {
 
   /** The command covered the slots that this member served both before it began and after it was applied here. */
   #cover(command: Command, done: ShardCallback): void {
-    const served = (): readonly SlotRange[] => this.#target.shards()?.state?.served ?? [ALL_SLOTS];
+    const served = (): readonly SlotRange[] => this.#node.shards()?.state?.served ?? [ALL_SLOTS];
     const before = served();
     const finish = (outcome: Outcome, slots: readonly SlotRange[]): void =>
       done(outcome.type === 'replied' ? replied(arrayReply([bulkReply(JSON.stringify(slots)), outcome.reply])) : outcome);

@@ -8,10 +8,10 @@ import { SILENCE_MS } from './limits.ts';
 import { decodeMessage, encodeMessage, isBlocking } from './requests.ts';
 import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
-/** Reads return no more data while the link has this many unsent bytes, or their pipeline has returned as many. Their member repeats them. */
-const REPLY_BYTES_MAX = 8 * 1024 * 1024;
+/** Limit for the unsent bytes of a link, and for the replies of one pipeline. Further reads are rejected, and the sender repeats them. */
+const LINK_REPLY_BYTES_MAX = 8 * 1024 * 1024;
 
 interface ServedStream {
   readonly gate: Gate;
@@ -23,37 +23,37 @@ interface ServedStream {
 
 export class LinkServer implements ShardLinkEvents {
   readonly #link: ShardLink;
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #shards: ShardPart;
   readonly #streams = new Map<number, ServedStream>();
   /** Open requests that aren't blocked. */
   #running = 0;
-  #heardAtMs: number;
-  #told: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
-  #toldMap: SlotMap | null = null;
+  #receivedAtMs: number;
+  #sentNotice: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
+  #sentMap: SlotMap | null = null;
   isClosed = false;
 
-  constructor(link: ShardLink, target: ShardTarget, shards: ShardPart) {
+  constructor(link: ShardLink, node: LocalNode, shards: ShardPart) {
     this.#link = link;
-    this.#target = target;
+    this.#node = node;
     this.#shards = shards;
-    this.#heardAtMs = target.clock.monotonicMs();
+    this.#receivedAtMs = node.clock.monotonicMs();
     this.notify(true);
   }
 
   /** Sends a notice if something has changed. Claims can be long, so they are sent only when the other member needs them. */
   notify(withClaims = false): void {
     const { number, leader, isStopping, map } = this.#shards;
-    const hasClaims = withClaims && map !== this.#toldMap;
-    if (!hasClaims && this.#told?.leader === leader && this.#told.isStopping === isStopping) return;
-    this.#told = { leader, isStopping };
-    if (hasClaims) this.#toldMap = map;
+    const hasClaims = withClaims && map !== this.#sentMap;
+    if (!hasClaims && this.#sentNotice?.leader === leader && this.#sentNotice.isStopping === isStopping) return;
+    this.#sentNotice = { leader, isStopping };
+    if (hasClaims) this.#sentMap = map;
     this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims: hasClaims ? map.claims : [] } });
   }
 
   /** The blocked commands of a member that has failed must not consume elements. */
   expire(nowMs: number): void {
-    if (nowMs - this.#heardAtMs >= SILENCE_MS) this.#link.destroy();
+    if (nowMs - this.#receivedAtMs >= SILENCE_MS) this.#link.destroy();
   }
 
   /** This member is stopping, so blocked commands continue on another one. */
@@ -63,7 +63,7 @@ export class LinkServer implements ShardLinkEvents {
   }
 
   onMessage(bytes: Buffer): void {
-    this.#heardAtMs = this.#target.clock.monotonicMs();
+    this.#receivedAtMs = this.#node.clock.monotonicMs();
     const message = decodeMessage(Buffer.from(bytes));
     switch (message.type) {
       case 'ping':
@@ -94,9 +94,11 @@ export class LinkServer implements ShardLinkEvents {
     const stream = this.#streamOf(number);
     const { gate } = stream;
     const mayBlock = isBlocking(request);
-    // The requests wait where they came from, which limits the memory that all shards together can use here. One may always run, because
-    // it may be what the others are waiting for.
-    const isCrowded = this.#target.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
+    // WAIT can take for ever, and gets no answer if its stream is closed.
+    const running = mayBlock || request.type === 'replicas' ? 0 : 1;
+    // A full member defers requests, so that they use memory on the sender instead. Each link may still run one at a time: otherwise, two
+    // members that are full of requests for each other would wait for ever.
+    const isCrowded = this.#node.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
     const answer = (given: ShardOutcome): void => {
       const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
       const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : given;
@@ -104,12 +106,12 @@ export class LinkServer implements ShardLinkEvents {
       stream.open -= 1;
       stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
       if (mayBlock) stream.isBlocked = false;
-      else this.#running -= 1;
+      this.#running -= running;
       this.#send({ type: 'answer', id, outcome });
     };
     stream.open += 1;
     if (mayBlock) stream.isBlocked = true;
-    else this.#running += 1;
+    this.#running += running;
     if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
     else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
   }
@@ -117,14 +119,14 @@ export class LinkServer implements ShardLinkEvents {
   #streamOf(number: number): ServedStream {
     const known = this.#streams.get(number);
     if (known) return known;
-    const stream = { gate: new Gate(this.#target, this.#target.connectLocally()), open: 0, isBlocked: false, replyBytes: 0 };
+    const stream = { gate: new Gate(this.#node, this.#node.connectLocally()), open: 0, isBlocked: false, replyBytes: 0 };
     this.#streams.set(number, stream);
     return stream;
   }
 
   #limited(request: ShardRequest, stream: ServedStream): ShardRequest {
     if (request.type !== 'read') return request;
-    const isCrowded = (): boolean => Math.max(stream.replyBytes, this.#link.waitingBytes) >= REPLY_BYTES_MAX;
+    const isCrowded = (): boolean => Math.max(stream.replyBytes, this.#link.waitingBytes) >= LINK_REPLY_BYTES_MAX;
     return { ...request, replyBytesMax: () => (isCrowded() ? 0 : (request.replyBytesMax?.() ?? 0)) };
   }
 

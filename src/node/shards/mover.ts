@@ -17,7 +17,7 @@ import type { Replica } from '../replica.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { MOVE_RETRY_MS } from './limits.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
 /** The slots are sealed once a round has copied no more than this, so that the last one is short. */
 const SEAL_BYTES_MAX = 2 * CHUNK_BYTES;
@@ -28,50 +28,59 @@ const SLOW_ROUNDS_MAX = 2;
 /** Chunks on their way at the same time. They share the target's disk syncs. */
 const OPEN_CHUNKS_MAX = 4;
 
+/** An election in either shard interrupts an attempt, which is no reason for concern. */
+const TOLERATED_FAILURES = 2;
+
 const NO_BYTES = Buffer.alloc(0);
 
 class AttemptFailed extends Error {}
 
 export class Mover {
-  /** Why the last attempt failed; null once one has got further than its start. */
-  problem: string | null = null;
+  /** Attempts that have failed since one completed a round of copying, and why the last one did. */
+  #failures: { readonly count: number; readonly reason: string } | null = null;
   readonly #shards: ShardPart;
   readonly #replica: Replica;
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #log: Log;
   #isRunning = false;
   #retryAtMs = 0;
 
-  constructor(shards: ShardPart, replica: Replica, target: ShardTarget, log: Log) {
+  constructor(shards: ShardPart, replica: Replica, node: LocalNode, log: Log) {
     this.#shards = shards;
     this.#replica = replica;
-    this.#target = target;
+    this.#node = node;
     this.#log = log;
+  }
+
+  /** Why the move keeps failing; null if it doesn't. */
+  get problem(): string | null {
+    const { count = 0, reason = null } = this.#failures ?? {};
+    return count > TOLERATED_FAILURES || reason === TARGET_FULL ? reason : null;
   }
 
   /** Called regularly. */
   check(nowMs: number): void {
     const outgoing = this.#shards.committed?.outgoing;
-    if (!outgoing) this.problem = null;
+    if (!outgoing) this.#failures = null;
     if (!outgoing || this.#isRunning || !this.#shards.isLeader || nowMs < this.#retryAtMs) return;
     this.#isRunning = true;
     void this.#attempt(outgoing).finally(() => (this.#isRunning = false));
   }
 
   async #attempt(outgoing: Outgoing): Promise<void> {
-    const dispatcher = new Dispatcher(this.#target, this.#target.connectLocally());
+    const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
     const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
-    const { clock } = this.#target;
+    const { clock } = this.#node;
     try {
-      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.problem = null));
+      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.#failures = null));
       replyOf(await this.#shards.commitStep({ type: 'learn', claims }));
       if (claims.some(({ shard }) => shard !== this.#shards.number))
         this.#log.info({ event: 'slots-moved', ...move }, 'moved slots');
     } catch (error) {
       if (!(error instanceof AttemptFailed)) throw error;
-      if (error.message !== this.problem)
+      if (error.message !== this.#failures?.reason)
         this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
-      this.problem = error.message;
+      this.#failures = { count: (this.#failures?.count ?? 0) + 1, reason: error.message };
       // Waiting wouldn't help, and sealed slots would stay unavailable.
       if (error.message === TARGET_FULL)
         await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });

@@ -4,13 +4,13 @@
  */
 import type { ChannelCall } from '../channels/channel-call.ts';
 import { Dispatcher } from './dispatcher.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
 export class Relay {
-  readonly #target: ShardTarget;
+  readonly #target: LocalNode;
   #dispatcher: Dispatcher | null = null;
 
-  constructor(target: ShardTarget) {
+  constructor(target: LocalNode) {
     this.#target = target;
   }
 

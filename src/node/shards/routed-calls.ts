@@ -24,7 +24,7 @@ import type { DispatchRules } from './dispatcher.ts';
 import { DESCRIBE_MS } from './limits.ts';
 import type { ShardRequest, Stream } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 import { topologyOf } from './topology.ts';
 import type { ClusterClient, Topology } from './topology.ts';
 
@@ -32,7 +32,7 @@ const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains
 
 export class RoutedCalls implements CommandService, DispatchRules {
   readonly cluster: ClusterClient | null;
-  readonly #target: ShardTarget;
+  readonly #node: LocalNode;
   readonly #local: ShardService;
   readonly #dispatcher: Dispatcher;
   /** The stream that read the latest watched revisions. They mean nothing to another shard. */
@@ -43,24 +43,27 @@ export class RoutedCalls implements CommandService, DispatchRules {
   #isReported = false;
 
   /** @param isClusterClient it is connected to the port for clients of Redis Cluster */
-  constructor(target: ShardTarget, isClusterClient: boolean) {
-    this.#target = target;
-    this.#local = target.connectLocally();
-    this.#dispatcher = new Dispatcher(target, this.#local, this);
+  constructor(node: LocalNode, isClusterClient: boolean) {
+    this.#node = node;
+    this.#local = node.connectLocally();
+    this.#dispatcher = new Dispatcher(node, this.#local, this);
     this.cluster = isClusterClient ? { readsFromFollowers: false, describe: (done) => this.#describe(done) } : null;
   }
 
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
-    if (this.cluster || operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
+    if (this.cluster)
+      this.#sendForCluster(operation, operation.type === 'read-after-write' ? operation.command : operation, done);
+    else if (operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
     else if (operation.type === 'transaction' && this.#sharded() && operation.commands.some(concernsAllShards))
-      this.#target.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
+      this.#node.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
     else if (concernsAllShards(operation)) this.#runOnAll(operation, operation, done);
     else this.#dispatcher.send(operation, done);
   }
 
   read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
     const request = { type: 'read', command, replyBytesMax } as const;
-    if (!this.cluster && concernsAllShards(command)) this.#runOnAll(command, request, done);
+    if (this.cluster) this.#sendForCluster(request, command, done);
+    else if (concernsAllShards(command)) this.#runOnAll(command, request, done);
     else this.#dispatcher.send(request, done);
   }
 
@@ -100,7 +103,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
-    const shards = this.#target.shards();
+    const shards = this.#node.shards();
     if (shards && shard !== shards.number) shards.forwarded += 1;
     switch (request.type) {
       case 'last-touches':
@@ -110,7 +113,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
         return null;
       case 'replicas':
         // Only the member that took the writes knows whether a failover has discarded them.
-        return this.#target.mayDiscardWrites() && this.#writtenOn.get(shard) !== stream ? integerReply(0) : null;
+        return this.#node.mayDiscardWrites() && this.#writtenOn.get(shard) !== stream ? integerReply(0) : null;
       case 'transaction':
         if (request.watches.length > 0 && this.#watchedOn !== stream) return NULL_ARRAY;
         return this.#wrote(shard, stream);
@@ -157,9 +160,15 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return this.#local.halt();
   }
 
+  /** A cluster client sends commands such as FLUSHALL to each shard. So they run here, even if this shard has no slots. */
+  #sendForCluster(request: ShardRequest, operation: Write, done: OutcomeCallback): void {
+    const isLocal = operation.type === 'transaction' ? operation.commands.some(concernsAllShards) : concernsAllShards(operation);
+    this.#dispatcher.send(request, done, isLocal ? this.#node.shard : null);
+  }
+
   /** Null if there is only one shard. */
   #sharded(): ShardPart | null {
-    const shards = this.#target.shards();
+    const shards = this.#node.shards();
     return shards?.isSharded ? shards : null;
   }
 
@@ -173,7 +182,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
   /** @param request the operation as a request, if there is only one shard */
   #runOnAll(operation: Write, request: ShardRequest, done: OutcomeCallback): void {
     const runOn = (shards: ShardPart, except?: number): Promise<Outcome> =>
-      new AllShards(this.#target, this.#dispatcher).run(operation, shards, except);
+      new AllShards(this.#node, this.#dispatcher).run(operation, shards, except);
     // This member may have been behind, for example after a restart. Once it has applied the command, it knows about all shards before it.
     const confirm = (outcome: Outcome): void => {
       const shards = this.#sharded();
@@ -199,17 +208,17 @@ export class RoutedCalls implements CommandService, DispatchRules {
 
   /** Has its own dispatcher, so that a shard that doesn't answer can't hold up the client's next commands. */
   #describe(done: (topology: Topology | null) => void): void {
-    const numbers = this.#target.shards()?.numbers ?? [0];
-    const dispatcher = new Dispatcher(this.#target, this.#target.connectLocally());
+    const numbers = this.#node.shards()?.numbers ?? [0];
+    const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
     let missing = numbers.length;
     const finish = (): void => {
       missing = 0;
       cancelTimeout();
       dispatcher.close();
-      const shards = this.#target.shards();
+      const shards = this.#node.shards();
       done(shards && topologyOf(shards));
     };
-    const cancelTimeout = this.#target.clock.schedule(DESCRIBE_MS, finish);
+    const cancelTimeout = this.#node.clock.schedule(DESCRIBE_MS, finish);
     const answered = (): void => {
       missing -= 1;
       if (missing === 0) finish();

@@ -28,14 +28,14 @@ import { THROTTLE_PERIOD_MS } from './limits.ts';
 import { LinkServer } from './link-server.ts';
 import { Mover } from './mover.ts';
 import { RemoteShard } from './remote-shard.ts';
-import type { ShardTarget } from './target.ts';
+import type { LocalNode } from './local-node.ts';
 
-export interface ShardPartParts {
+export interface ShardPartOptions {
   readonly replica: Replica;
   readonly commands: CommandHandler;
   readonly waitingReads: WaitingReads;
   readonly config: NodeConfig;
-  readonly target: ShardTarget;
+  readonly target: LocalNode;
   readonly random: Random;
   readonly log: Log;
 }
@@ -58,14 +58,14 @@ export class ShardPart implements ReplicaComponent {
   committed: ShardState | null = null;
   /** The latest claims that this member knows, from its own log and from other shards. */
   map = SlotMap.initial;
-  /** Another object whenever requests may have to go elsewhere. */
-  routes: object = {};
+  /** Increases whenever requests may have to go elsewhere. */
+  routesVersion = 0;
   isStopping = false;
   /** Requests that this member sent to another shard for its clients. A repeated request counts again. */
   forwarded = 0;
   /** MOVED replies to cluster clients. */
   redirections = 0;
-  readonly #parts: ShardPartParts;
+  readonly #parts: ShardPartOptions;
   readonly #mover: Mover;
   readonly #remotes = new Map<number, RemoteShard>();
   #members = new Map<number, readonly string[]>();
@@ -77,7 +77,7 @@ export class ShardPart implements ReplicaComponent {
   #isSweeping = false;
   #load: { readonly atMs: number; readonly owned: object; readonly parts: ShardReport['load'] } | null = null;
 
-  constructor(parts: ShardPartParts) {
+  constructor(parts: ShardPartOptions) {
     this.#parts = parts;
     this.number = parts.config.shard;
     this.name = parts.config.name;
@@ -157,7 +157,7 @@ export class ShardPart implements ReplicaComponent {
       network: () => this.#parts.replica.network,
       membersOf: (number) => this.membersOf(number),
       learn: (claims) => this.#learn(claims),
-      rerouted: () => (this.routes = {}),
+      rerouted: () => (this.routesVersion += 1),
     });
     this.#remotes.set(shard, remote);
     return remote;
@@ -230,8 +230,7 @@ export class ShardPart implements ReplicaComponent {
     this.#mover.check(this.#parts.target.clock.monotonicMs());
   }
 
-  /** Called on every tick. */
-  expire(nowMs: number): void {
+  onTick(nowMs: number): void {
     for (const [number, remote] of this.#remotes) if (!remote.expire(nowMs)) this.#remotes.delete(number);
     this.#servers = this.#servers.filter(({ isClosed }) => !isClosed);
     for (const server of this.#servers) server.expire(nowMs);
@@ -266,13 +265,13 @@ export class ShardPart implements ReplicaComponent {
     if (state.directory !== before?.directory)
       this.#members = new Map(state.directory.shards.map(({ number, members }) => [number, members]));
     if (state.map !== before?.map) this.#learn(state.map.claims);
-    if (state.isSharded !== before?.isSharded) this.routes = {};
+    if (state.isSharded !== before?.isSharded) this.routesVersion += 1;
   }
 
   #learn(claims: readonly SlotClaim[]): void {
     const before = this.map;
     this.map = before.merge(claims);
-    if (this.map !== before) this.routes = {};
+    if (this.map !== before) this.routesVersion += 1;
   }
 
   /** Deletes the keys of slots that have moved away, in small steps. */

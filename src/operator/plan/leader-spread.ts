@@ -9,7 +9,7 @@ import type { PlannedShard } from './sharding.ts';
 import type { Step } from './step.ts';
 
 /** A member that has only just become ready may fail again. */
-export const READY_BEFORE_LEADING_MS = 60_000;
+const READY_BEFORE_LEADING_MS = 60_000;
 
 export interface LeaderTransfer {
   readonly shard: number;

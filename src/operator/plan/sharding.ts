@@ -20,8 +20,8 @@ import { gate } from './proposal.ts';
 import type { Activity, Gate } from './proposal.ts';
 import { isExclusive } from './step.ts';
 
-/** So many shards are added, and so many are deleted, in one reconcile. */
-export const SHARD_CHANGES_MAX = 32;
+/** Maximum number of shards that one reconcile adds, or deletes. */
+const SHARD_CHANGES_MAX = 32;
 const NAMED_MAX = 8;
 
 export interface PlannedShard {
@@ -208,7 +208,7 @@ function progressText(
   return calls.length > 0 ? 'telling the shards where the others are' : null;
 }
 
-export function shardsText(numbers: readonly number[]): string {
+function shardsText(numbers: readonly number[]): string {
   const more = numbers.length > NAMED_MAX ? ` and ${numbers.length - NAMED_MAX} more` : '';
   return `${numbers.length === 1 ? 'shard' : 'shards'} ${numbers.slice(0, NAMED_MAX).join(', ')}${more}`;
 }

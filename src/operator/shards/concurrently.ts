@@ -1,4 +1,4 @@
-/** So many shards are observed or changed at the same time. Each has up to seven members to ask. */
+/** Maximum number of shards that are observed or changed at the same time. Each has up to seven members to ask. */
 export const SHARDS_AT_ONCE = 64;
 
 /** Like `Promise.all` with `map`. After a failure, it starts nothing new, and rejects once the rest has finished. */

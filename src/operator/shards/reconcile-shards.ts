@@ -27,12 +27,12 @@ import { objectsByShard, survey } from './survey.ts';
 import type { ShardedObjects, Survey, SurveyedShard } from './survey.ts';
 import { shardViews } from './views.ts';
 
-/** So many shards execute steps in one reconcile, besides shard 0 and those that have a turn. */
-export const ACTING_SHARDS_MAX = 32;
-/** So many other shards get their status updated in one reconcile. */
-export const STATUS_WRITES_MAX = 128;
+/** Maximum number of shards that execute steps in one reconcile, besides shard 0 and those that have a turn. */
+const ACTING_SHARDS_MAX = 32;
+/** Maximum number of other shards whose status is updated in one reconcile. */
+const STATUS_WRITES_MAX = 128;
 /** Between two transfers that spread the leaders, and after one that failed: each pauses the writes of a shard for a moment. */
-export const LEADER_SPREAD_PAUSE_MS = { done: 10_000, failed: 600_000 } as const;
+const LEADER_SPREAD_PAUSE_MS = { done: 10_000, failed: 600_000 } as const;
 const LEADER_SPREAD_CLUSTERS_MAX = 10_000;
 
 interface Acted {

@@ -265,3 +265,30 @@ test('with one shard again, commands may use several slots', async () => {
   await useShards(cluster, 1);
   expect(await client.mget(KEYS)).toEqual(KEYS);
 }, 120_000);
+
+test('a cluster client that counts or flushes a shard without slots leaves the other shards alone', async () => {
+  const empty = connect(2, 'clusterPort');
+  expect(await empty.dbsize()).toBe(0);
+  await empty.flushall();
+  await empty.multi().flushdb().exec();
+  expect(await connect().dbsize()).toBe(KEYS.length);
+});
+
+test.each<[string, number, string[][]]>([
+  [
+    'keys with one hash tag',
+    0,
+    [['MGET', '{a}1', '{a}2'], ['DBSIZE'], ['EVAL', "return redis.call('GET', '{a}2')", '1', '{a}1']],
+  ],
+  ['keys in two slots', 1, [['MGET', 'a', 'b']]],
+  ['a watched key of another slot', 1, [['WATCH', 'a'], ['MULTI'], ['SET', 'b', '1'], ['EXEC']]],
+  ['DBSIZE in a transaction', 1, [['MULTI'], ['DBSIZE'], ['EXEC']]],
+  ['a script with an undeclared key', 1, [['EVAL', "return redis.call('GET', 'a')", '0']]],
+  ['SORT with a pattern', 1, [['SORT', 'list', 'BY', 'weight_*']]],
+  ['SWAPDB', 1, [['SWAPDB', '3', '4']]],
+])('one shard counts what would fail with several: %s', async (_what, count, commands) => {
+  const counted = async (): Promise<number> => (await cluster.status(memberOf(0)))?.crossSlotCommands ?? NaN;
+  const [client, before] = [connect(), await counted()];
+  for (const [name = '', ...words] of commands) await client.call(name, ...words);
+  expect((await counted()) - before).toBe(count);
+});

@@ -106,6 +106,16 @@ describe('the planner', () => {
     for (const load of model.each(model[kind])) expect(load / (1000 * 256 * 1024)).toBeLessThan(0.35);
   });
 
+  test('relieves a full shard although another one has all the writes, and then rests', () => {
+    const model = new Model();
+    model.run(2);
+    model.dataBytesMax = 64 * MIB;
+    model.bytesOf = (slot) => (slot < SLOTS / 2 ? 8192 : 1200);
+    model.writesOf = (slot) => (slot < SLOTS / 2 ? 0.125 : 0.75);
+    expect(model.run(2).isDone).toBe(true);
+    expect(Math.max(...model.each(model.bytesOf))).toBeLessThanOrEqual(0.8 * model.dataBytesMax);
+  });
+
   test('does not pass a hot slot back and forth', () => {
     const model = new Model();
     model.writesOf = (slot) => (slot === 16_000 ? 50_000 : 0);

@@ -4,7 +4,7 @@ import type { Admission } from '../writes/admission.ts';
 import type { ShardPart } from './shard-part.ts';
 
 /** What routing needs from the storage node. */
-export interface ShardTarget {
+export interface LocalNode {
   /** The number of the member's own shard. */
   readonly shard: number;
   readonly clock: Clock;
