@@ -33,7 +33,11 @@ export async function remainingMembers(access: Access, cluster: string, shard: n
   const pods = await access.pods(name, shard);
   const query = async (): Promise<NodeAnswers['nodes']> => {
     const { leader, nodes } = await queryMembers(access.proxy, pods, new AbortController().signal);
-    if (leader !== null) throw new CommandError(EXIT_FAILED, `${group} still has a quorum: ${leader.member.name} is the leader`);
+    if (leader !== null)
+      throw new CommandError(
+        EXIT_FAILED,
+        `${group} still has a quorum: ${leader.member.name} is the leader${group === name ? '' : '; --shard selects another shard'}`,
+      );
     return nodes;
   };
   const nodes = await query();

@@ -41,7 +41,10 @@ Example:
         const { leader } = await queryMembers(access.proxy, pods, new AbortController().signal);
         const parsed = parseStorageCluster(stored);
         if ((parsed.ok && hasShards(parsed.value)) || sharesSlots({ leader }))
-          throw new CommandError(EXIT_FAILED, `${name} has several shards, and a backup holds only the keys of one`);
+          throw new CommandError(
+            EXIT_FAILED,
+            `${name} has several shards, and a backup holds only the keys of one; set spec.shards to 1 first`,
+          );
         const pod = pods.find(({ metadata }) => metadata.name === leader?.member.name);
         if (pod === undefined)
           throw new CommandError(EXIT_FAILED, `${name} has no leader with a quorum; see \`kubectl quorate status ${name}\``);

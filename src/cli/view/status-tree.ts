@@ -12,6 +12,9 @@ const NONE: Cell = { text: '-', meaning: 'faint' };
 export function statusTree(view: ClusterView, paint: Paint, nowMs: number): string {
   const branches: Branch[] = [
     ...view.notes.map((note) => ({ text: paint('warning', `note: ${note}`) })),
+    ...(view.crossSlotWarning === undefined
+      ? []
+      : [{ text: paint('faint', `Shards  some commands need a single shard; see \`kubectl quorate shards ${view.name}\``) }]),
     ...(view.sharding ? [shardsBranch(view.name, view.sharding)] : []),
     { text: view.sharding ? 'Members of shard 0' : 'Members', branches: leaves(view.members.map(memberRow), paint, 'none') },
     {

@@ -42,6 +42,8 @@ export class ChannelPart implements ReplicaComponent {
   readonly #relay: Relay;
   #waiting: Waiting[] = [];
   readonly #rounds = new Map<number, Round>();
+  /** Members whose last answer is overdue. They still get all calls, but nobody waits for them. */
+  #silent = new Set<MemberId>();
 
   constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions, relay: Relay) {
     this.#relay = relay;
@@ -65,6 +67,7 @@ export class ChannelPart implements ReplicaComponent {
 
   /** @throws MalformedBytesError */
   onAnswer(from: MemberId, { request, bytes }: ChannelAnswerFrame): void {
+    this.#silent.delete(from);
     const round = this.#rounds.get(request);
     if (!round?.missing.has(from)) return;
     const results = decodeResults(bytes);
@@ -78,8 +81,12 @@ export class ChannelPart implements ReplicaComponent {
 
   /** Called on every tick. */
   expire(nowMs: number): void {
-    for (const [request, round] of [...this.#rounds])
-      if (nowMs - round.askedAtMs >= CHANNEL_TIMEOUT_MS) this.#finish(request, round);
+    for (const [request, round] of [...this.#rounds]) {
+      if (nowMs - round.askedAtMs < CHANNEL_TIMEOUT_MS) continue;
+      const ids = this.#replica.status.configuration.members.map(({ id }) => id);
+      this.#silent = new Set(ids.filter((id) => this.#silent.has(id) || round.missing.has(id)));
+      this.#finish(request, round);
+    }
   }
 
   applied({ kind, index, term }: Entry): void {
@@ -113,7 +120,7 @@ export class ChannelPart implements ReplicaComponent {
     const others = configuration.members.filter((member) => member.id !== id);
     const asked = others.filter((member) => this.#replica.network.send(member, 'bulk', frame));
     const round = {
-      missing: new Set(asked.map((member) => member.id)),
+      missing: new Set(asked.map((member) => member.id).filter((each) => !this.#silent.has(each))),
       askedAtMs: this.#clock.monotonicMs(),
       callbacks: waiting.map(({ done }) => done),
       results: waiting.map(({ call }) => answerCall(this.#subscriptions, call)),

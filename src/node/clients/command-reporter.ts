@@ -2,7 +2,6 @@
 import type { Command, CommandArguments } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { needsOneShard } from '../shards/all-shards.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
 import { isAdministrative } from './local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
@@ -27,7 +26,7 @@ export class CommandReporter {
 
   /** @param mustWait its bytes are stored elsewhere until there is room for the reply */
   prepared(command: Command, mustWait: boolean): void {
-    if (needsOneShard(command)) this.#registry.commands.crossSlot += 1;
+    this.#registry.commands.note(command);
     if (mustWait) this.#words = summaryOf(this.#words);
   }
 

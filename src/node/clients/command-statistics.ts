@@ -1,6 +1,9 @@
 /** Counts commands, their duration and their errors, for the sections `commandstats` and `errorstats` of INFO. */
+import type { Command } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
+import type { TransactionOperation } from '../../keyspace/operation.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { needsOneShard } from '../shards/all-shards.ts';
 
 export interface CommandCounts {
   calls: number;
@@ -25,6 +28,14 @@ export class CommandStatistics {
 
   /** Commands and transactions that fail with several shards, mostly because their keys are in several slots. */
   crossSlot = 0;
+  /** The name of the last one, so that users can find it in their application. */
+  lastCrossSlot = '';
+
+  note(operation: Command | TransactionOperation): void {
+    if (!needsOneShard(operation)) return;
+    this.crossSlot += 1;
+    this.lastCrossSlot = operation.type === 'command' ? operation.definition.name : 'exec';
+  }
 
   /** Counts by command name with its subcommand: `client|list`. */
   get commands(): ReadonlyMap<string, CommandCounts> {

@@ -195,6 +195,7 @@ function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFac
     ['learners', facts.learners],
     ['feature_level', facts.featureLevel],
     ['cross_slot_commands', registry.commands.crossSlot],
+    ['last_cross_slot_command', registry.commands.lastCrossSlot],
     ['data_bytes', facts.dataBytes],
     ['data_bytes_max', facts.dataBytesMax],
   ];

@@ -10,7 +10,6 @@ import type { WatchedKey } from '../../keyspace/operation.ts';
 import { assert } from '../../shared/assert.ts';
 import { NULL_ARRAY, OK, arrayReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { needsOneShard } from '../shards/all-shards.ts';
 import type { CommandService, Outcome, OutcomeCallback } from './command-service.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -213,7 +212,7 @@ export class SessionTransactions {
       return this.#merge(transaction, outcome.reply.items);
     });
     const operation = { type: 'transaction', watches, commands: transaction.commands } as const;
-    if (needsOneShard(operation)) this.#environment.registry.commands.crossSlot += 1;
+    this.#environment.registry.commands.note(operation);
     this.#service.write(operation, done);
   }
 }

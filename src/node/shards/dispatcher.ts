@@ -105,7 +105,12 @@ export class Dispatcher {
     if (redirection !== null) return redirection !== 'wait' && this.#answer(call, redirection);
     const shard = call.shard ?? shards.ownerOf(slot);
     if (shard === shards.number) return this.#sendOn(call, shard, this.#gate);
-    const link = shards.remote(shard).link();
+    const remote = shards.remote(shard);
+    const link = remote.link();
+    if (remote.hasOutage && (slot !== NO_SLOT || request.type === 'covering')) {
+      this.#node.clock.schedule(0, () => this.#refuse(call, `shard ${shard} has no leader that this member can reach`));
+      return true;
+    }
     if (!link) return false;
     let known = this.#streams.get(shard);
     if (known?.link !== link) {

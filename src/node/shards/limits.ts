@@ -17,3 +17,9 @@ export const IDLE_MS = 60_000;
 export const THROTTLE_PERIOD_MS = 200;
 /** Delay before a failed attempt to move slots is repeated. */
 export const MOVE_RETRY_MS = 500;
+
+/**
+ * If another shard has had no leader for this long, requests for it fail at once. Holding them would delay the replies of all other
+ * shards on the same connection.
+ */
+export const OUTAGE_MS = 5000;

@@ -101,7 +101,7 @@ export class LinkServer implements ShardLinkEvents {
     const isCrowded = this.#node.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
     const answer = (given: ShardOutcome): void => {
       const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
-      const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : given;
+      const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : this.#signed(given);
       if (outcome.type === 'deferred' || request.type === 'describe' || request.type === 'covering') this.notify(true);
       stream.open -= 1;
       stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
@@ -114,6 +114,12 @@ export class LinkServer implements ShardLinkEvents {
     this.#running += running;
     if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
     else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
+  }
+
+  /** The client is connected to another member, which "this member" in a message must not seem to mean. */
+  #signed(outcome: ShardOutcome): ShardOutcome {
+    if (outcome.type === 'replied' || outcome.type === 'deferred') return outcome;
+    return { ...outcome, message: `from ${this.#shards.name} of shard ${this.#shards.number}: ${outcome.message}` };
   }
 
   #streamOf(number: number): ServedStream {

@@ -1,8 +1,9 @@
 /** Keeps a connection to another shard while it is needed: to its leader if possible, and otherwise to any member. */
 import type { Clock } from '../../shared/clock.ts';
 import type { SlotClaim } from '../../shared/slots.ts';
+import { TICK_MS } from '../limits.ts';
 import type { PeerNetwork } from '../ports.ts';
-import { IDLE_MS, REDIAL_MS } from './limits.ts';
+import { IDLE_MS, OUTAGE_MS, REDIAL_MS } from './limits.ts';
 import { LinkClient } from './link-client.ts';
 import type { Notice } from './requests.ts';
 
@@ -28,6 +29,8 @@ export class RemoteShard {
   #failures = 0;
   #dialAtMs = 0;
   #usedAtMs = 0;
+  /** Ticks instead of time, so that a stall of this member doesn't count. */
+  #leaderlessTicks = 0;
 
   constructor(number: number, parts: RemoteShardParts) {
     this.#number = number;
@@ -46,9 +49,15 @@ export class RemoteShard {
     return !this.#current && this.#failures >= this.#parts.membersOf(this.#number).length;
   }
 
+  /** Whether no leader has been found for OUTAGE_MS. */
+  get hasOutage(): boolean {
+    return this.#leaderlessTicks * TICK_MS >= OUTAGE_MS && !this.#current?.notice?.leader;
+  }
+
   /** Called on every tick. Returns false once nothing is left. */
   expire(nowMs: number): boolean {
     this.#usedAtMs = Math.min(this.#usedAtMs, nowMs);
+    this.#leaderlessTicks = this.#current?.notice?.leader ? 0 : this.#leaderlessTicks + 1;
     for (const link of this.#retired) if (link.isIdle) link.close();
     this.#retired = this.#retired.filter(({ isClosed }) => !isClosed);
     for (const link of this.#links) link.expire(nowMs);

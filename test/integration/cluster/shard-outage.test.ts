@@ -1,14 +1,17 @@
-/** What cluster clients see while a whole shard is unavailable. */
+/** What clients see while a whole shard is unavailable. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { Cluster } from 'ioredis';
+import { Cluster, Redis } from 'ioredis';
 import { present } from '../../../src/shared/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { useShards } from '../../support/local-shards.ts';
 import { buildProgram } from '../../support/program.ts';
+import { eventually } from '../../support/system.ts';
 
 const program = buildProgram();
 /** Its slot is 3300, which the first shard keeps. */
 const KEY = 'b';
+/** In slot 15495. */
+const OTHER_KEY = 'a';
 
 let cluster: LocalCluster;
 
@@ -39,3 +42,17 @@ test.each(['SIGSTOP', 'SIGKILL'] as const)(
   },
   60_000,
 );
+
+test('after a while, a plain client is told which shard has no leader', async () => {
+  const { clientPort: port } = present(cluster.members[0], 'two shards');
+  const client = new Redis({ host: '127.0.0.1', port, password: PASSWORD });
+  try {
+    const error = (): Promise<unknown> => client.get(OTHER_KEY).catch(String);
+    await eventually('the outage is reported', async () => /LOADING shard 1 has no leader/.test(String(await error())));
+    expect(await client.get(KEY)).toBe('SIGKILL');
+    await cluster.start(present(cluster.members[1], 'two shards'));
+    await eventually('the shard is used again', async () => (await error()) === null);
+  } finally {
+    client.disconnect();
+  }
+});

@@ -1,6 +1,7 @@
 /** Messages and keyspace notifications reach the clients of every member. */
 import { expect, test } from '@jest/globals';
 import type { ChannelCall, ChannelResult } from '../../../src/node/channels/channel-call.ts';
+import { CHANNEL_TIMEOUT_MS } from '../../../src/node/limits.ts';
 import { present } from '../../../src/shared/assert.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
 import { commandOf } from '../../support/commands.ts';
@@ -67,4 +68,20 @@ test('the messages of a transaction and keyspace notifications reach the clients
   await group.until('both are committed, and every member knows', () => done === 2 && heard.every(({ length }) => length === 3));
   const expected = ['* __keyspace@0__:key set', '* __keyevent@0__:set key', '* news committed'];
   expect(heard).toEqual([expected, expected]);
+});
+
+test('only the first message waits for a member that has stopped answering, which counts again once it answers', async () => {
+  const group = await NodeGroup.create(3);
+  const [leader, silent] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  const heard = listen(group, silent, 'channel', 'news');
+  group.passes = ({ frame, from }) => from !== silent.name || frame.type !== 'channel-answer';
+  await call(group, leader, publish('news', 'first'));
+  const startedMs = group.time.monotonicMs();
+  await call(group, leader, publish('news', 'second'));
+  expect(group.time.monotonicMs() - startedMs).toBeLessThan(CHANNEL_TIMEOUT_MS / 2);
+  group.passes = () => true;
+  await call(group, leader, publish('news', 'third'));
+  await group.time.advance(100);
+  expect((await call(group, leader, publish('news', 'fourth'))).counts).toEqual([1]);
+  expect(heard).toHaveLength(4);
 });
