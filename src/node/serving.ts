@@ -368,7 +368,10 @@ export class RunningMember implements PeerHandler {
   #checkReplay(): void {
     const { replay } = this;
     if (replay) this.#parts.log.info({ event: 'log-replaying', ...replay }, 'applying the log');
-    else this.#replayed ||= this.replica.status.leader !== null;
+    if (replay || this.#replayed || this.replica.status.leader === null) return;
+    this.#replayed = true;
+    // Users restart the members to clear this count.
+    this.replica.state.crossSlotCalls = 0;
   }
 
   /** The repair ends only when all missing entries are on disk. Before that, a crash could lose the restored entries again. */

@@ -104,6 +104,7 @@ export class Dispatcher {
     const redirection = slot === NO_SLOT ? null : (this.#rules.redirect?.(request, slot, shards) ?? null);
     if (redirection !== null) return redirection !== 'wait' && this.#answer(call, redirection);
     const shard = call.shard ?? shards.ownerOf(slot);
+    if (shard === shards.number && shards.committed === null) return false;
     if (shard === shards.number) return this.#sendOn(call, shard, this.#gate);
     const remote = shards.remote(shard);
     const link = remote.link();

@@ -19,7 +19,7 @@ export class Gate implements Stream {
   readonly #node: LocalNode;
   readonly #service: ShardService;
   #deferredRound = -1;
-  #cancelWait: () => void = () => undefined;
+  #wait: { readonly cancel: () => void; readonly done: ShardCallback } | null = null;
 
   constructor(node: LocalNode, service: ShardService) {
     this.#node = node;
@@ -50,7 +50,7 @@ export class Gate implements Stream {
   }
 
   close(): void {
-    this.#cancelWait();
+    this.#wait?.cancel();
     this.#service.close();
   }
 
@@ -77,7 +77,7 @@ export class Gate implements Stream {
         this.#cover(request.command, done);
         break;
       case 'replicas':
-        this.#cancelWait = service.waitForReplicas(request.count, request.timeoutMs, (held) => done(replied(integerReply(held))));
+        this.#waitForReplicas(request.count, request.timeoutMs, done);
         break;
       case 'channels':
         if (!service.callChannels(request.call, (result) => done(replied(bulkReply(encodeResults([result]))))))
@@ -92,6 +92,18 @@ export class Gate implements Stream {
       default:
         service.write(request, done);
     }
+  }
+
+  /** A client waits only once at a time, so it has given up on an earlier WAIT. */
+  #waitForReplicas(count: number, timeoutMs: number, done: ShardCallback): void {
+    const earlier = this.#wait;
+    earlier?.cancel();
+    if (earlier) this.#node.clock.schedule(0, () => earlier.done(replied(integerReply(0))));
+    const cancel = this.#service.waitForReplicas(count, timeoutMs, (held) => {
+      this.#wait = null;
+      done(replied(integerReply(held)));
+    });
+    this.#wait = { cancel, done };
   }
 
   /** The command covered the slots that this member served both before it began and after it was applied here. */

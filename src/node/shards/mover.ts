@@ -36,8 +36,10 @@ const NO_BYTES = Buffer.alloc(0);
 class AttemptFailed extends Error {}
 
 export class Mover {
-  /** Attempts that have failed since one completed a round of copying, and why the last one did. */
-  #failures: { readonly count: number; readonly reason: string } | null = null;
+  /** Attempts of this move that have failed. */
+  #failures = 0;
+  /** Why the last one failed; null once another one has completed a round of copying. */
+  #reason: string | null = null;
   readonly #shards: ShardPart;
   readonly #replica: Replica;
   readonly #node: LocalNode;
@@ -54,14 +56,13 @@ export class Mover {
 
   /** Why the move keeps failing; null if it doesn't. */
   get problem(): string | null {
-    const { count = 0, reason = null } = this.#failures ?? {};
-    return count > TOLERATED_FAILURES || reason === TARGET_FULL ? reason : null;
+    return this.#failures > TOLERATED_FAILURES || this.#reason === TARGET_FULL ? this.#reason : null;
   }
 
   /** Called regularly. */
   check(nowMs: number): void {
     const outgoing = this.#shards.committed?.outgoing;
-    if (!outgoing) this.#failures = null;
+    if (!outgoing) [this.#failures, this.#reason] = [0, null];
     if (!outgoing || this.#isRunning || !this.#shards.isLeader || nowMs < this.#retryAtMs) return;
     this.#isRunning = true;
     void this.#attempt(outgoing).finally(() => (this.#isRunning = false));
@@ -72,15 +73,16 @@ export class Mover {
     const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
     const { clock } = this.#node;
     try {
-      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.#failures = null));
+      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.#reason = null));
       replyOf(await this.#shards.commitStep({ type: 'learn', claims }));
       if (claims.some(({ shard }) => shard !== this.#shards.number))
         this.#log.info({ event: 'slots-moved', ...move }, 'moved slots');
     } catch (error) {
       if (!(error instanceof AttemptFailed)) throw error;
-      if (error.message !== this.#failures?.reason)
+      if (error.message !== this.#reason)
         this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
-      this.#failures = { count: (this.#failures?.count ?? 0) + 1, reason: error.message };
+      this.#failures += 1;
+      this.#reason = error.message;
       // Waiting wouldn't help, and sealed slots would stay unavailable.
       if (error.message === TARGET_FULL)
         await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });

@@ -51,8 +51,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
-    if (this.cluster)
-      this.#sendForCluster(operation, operation.type === 'read-after-write' ? operation.command : operation, done);
+    if (this.cluster) this.#sendForCluster(operation, done);
     else if (operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
     else if (operation.type === 'transaction' && this.#sharded() && operation.commands.some(concernsAllShards))
       this.#node.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
@@ -62,7 +61,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
 
   read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
     const request = { type: 'read', command, replyBytesMax } as const;
-    if (this.cluster) this.#sendForCluster(request, command, done);
+    if (this.cluster) this.#sendForCluster(request, done);
     else if (concernsAllShards(command)) this.#runOnAll(command, request, done);
     else this.#dispatcher.send(request, done);
   }
@@ -160,10 +159,14 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return this.#local.halt();
   }
 
-  /** A cluster client sends commands such as FLUSHALL to each shard. So they run here, even if this shard has no slots. */
-  #sendForCluster(request: ShardRequest, operation: Write, done: OutcomeCallback): void {
-    const isLocal = operation.type === 'transaction' ? operation.commands.some(concernsAllShards) : concernsAllShards(operation);
-    this.#dispatcher.send(request, done, isLocal ? this.#node.shard : null);
+  /**
+   * A cluster client sends commands without keys, such as FLUSHALL, to the shard that it means, even if that has no slots. Until a shard
+   * has a directory, it would accept any key, so it runs nothing.
+   */
+  #sendForCluster(request: ShardRequest, done: OutcomeCallback): void {
+    const problem = this.#node.shards()?.problem ?? null;
+    if (problem === null) this.#dispatcher.send(request, done, this.#node.shard);
+    else this.#node.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message: problem }));
   }
 
   /** Null if there is only one shard. */

@@ -24,7 +24,8 @@ import type { WaitingReads } from '../reads/waiting-reads.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from '../writes/command-part.ts';
-import { THROTTLE_PERIOD_MS } from './limits.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { ASK_FOR_CLAIMS_MS, THROTTLE_PERIOD_MS } from './limits.ts';
 import { LinkServer } from './link-server.ts';
 import { Mover } from './mover.ts';
 import { RemoteShard } from './remote-shard.ts';
@@ -75,6 +76,7 @@ export class ShardPart implements ReplicaComponent {
   #noted: ShardState | null = null;
   #appliedTerm = 0;
   #isSweeping = false;
+  #askedForClaims = { times: 0, atMs: 0 };
   #load: { readonly atMs: number; readonly owned: object; readonly parts: ShardReport['load'] } | null = null;
 
   constructor(parts: ShardPartOptions) {
@@ -235,6 +237,7 @@ export class ShardPart implements ReplicaComponent {
     this.#servers = this.#servers.filter(({ isClosed }) => !isClosed);
     for (const server of this.#servers) server.expire(nowMs);
     this.notify();
+    this.#askForClaims(nowMs);
     this.#mover.check(nowMs);
     this.#sweep();
   }
@@ -272,6 +275,16 @@ export class ShardPart implements ReplicaComponent {
     const before = this.map;
     this.map = before.merge(claims);
     if (this.map !== before) this.routesVersion += 1;
+  }
+
+  /** Normally, the old owner of a slot reports that it has moved. While a shard has an outage, the others are asked in turn. */
+  #askForClaims(nowMs: number): void {
+    const { times, atMs } = this.#askedForClaims;
+    if (nowMs - atMs < ASK_FOR_CLAIMS_MS || ![...this.#remotes.values()].some(({ hasOutage }) => hasOutage)) return;
+    this.#askedForClaims = { times: times + 1, atMs: nowMs };
+    const { numbers } = this;
+    const dispatcher = new Dispatcher(this.#parts.target, this.#parts.target.connectLocally());
+    dispatcher.send({ type: 'describe' }, () => dispatcher.close(), numbers[times % numbers.length]);
   }
 
   /** Deletes the keys of slots that have moved away, in small steps. */

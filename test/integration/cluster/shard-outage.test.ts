@@ -1,9 +1,12 @@
 /** What clients see while a whole shard is unavailable. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Cluster, Redis } from 'ioredis';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
+import { slotOf } from '../../../src/keyspace/key.ts';
 import { present } from '../../../src/shared/assert.ts';
+import { rangeAround } from '../../../src/shared/slots.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
-import { useShards } from '../../support/local-shards.ts';
+import { observeShards, useShards } from '../../support/local-shards.ts';
 import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
 
@@ -54,5 +57,28 @@ test('after a while, a plain client is told which shard has no leader', async ()
     await eventually('the shard is used again', async () => (await error()) === null);
   } finally {
     client.disconnect();
+  }
+});
+
+test('a member finds a slot that has moved away from a shard that is down', async () => {
+  const three = await LocalCluster.create({ program, shards: 3, members: 1 });
+  const [first, source] = [present(three.members[0], 'a member'), present(three.members[1], 'another member')];
+  const client = new Redis({ host: '127.0.0.1', port: first.clientPort, password: PASSWORD });
+  try {
+    await useShards(three, 3);
+    const owned = (await observeShards(three))[1]?.report?.owned ?? [];
+    const key = present(
+      [...'abcdefgh'].find((each) => rangeAround(owned, slotOf(Buffer.from(each)))),
+      'a key of shard 1',
+    );
+    const slot = slotOf(Buffer.from(key));
+    await client.set(key, 'moved');
+    await three.admin(source, ADMIN_PATHS.moveSlots, { target: 2, slots: [{ first: slot, last: slot }] });
+    await eventually('the slot has moved', async () => (await three.status(source))?.shard?.outgoing === null);
+    await three.kill(source);
+    await eventually('the key is found', async () => (await client.get(key).catch(String)) === 'moved');
+  } finally {
+    client.disconnect();
+    await three.stop();
   }
 });

@@ -271,6 +271,7 @@ test('a cluster client that counts or flushes a shard without slots leaves the o
   expect(await empty.dbsize()).toBe(0);
   await empty.flushall();
   await empty.multi().flushdb().exec();
+  expect(await empty.evalsha(String(await empty.script('LOAD', 'return 42')), 0)).toBe(42);
   expect(await connect().dbsize()).toBe(KEYS.length);
 });
 
@@ -291,4 +292,12 @@ test.each<[string, number, string[][]]>([
   const [client, before] = [connect(), await counted()];
   for (const [name = '', ...words] of commands) await client.call(name, ...words);
   expect((await counted()) - before).toBe(count);
+});
+
+test('the count ends with a restart, although the member runs the scripts of its log again', async () => {
+  await connect().eval("return redis.call('SET', 'a', 1)", 0);
+  await cluster.kill(memberOf(0));
+  await cluster.start(memberOf(0));
+  await eventually('the member is ready', async () => (await cluster.status(memberOf(0)))?.ready === true);
+  await eventually('the count is 0', async () => (await cluster.status(memberOf(0)))?.crossSlotCommands === 0);
 });
