@@ -28,7 +28,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs bullmq-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs bullmq-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -272,6 +272,11 @@ bench-operator: install ## measure one operator with many clusters: CLUSTERS=500
 	@mkdir -p node_modules/.cache
 	@npx esbuild scripts/bench-operator.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-operator.mjs
 	node --expose-gc node_modules/.cache/bench-operator.mjs $(or $(CLUSTERS),500) docs/maintainers/reports/bench-operator.md
+
+.PHONY: bench-growth
+bench-growth: install node ## measure the operator with more and more shards, and the loss of a zone: SIZES=1,10,100,1000,500x1 (writes a report)
+	@npx esbuild scripts/bench-growth.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench-growth.mjs
+	node --expose-gc --max-old-space-size=4096 node_modules/.cache/bench-growth.mjs $(SIZES)
 
 .PHONY: porcupine
 porcupine: install go ## compare our linearizability checker with porcupine: HISTORIES=1000 FIRST=1

@@ -4,9 +4,11 @@
  * queue, memory use and calls are as in production.
  */
 import { Registry } from 'prom-client';
+import { DISRUPTIONS_MAX } from '../../src/api/sharding-fields.ts';
 import type { ModelApi } from '../../src/devcluster/model/api.ts';
 import { Store } from '../../src/devcluster/model/store.ts';
 import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../src/kubernetes/api.ts';
+import { NODE_CALL_LIMITS } from '../../src/operator/observe/http-node-client.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { Reconciler } from '../../src/operator/reconcile.ts';
 import type { Clock } from '../../src/shared/clock.ts';
@@ -17,6 +19,8 @@ import type { RunningOperator } from '../support/operator-model.ts';
 /** Round-trip times in virtual time, as on a fast network without load. */
 export const LATENCY = { apiMs: 5, nodeMs: 2 } as const;
 export const MEMBERS_PER_CLUSTER = 3;
+
+export const ZONES = ['a', 'b', 'c'] as const;
 
 const clustersPerNamespace = 10;
 /** Machines have 16 GiB, members 512 MiB, and some memory stays free. */
@@ -38,6 +42,8 @@ export interface QueueSample {
 export class Fleet {
   readonly model: OperatorModel;
   readonly size: number;
+  /** Of each cluster. */
+  readonly shards: number;
   /** The duration of each reconcile since the last `takeReconciles`, in virtual time. */
   #reconcilesMs: number[] = [];
   #queue: QueueSample[] = [];
@@ -45,10 +51,30 @@ export class Fleet {
   #registry: Registry | null = null;
   #running: RunningOperator | null = null;
 
-  constructor(size: number) {
+  #memberCalls = 0;
+  /** The addresses of members whose machines have no power. Calls to them time out. */
+  #unreachable = new Set<string>();
+  readonly #machinesPerZone: number;
+
+  constructor(size: number, shards = 1) {
     this.size = size;
-    const machines = Math.ceil((size * MEMBERS_PER_CLUSTER) / membersPerMachine) + MEMBERS_PER_CLUSTER;
-    this.model = new OperatorModel({ machines, store: new Store(historyEvents) });
+    this.shards = shards;
+    this.#machinesPerZone = Math.ceil((size * shards) / membersPerMachine) + 1;
+    this.model = new OperatorModel({ machines: 0, store: new Store(historyEvents) });
+    for (const zone of ZONES) this.model.cluster.addNodes(this.#machinesPerZone, zone, { 'topology.kubernetes.io/zone': zone });
+  }
+
+  /** Cuts the power of all machines in a zone. Returns the function that restores it. */
+  loseZone(zone: string): () => void {
+    const { cluster, nodes } = this.model;
+    const machines = Array.from({ length: this.#machinesPerZone }, (_, at) => cluster.node(`${zone}-${at + 1}`));
+    const before = [...nodes.running.keys()];
+    for (const machine of machines) machine.cutPower();
+    this.#unreachable = new Set(before.filter((address) => !nodes.running.has(address)));
+    return () => {
+      this.#unreachable = new Set();
+      for (const machine of machines) machine.recover();
+    };
   }
 
   get #api(): ModelApi {
@@ -66,7 +92,7 @@ export class Fleet {
           apiVersion: 'quorate.io/v1alpha1',
           kind: 'StorageCluster',
           metadata: { name, namespace },
-          spec: { version: '0.1.0', replicas: MEMBERS_PER_CLUSTER },
+          spec: { version: '0.1.0', replicas: MEMBERS_PER_CLUSTER, shards: this.shards, disruptionsMax: DISRUPTIONS_MAX },
         },
         'kubectl',
       );
@@ -89,7 +115,10 @@ export class Fleet {
     this.#registry = registry;
     this.#running = this.model.run('one', (transport) => new DistantTransport(transport, clock, count), {
       registry,
-      nodes: distant(nodes.client(), clock),
+      nodes: distant(nodes.client(), (host) => {
+        this.#memberCalls += 1;
+        return passed(clock, this.#unreachable.has(host) ? NODE_CALL_LIMITS.statusMs : LATENCY.nodeMs);
+      }),
       around,
     });
   }
@@ -101,9 +130,9 @@ export class Fleet {
     this.#registry = null;
   }
 
-  readyCount(): number {
-    const clusters = this.#api.store.list('quorate.io/storageclusters', null);
-    return clusters.filter((cluster) => field(cluster, 'status.phase') === 'Ready').length;
+  /** The objects of a kind of Quorate, such as `storageclusters`. */
+  list(plural: string): readonly object[] {
+    return this.#api.store.list(`quorate.io/${plural}`, null);
   }
 
   /** Advances time, and samples the queue every second. */
@@ -115,19 +144,31 @@ export class Fleet {
   }
 
   /** @returns virtual milliseconds until every cluster is Ready */
-  async untilReady(deadlineMs: number): Promise<number> {
-    const startedMs = this.model.clock.monotonicMs();
-    while (this.readyCount() < this.size) {
-      const passedMs = this.model.clock.monotonicMs() - startedMs;
-      if (passedMs >= deadlineMs) throw new Error(`${this.readyCount()} of ${this.size} are Ready after ${passedMs} ms`);
+  untilReady(deadlineMs: number): Promise<number> {
+    const isReady = (cluster: object): boolean => field(cluster, 'status.phase') === 'Ready';
+    return this.until('all clusters are Ready', () => this.list('storageclusters').every(isReady), deadlineMs);
+  }
+
+  /** @returns the virtual milliseconds that it took */
+  async until(what: string, holds: () => boolean, deadlineMs: number): Promise<number> {
+    let passedMs = 0;
+    for (; !holds(); passedMs += sampleMs) {
+      const status = (): string => JSON.stringify(field(this.list('storageclusters')[0], 'status.conditions'));
+      if (passedMs >= deadlineMs) throw new Error(`timed out after ${passedMs} ms: ${what}; ${status()}`);
       await this.advance(sampleMs);
     }
-    return this.model.clock.monotonicMs() - startedMs;
+    return passedMs;
   }
 
   takeCalls(): Calls {
     const taken = this.#calls;
     this.#calls = new Map();
+    return taken;
+  }
+
+  takeMemberCalls(): number {
+    const taken = this.#memberCalls;
+    this.#memberCalls = 0;
     return taken;
   }
 
@@ -198,19 +239,21 @@ function passed(clock: Clock, delayMs: number): Promise<void> {
   return new Promise((resolve) => void clock.schedule(delayMs, resolve));
 }
 
-function distant(near: NodeClient, clock: Clock): NodeClient {
-  const later = async <Value>(call: () => Promise<Value>): Promise<Value> => {
-    await passed(clock, LATENCY.nodeMs);
-    return call();
-  };
+function distant(near: NodeClient, travel: (host: string) => Promise<void>): NodeClient {
+  const later =
+    <Call extends [{ readonly host: string }, ...unknown[]], Value>(method: (...call: Call) => Promise<Value>) =>
+    async (...call: Call): Promise<Value> => {
+      await travel(call[0].host);
+      return method(...call);
+    };
   return {
-    status: (...call) => later(() => near.status(...call)),
-    bootstrap: (...call) => later(() => near.bootstrap(...call)),
-    join: (...call) => later(() => near.join(...call)),
-    changeConfiguration: (...call) => later(() => near.changeConfiguration(...call)),
-    transferLeadership: (...call) => later(() => near.transferLeadership(...call)),
-    raiseFeatureLevel: (...call) => later(() => near.raiseFeatureLevel(...call)),
-    changeShard: (...call) => later(() => near.changeShard(...call)),
-    podGone: (...call) => later(() => near.podGone(...call)),
+    status: later(near.status.bind(near)),
+    bootstrap: later(near.bootstrap.bind(near)),
+    join: later(near.join.bind(near)),
+    changeConfiguration: later(near.changeConfiguration.bind(near)),
+    transferLeadership: later(near.transferLeadership.bind(near)),
+    raiseFeatureLevel: later(near.raiseFeatureLevel.bind(near)),
+    changeShard: later(near.changeShard.bind(near)),
+    podGone: later(near.podGone.bind(near)),
   };
 }

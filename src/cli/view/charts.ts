@@ -100,7 +100,12 @@ const COLORS = ['#2563eb', '#dc2626', '#16a34a', '#9333ea'];
 const [WIDTH, HEIGHT, LEFT, RIGHT, TOP, BOTTOM] = [640, 330, 70, 30, 64, 30] as const;
 
 /** The vertical axis is logarithmic, because the values differ by orders of magnitude. */
-function lineChart(title: string, labels: readonly string[], lines: readonly Line[], text: (value: number) => string): string {
+export function lineChart(
+  title: string,
+  labels: readonly string[],
+  lines: readonly Line[],
+  text: (value: number) => string,
+): string {
   const shown = merged(lines);
   const values = shown.flatMap((line) => line.values).filter(Number.isFinite);
   const low = Math.floor(Math.log10(Math.min(...values)));

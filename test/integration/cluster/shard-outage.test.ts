@@ -68,7 +68,7 @@ test('a member finds a slot that has moved away from a shard that is down', asyn
     await useShards(three, 3);
     const owned = (await observeShards(three))[1]?.report?.owned ?? [];
     const key = present(
-      [...'abcdefgh'].find((each) => rangeAround(owned, slotOf(Buffer.from(each)))),
+      'a b c d e f g h'.split(' ').find((each) => rangeAround(owned, slotOf(Buffer.from(each)))),
       'a key of shard 1',
     );
     const slot = slotOf(Buffer.from(key));

@@ -5,6 +5,7 @@ import { Fleet, MEMBERS_PER_CLUSTER, writesOf } from '../../operator-bench/fleet
 import type { Calls } from '../../operator-bench/fleet.ts';
 import { describeBench } from '../../operator-bench/report.ts';
 import { runBench } from '../../operator-bench/bench.ts';
+import { measureGrowth } from '../../operator-bench/growth.ts';
 import { field } from '../../support/model-api.ts';
 
 const few = 4;
@@ -122,4 +123,11 @@ test('the report contains every call and every phase', async () => {
   expect(report).toMatch(/for all 2 clusters: \d+ `patch leases`, [2-6] `patch storageclusters\/status`/);
   expect(report).toContain("The operator's share of the heap: 16 MiB.");
   expect(report).not.toMatch(/NaN|undefined|Infinity/);
+});
+
+test('six shards keep their leaders and their members while a zone is down, and every status shows it', async () => {
+  const world = { say: () => undefined, memory: () => Promise.resolve({ rssBytes: 0, heapBytes: 0 }), wallMs: () => 0 };
+  const growth = await measureGrowth({ clusters: 1, shards: 6 }, world);
+  expect(growth).toMatchObject({ availableShards: 6, membershipChanges: 0 });
+  expect(growth.reportedAfterMs).toBeLessThanOrEqual(2 * lookMs);
 });
