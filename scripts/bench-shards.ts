@@ -11,8 +11,9 @@ import { observeShards, useShards } from '../test/support/local-shards.ts';
 import { table, writeMeasured } from '../test/support/report-page.ts';
 
 const program = 'dist/quorate.cjs';
-const ROUNDS = 3;
-const WARM_UP_ROUNDS = 2;
+const ROUNDS = 9;
+/** The compiler's threads take a third of the CPU time until a member has run about 75,000 commands. */
+const WARM_UP_ROUNDS = { cluster: 20, plain: 4 };
 /** Each shard gets this many pipelines in a round, one after the other. */
 const PIPELINES = { cluster: 60, plain: 15 };
 const PIPELINE_DEPTH = 64;
@@ -186,7 +187,7 @@ async function measureCost(): Promise<string> {
   const samples: Sample[] = [];
   // One kind of client after the other: forwarding must not change what the compiler has optimized for cluster clients.
   for (const { mode, command } of cases)
-    for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round += 1)
+    for (let round = -WARM_UP_ROUNDS[mode]; round < ROUNDS; round += 1)
       for (const subject of round % 2 === 0 ? subjects : subjects.toReversed()) {
         if (mode === 'plain' && subject.layout === 'separate') continue;
         const measured = await sample(subject, mode, command);
