@@ -416,6 +416,26 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                interfaces:
+                  description: >-
+                    APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of
+                    Redis clients. A change restarts these members one at a time.
+                  type: object
+                  properties:
+                    s3:
+                      description: Object storage with the S3 API, on port 9000. Once it is enabled, it cannot be disabled.
+                      type: object
+                      properties:
+                        enabled:
+                          description: Whether the members serve this API.
+                          type: boolean
+                    etcd:
+                      description: A versioned key-value store with the etcd API, on port 2379.
+                      type: object
+                      properties:
+                        enabled:
+                          description: Whether the members serve this API.
+                          type: boolean
                 service:
                   description: The Service <name>, to which applications connect. A change restarts no member.
                   type: object
@@ -595,8 +615,9 @@ spec:
                       type: boolean
                     clients:
                       description: >-
-                        Who else can connect to ports 6379 and 6380, as in the `from` of a NetworkPolicy. If absent, everyone can,
-                        even if the namespace denies connections by default. If empty, nobody else can.
+                        Who else can connect to ports 6379 and 6380 and to those of spec.interfaces, as in the `from` of a
+                        NetworkPolicy. If absent, everyone can, even if the namespace denies connections by default. If empty,
+                        nobody else can.
                       type: array
                       maxItems: 32
                       items:
@@ -1480,6 +1501,37 @@ spec:
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
                     the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve
                   fieldPath: .storage.size
+                - rule: >-
+                    !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
+                    self.interfaces.etcd.enabled) || self.replication.protocol != 'PrimaryReplica'
+                  message: >-
+                    interfaces.etcd cannot be used with the protocol PrimaryReplica: a failover could lose revisions that clients
+                    have seen
+                  reason: FieldValueForbidden
+                  fieldPath: .interfaces.etcd
+                - rule: >-
+                    !(has(self.interfaces) && has(self.interfaces.s3) && has(self.interfaces.s3.enabled) &&
+                    self.interfaces.s3.enabled) || self.replication.protocol != 'PrimaryReplica'
+                  message: >-
+                    interfaces.s3 cannot be used with the protocol PrimaryReplica: a failover could bring back objects whose
+                    content was deleted
+                  reason: FieldValueForbidden
+                  fieldPath: .interfaces.s3
+                - rule: >-
+                    !(has(self.interfaces) && has(self.interfaces.s3) && has(self.interfaces.s3.enabled) &&
+                    self.interfaces.s3.enabled) || !has(self.backup)
+                  message: >-
+                    interfaces.s3 cannot be used with backup: an archive would have the names of objects but not their content;
+                    copy the buckets with an S3 client instead
+                  reason: FieldValueForbidden
+                  fieldPath: .interfaces.s3
+                - rule: >-
+                    !(has(oldSelf.interfaces) && has(oldSelf.interfaces.s3) && has(oldSelf.interfaces.s3.enabled) &&
+                    oldSelf.interfaces.s3.enabled) || (has(self.interfaces) && has(self.interfaces.s3) &&
+                    has(self.interfaces.s3.enabled) && self.interfaces.s3.enabled)
+                  message: 'interfaces.s3 cannot be disabled: the members would stop repairing the content of objects'
+                  reason: FieldValueForbidden
+                  fieldPath: .interfaces.s3
             status:
               description: The observed state. Only the operator writes it.
               type: object
@@ -1995,6 +2047,18 @@ spec:
                       maxLength: 253
                   required:
                     - name
+                endpoints:
+                  description: Addresses of the APIs in spec.interfaces. Each appears once a ready member serves it.
+                  type: object
+                  properties:
+                    s3:
+                      description: URL of the S3 API inside Kubernetes.
+                      type: string
+                      maxLength: 320
+                    etcd:
+                      description: URL of the etcd API inside Kubernetes.
+                      type: string
+                      maxLength: 320
                 users:
                   description: The users, including the default user.
                   type: array

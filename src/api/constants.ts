@@ -69,8 +69,8 @@ export const ANNOTATIONS = {
   retryBootstrap: 'quorate.io/retry-bootstrap',
 } as const;
 
-/** `cluster` is for clients of Redis Cluster. */
-export const PORTS = { client: 6379, cluster: 6380, peer: 7946, http: 8080 } as const;
+/** `cluster` is for clients of Redis Cluster. On `chunk`, members exchange the content of objects. */
+export const PORTS = { client: 6379, cluster: 6380, peer: 7946, http: 8080, s3: 9000, chunk: 7947, etcd: 2379 } as const;
 export const CONSOLE_PORT = 8642;
 /** Name of the web console's Redis connections. */
 export const CONSOLE_CLIENT_NAME = 'quorate-console';

@@ -44,6 +44,7 @@ const peer = z.strictObject({
   port: wholeNumber(0, 65_535),
   /** If it differs from this member's. */
   clusterPort: wholeNumber(1, 65_535).optional(),
+  chunkPort: wholeNumber(1, 65_535).optional(),
 });
 
 export const nodeSettings = z.strictObject({
@@ -62,6 +63,11 @@ export const nodeSettings = z.strictObject({
     .describe('port for clients of Redis Cluster, 1 to 65535; omit it to accept only plain clients'),
   peerPort: port(PORTS.peer, 'the other members'),
   httpPort: port(PORTS.http, 'status, metrics and admin calls'),
+  s3Port: wholeNumber(1, 65_535).optional().describe('port for the S3 API, 1 to 65535; omit it to run without this API'),
+  chunkPort: wholeNumber(1, 65_535)
+    .optional()
+    .describe(`with s3Port: port on which members exchange the content of objects; ${PORTS.chunk} by default`),
+  etcdPort: wholeNumber(1, 65_535).optional().describe('port for the etcd API, 1 to 65535; omit it to run without this API'),
   peers: z
     .union([
       z

@@ -154,6 +154,8 @@ const nodeStatus = z.object({
   /** Absent if the member has no certificate. */
   tls: nodeTls.optional(),
   clients: count,
+  /** The APIs that it serves besides the Redis protocol; absent if there are none. */
+  interfaces: list(printableText).optional(),
   /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),
   /** Commands with keys in several slots since the process started. They fail once there are several shards. */

@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../shared/protocol-name.ts';
 import { REPLICAS_TO_ACK_MAX } from './constants.ts';
 import { clusterId } from './identity.ts';
+import { interfaceRules, interfacesField } from './interfaces.ts';
 import { networkPolicyField, serviceField } from './network.ts';
 import { podTemplateSchema } from './pod-template.ts';
 import { bytes } from './quantity-field.ts';
@@ -171,6 +172,7 @@ const specRules: readonly ValidationRule[] = [
       'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve',
     fieldPath: '.storage.size',
   },
+  ...interfaceRules,
 ];
 
 export const storageClusterSpecSchema = field(
@@ -274,6 +276,7 @@ export const storageClusterSpecSchema = field(
         'Authentication of clients.',
       ),
       users: usersField,
+      interfaces: interfacesField,
       service: serviceField,
       networkPolicy: networkPolicyField,
       tls: tlsSpec,

@@ -25,6 +25,7 @@ import type { AdminOutcome, HttpBackend, SnapshotOutcome } from '../wire/http/se
 import { Durations } from '../shared/durations.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import { describeNode } from './describe.ts';
+import { configuredInterfaces } from './interfaces.ts';
 import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import type { ShardPart } from './shards/shard-part.ts';
@@ -97,8 +98,10 @@ export class NodeHttpBackend implements HttpBackend {
     const askedAtMs = clock.monotonicMs();
     const confirmed = confirm && admin ? await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmLeadership(), false) : false;
     if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
+    const interfaces = configuredInterfaces(node.config);
     return {
       ...describeNode(node, confirmed, clients()),
+      ...(interfaces.length === 0 ? {} : { interfaces }),
       crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),

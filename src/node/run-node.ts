@@ -9,9 +9,11 @@ import { openNodeDisk } from '../wal/node-disk.ts';
 import { NodeHttpServer } from '../wire/http/server.ts';
 import type { MemberNetwork } from '../wire/peer/network.ts';
 import { openTcpNetwork } from '../wire/peer/tcp-network.ts';
+import { findUser } from './clients/authentication.ts';
 import { clientLine } from './clients/client-command.ts';
 import { ClientServer } from './clients/client-server.ts';
 import { NodeHttpBackend } from './http-backend.ts';
+import { interfaceProblem, startInterfaces } from './interfaces.ts';
 import type { Log } from './log.ts';
 import { NodeMetrics } from './metrics.ts';
 import type { NodeConfig } from './node-config.ts';
@@ -56,6 +58,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const { config, log, fatal, stopRequested, addresses = sameAddress } = parts;
   // Read the secrets at the start, so that a missing one is reported immediately and not at the first handshake.
   for (const file of [config.peerSecretFile, config.adminTokenFile, config.clientPasswordFile]) if (file) readSecret(file);
+  const problem = interfaceProblem(config);
+  if (problem !== null) return refuse(problem);
   const secured = openTls(parts);
   if (!secured.ok) return secured;
   const tls = secured.value;
@@ -81,6 +85,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const node = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });
   const service = new NodeService(node, process.pid);
   const { clientPasswordFile } = config;
+  const passwords = clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null;
   const clients = new ClientServer({
     ...addresses({ host: config.host, port: config.clientPort }),
     cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
@@ -89,7 +94,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     connect: (isClusterClient) => service.connect(isClusterClient),
     limits: config.limits,
     tlsGate: tls?.gates.clients,
-    passwords: clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null,
+    passwords,
     clock: systemClock,
     events: {
       disconnected: (address, reason) => log.info({ event: 'client-disconnected', address, reason }, 'disconnected a client'),
@@ -121,6 +126,13 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   tls?.watch();
   const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock) : null;
   users?.start(systemClock, log, (loaded) => clients.registry.setUsers(loaded));
+  const interfaces = await startInterfaces({
+    node,
+    log,
+    addresses,
+    tls,
+    findUser: (name) => findUser({ environment: { registry, passwords } }, name),
+  });
   const clientPort = clients.port;
   log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
   let stopping: Promise<void> | null = null;
@@ -128,7 +140,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     log.info({ event: 'stopping' }, 'stopping');
     await node.prepareStop();
     if (config.stopDelayMs > 0) await new Promise<void>((resolve) => systemClock.schedule(config.stopDelayMs, resolve));
-    await clients.close(CLIENT_DRAIN_MS_MAX);
+    await Promise.all([clients.close(CLIENT_DRAIN_MS_MAX), interfaces.close(CLIENT_DRAIN_MS_MAX)]);
     users?.stop();
     await node.stop();
     await http.close();

@@ -18,6 +18,8 @@ export interface GateOptions {
   readonly isMutual: boolean;
   /** Sent before a connection in plain text is rejected. */
   readonly refusal: string;
+  /** Offered in the handshake, such as `h2`. */
+  readonly alpnProtocols?: readonly string[];
 }
 
 export interface GatePolicy {
@@ -52,7 +54,10 @@ export class TlsGate {
 
   constructor(options: GateOptions) {
     this.#options = options;
-    this.#tls = createServer({ requestCert: options.isMutual, rejectUnauthorized: true }, (socket) => this.#passTls(socket));
+    const alpn = options.alpnProtocols ? { ALPNProtocols: [...options.alpnProtocols] } : {};
+    this.#tls = createServer({ requestCert: options.isMutual, rejectUnauthorized: true, ...alpn }, (socket) =>
+      this.#passTls(socket),
+    );
   }
 
   /** Number of open connections without TLS. */

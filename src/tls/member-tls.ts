@@ -21,6 +21,7 @@ import { expectingHost, tlsErrorText } from './connect.ts';
 import { contextOptionsOf, isValidFor, parseTlsFiles, revisionOf, tlsFiles } from './files.ts';
 import type { TlsSettings } from './files.ts';
 import { TlsGate } from './gate.ts';
+import type { GateOptions, GatePolicy } from './gate.ts';
 
 export const TLS_RELOAD_MS = 1000;
 export const WAITING_CLIENTS_MAX = 1024;
@@ -44,6 +45,7 @@ interface Loaded extends TlsSettings {
 export class MemberTls {
   readonly gates: Readonly<Record<keyof TlsModes, TlsGate>>;
   readonly #options: MemberTlsOptions;
+  readonly #furtherGates = new Map<TlsGate, 'clients' | 'members'>();
   readonly #dialled = new Set<Socket>();
   readonly #dialProblems = new Map<string, string>();
   #loaded: Loaded;
@@ -70,8 +72,18 @@ export class MemberTls {
 
   get status(): NodeTls {
     const { revision, modes, validFromMs, expiresAtMs } = this.#loaded;
-    const plainTextClients = this.gates.clients.plainTextCount;
+    let plainTextClients = this.gates.clients.plainTextCount;
+    for (const [gate, mode] of this.#furtherGates) if (mode === 'clients') plainTextClients += gate.plainTextCount;
     return { revision, modes, validFromMs, expiresAtMs, problem: this.#problem, plainTextClients };
+  }
+
+  /** A gate for a further port, which follows the mode for clients or for members. A gate guards only one server. */
+  addGate(mode: 'clients' | 'members', options: Pick<GateOptions, 'refusal' | 'alpnProtocols'>): TlsGate {
+    const waitingMax = mode === 'clients' ? WAITING_CLIENTS_MAX : WAITING_CONNECTIONS_MAX;
+    const gate = new TlsGate({ ...options, clock: this.#options.clock, waitingMax, isMutual: mode === 'members' });
+    this.#furtherGates.set(gate, mode);
+    gate.configure(this.#loaded, policiesOf(this.#loaded.modes)[mode]);
+    return gate;
   }
 
   /** Reloads the folder now, and regularly until `close`. */
@@ -116,15 +128,24 @@ export class MemberTls {
 
   #use(loaded: Loaded): void {
     this.#loaded = loaded;
-    const { clients, members } = loaded.modes;
-    this.gates.clients.configure(loaded, { acceptsTls: clients !== 'Disabled', acceptsPlainText: clients !== 'Require' });
-    this.gates.members.configure(loaded, { acceptsTls: true, acceptsPlainText: members !== 'Require' });
+    const { members } = loaded.modes;
+    const policies = policiesOf(loaded.modes);
+    this.gates.clients.configure(loaded, policies.clients);
+    this.gates.members.configure(loaded, policies.members);
+    for (const [gate, mode] of this.#furtherGates) gate.configure(loaded, policies[mode]);
     // The HTTP server decides for each request, because probes use plain text.
     this.gates.http.configure(loaded, { acceptsTls: true, acceptsPlainText: true });
     // The network connects again at once, in the new mode.
     for (const socket of this.#dialled) if (socket instanceof TLSSocket === (members === 'Disabled')) socket.destroySoon();
     this.#options.onLoaded(this.status);
   }
+}
+
+function policiesOf({ clients, members }: TlsModes): Readonly<Record<'clients' | 'members', GatePolicy>> {
+  return {
+    clients: { acceptsTls: clients !== 'Disabled', acceptsPlainText: clients !== 'Require' },
+    members: { acceptsTls: true, acceptsPlainText: members !== 'Require' },
+  };
 }
 
 /** Returns `current` if the files have not changed. */

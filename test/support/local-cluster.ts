@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
+import type { InterfaceName } from '../../src/api/interfaces.ts';
 import type { NodeStatus } from '../../src/api/node-status.ts';
 import { quantityToInteger } from '../../src/api/quantity.ts';
 import { environmentOfMemory } from '../../src/api/sizing.ts';
@@ -23,12 +24,17 @@ import { writeTlsFiles } from './tls.ts';
 export const PASSWORD = 'a password';
 export const TOKEN = 'an admin token';
 
+const PORTS_PER_MEMBER = 7;
+
 export interface LocalMember {
   readonly name: string;
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
   readonly clusterPort: number;
+  readonly s3Port: number;
+  readonly chunkPort: number;
+  readonly etcdPort: number;
   readonly shard: number;
   readonly folder: string;
 }
@@ -45,6 +51,8 @@ export interface LocalClusterOptions {
   readonly program: string;
   readonly limits?: Readonly<Record<string, number>>;
   readonly protocol?: ProtocolName;
+  /** Served by the members of shard 0. */
+  readonly interfaces?: readonly InterfaceName[];
   readonly minReplicasToAck?: number;
   /** Gives members the settings of a pod with this memory limit, such as `512Mi`. */
   readonly memoryLimit?: string;
@@ -90,9 +98,9 @@ export class LocalCluster {
     const size = options.members ?? 3;
     const count = size * (options.shards ?? 1);
     const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
-    const ports = await freePorts(count * 4);
+    const ports = await freePorts(count * PORTS_PER_MEMBER);
     const members = Array.from({ length: count }, (_, index): LocalMember => {
-      const port = (offset: number): number => present(ports[index * 4 + offset], 'four ports a member');
+      const port = (offset: number): number => present(ports[index * PORTS_PER_MEMBER + offset], 'enough ports');
       const name = `${options.namePrefix ?? 'member-'}${index + (options.firstNumber ?? 1)}`;
       const shard = Math.floor(index / size);
       return {
@@ -102,6 +110,9 @@ export class LocalCluster {
         peerPort: port(1),
         httpPort: port(2),
         clusterPort: port(3),
+        s3Port: port(4),
+        chunkPort: port(5),
+        etcdPort: port(6),
         folder: join(folder, `data-${index + 1}`),
       };
     });
@@ -250,6 +261,8 @@ export class LocalCluster {
 
   #configuration(member: LocalMember, peerPorts: readonly number[]): string {
     const { memoryLimit } = this.#options;
+    const interfaces = member.shard === 0 ? (this.#options.interfaces ?? []) : [];
+    const hasS3 = interfaces.includes('s3');
     return JSON.stringify({
       name: member.name,
       dataFolder: member.folder,
@@ -259,11 +272,14 @@ export class LocalCluster {
       clusterPort: member.clusterPort,
       peerPort: member.peerPort,
       httpPort: member.httpPort,
-      peers: this.members.map(({ name, clusterPort }, index) => ({
+      ...(hasS3 ? { s3Port: member.s3Port, chunkPort: member.chunkPort } : {}),
+      ...(interfaces.includes('etcd') ? { etcdPort: member.etcdPort } : {}),
+      peers: this.members.map(({ name, clusterPort, chunkPort }, index) => ({
         name,
         host: this.#options.announcedHost ?? '127.0.0.1',
         port: peerPorts[index],
         clusterPort,
+        ...(hasS3 ? { chunkPort } : {}),
       })),
       peerSecretFile: join(this.folder, 'peer-secret'),
       adminTokenFile: join(this.folder, 'admin-token'),

@@ -351,6 +351,18 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                endpoints:
+                  description: Addresses of the APIs in spec.interfaces. Each appears once a ready member serves it.
+                  type: object
+                  properties:
+                    s3:
+                      description: URL of the S3 API inside Kubernetes.
+                      type: string
+                      maxLength: 320
+                    etcd:
+                      description: URL of the etcd API inside Kubernetes.
+                      type: string
+                      maxLength: 320
                 retainedVolumes:
                   description: >-
                     Volumes that the operator has set to the reclaim policy Retain: those of the members, and those of replaced

@@ -8,7 +8,7 @@ import type { Address } from '../../shared/address-book.ts';
 import { listAt, numberAt, stringAt, valueAt } from '../model/json.ts';
 import type { Service } from '../model/kinds.ts';
 import type { ModelClient } from '../model/controllers/client.ts';
-import { SERVICES } from '../model/controllers/kind-places.ts';
+import { PODS, SERVICES } from '../model/controllers/kind-places.ts';
 import { keyText } from '../model/objects.ts';
 import type { StoredObject } from '../model/objects.ts';
 import type { PodNetwork } from '../runtime/pod-network.ts';
@@ -122,9 +122,15 @@ export class ServiceProxy {
   }
 
   #endpoint(service: Service, portName: string): Address | null {
-    const targets = (slicesByService(this.#options.client).get(keyText(service)) ?? []).flatMap((slice) =>
-      targetsOf(slice, portName),
-    );
+    const { client } = this.#options;
+    const targetPort = service.spec.ports?.find(({ name = '' }) => name === portName)?.targetPort;
+    // Kubernetes puts pods without the named port into another slice. The model has one slice for all.
+    const hasPort = (name: string): boolean => {
+      const pod = client.find(PODS, { namespace: service.metadata.namespace ?? '', name });
+      if (typeof targetPort !== 'string' || pod === null) return true;
+      return pod.spec.containers.some(({ ports = [] }) => ports.some((port) => port.name === targetPort));
+    };
+    const targets = (slicesByService(client).get(keyText(service)) ?? []).flatMap((slice) => targetsOf(slice, portName, hasPort));
     this.#turn += 1;
     return targets[this.#turn % Math.max(1, targets.length)] ?? null;
   }
@@ -134,13 +140,14 @@ function idOf({ service, address, port, portName }: ListenerSpec): string {
   return [service.metadata.uid, address ?? 'node', port, portName].join('/');
 }
 
-function targetsOf(slice: StoredObject, portName: string): readonly Address[] {
+function targetsOf(slice: StoredObject, portName: string, hasPort: (pod: string) => boolean): readonly Address[] {
   const port = listAt(slice, 'ports').find((one) => (stringAt(one, 'name') ?? '') === portName);
   const number = port === undefined ? undefined : numberAt(port, 'port');
   if (number === undefined) return [];
   return listAt(slice, 'endpoints').flatMap((endpoint) => {
     const address = listAt(endpoint, 'addresses')[0];
-    return typeof address === 'string' && valueAt(endpoint, 'conditions', 'ready') === true
+    const isReady = valueAt(endpoint, 'conditions', 'ready') === true;
+    return typeof address === 'string' && isReady && hasPort(stringAt(endpoint, 'targetRef', 'name') ?? '')
       ? [{ host: address, port: number }]
       : [];
   });

@@ -37,8 +37,10 @@ const allRules = parseRules(ALL_PERMISSIONS);
 assert(allRules.ok, 'the rules of the default user are valid');
 const defaultUser = { name: DEFAULT_USER, isEnabled: true, rules: allRules.value, permissions: new Permissions(allRules.value) };
 
+type UserSources = Pick<LocalContext['environment'], 'registry' | 'passwords'>;
+
 /** The default user always exists. The users file can give it further passwords. */
-export function findUser({ environment }: LocalContext, name: string): User | undefined {
+export function findUser({ environment }: { readonly environment: UserSources }, name: string): User | undefined {
   const declared = environment.registry.users.get(name);
   if (name !== DEFAULT_USER) return declared;
   const own = environment.passwords()?.map(passwordHash);

@@ -2,6 +2,7 @@
  * Only members of this cluster may connect to the peer port. Clients and the operator authenticate by password and token (S19).
  * Policies are additive, so another policy cannot allow less: `spec.networkPolicy` narrows this one.
  */
+import { interfacesOf } from '../../api/interfaces.ts';
 import type { NetworkPeer } from '../../api/network.ts';
 import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -22,6 +23,9 @@ export function wantsNetworkPolicy({ spec }: StorageCluster): boolean {
 export function networkPolicy(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
   const members = { matchLabels: memberLabels(name) };
+  const interfaces = interfacesOf(cluster.spec);
+  const memberPorts = interfaces.includes('s3') ? [PORTS.peer, PORTS.chunk] : [PORTS.peer];
+  const clientPorts = [PORTS.client, PORTS.cluster, ...interfaces.map((each) => PORTS[each])];
   return renderedObject(
     cluster,
     { ...NETWORK_POLICY_TYPE, name: networkPolicyName(name) },
@@ -29,8 +33,8 @@ export function networkPolicy(cluster: StorageCluster): RenderedObject {
       podSelector: members,
       policyTypes: ['Ingress'],
       ingress: [
-        { from: [{ podSelector: members }], ports: [{ port: PORTS.peer, protocol: 'TCP' }] },
-        ruleFor(cluster, [PORTS.client, PORTS.cluster], cluster.spec.networkPolicy?.clients),
+        { from: [{ podSelector: members }], ports: memberPorts.map((port) => ({ port, protocol: 'TCP' })) },
+        ruleFor(cluster, clientPorts, cluster.spec.networkPolicy?.clients),
         ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring),
       ],
     },

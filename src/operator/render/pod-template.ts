@@ -10,6 +10,7 @@ import { dataBytesMaxOf, environmentOfMemory, PORTS } from '../../api/storage-cl
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../shared/assert.ts';
 import type { JsonObject } from './applied.ts';
+import { interfacePortsOf } from './interfaces.ts';
 import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
 import type { SecretPurpose } from './names.ts';
 import type { RenderSettings } from './settings.ts';
@@ -81,6 +82,7 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
       { name: 'cluster', containerPort: PORTS.cluster, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },
       { name: 'http', containerPort: PORTS.http, protocol: 'TCP' },
+      ...interfacePortsOf(cluster).map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
     ],
     resources: { requests: { memory: resources.limits.memory, ...resources.requests }, limits: resources.limits },
     // Replaying a long log may take time, so the liveness probe starts after up to two minutes.
@@ -126,6 +128,7 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     value('clusterPort', PORTS.cluster),
     value('peerPort', PORTS.peer),
     value('httpPort', PORTS.http),
+    ...interfacePortsOf(cluster).map((name) => value(`${name}Port`, PORTS[name])),
     value('tlsFolder', TLS_PATH),
     value('peerSecretFile', secretFile('peer')),
     value('adminTokenFile', secretFile('admin')),

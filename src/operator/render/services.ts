@@ -3,6 +3,7 @@
  * leaders by a label, best effort. `<name>-members` gives each member a DNS name even before it is ready, since members must connect to
  * each other to become ready (S21).
  */
+import { interfacesOf } from '../../api/interfaces.ts';
 import type { Exposure } from '../../api/network.ts';
 import { LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -21,7 +22,12 @@ export function clientService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
   // Cluster clients connect to the names of pods, so their port is of no use outside of Kubernetes.
   const isInternal = (cluster.spec.service?.type ?? 'ClusterIP') === 'ClusterIP';
-  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, isInternal ? [clusterPort] : []);
+  const otherPorts = [...(isInternal ? [clusterPort] : []), ...interfacePorts(cluster)];
+  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, otherPorts);
+}
+
+function interfacePorts({ spec }: StorageCluster): readonly JsonObject[] {
+  return interfacesOf(spec).map((name) => ({ name, port: PORTS[name], targetPort: name, protocol: 'TCP' }));
 }
 
 export function leaderService(cluster: StorageCluster): RenderedObject {
@@ -53,7 +59,7 @@ export function membersService(cluster: StorageCluster): RenderedObject {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: memberLabels(name),
-      ports: [peerPort, httpPort, clientPort, clusterPort],
+      ports: [peerPort, httpPort, clientPort, clusterPort, ...interfacePorts(cluster)],
     },
   );
 }

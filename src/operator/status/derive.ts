@@ -17,6 +17,7 @@ import type { Gate } from '../plan/proposal.ts';
 import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
+import { endpointsOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
 import { truncate, timestampOf } from './text.ts';
@@ -48,6 +49,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     selector: selectorText(selectorLabels(observation.cluster)),
     members: memberStatuses(facts),
     ...usersStatus,
+    ...endpointsOf(observation),
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),

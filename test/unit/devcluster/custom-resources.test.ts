@@ -187,6 +187,14 @@ describe("errors of the schema, in the API's own words", () => {
       { replication: { protocol: 'PrimaryReplica', minReplicasToAck: 2 } },
       'FieldValueInvalid spec.replication.minReplicasToAck Invalid value: "object": replication.minReplicasToAck only applies',
     ],
+    ...['s3', 'etcd'].map((name): [object, string] => [
+      { replication: { protocol: 'PrimaryReplica' }, interfaces: { [name]: { enabled: true } } },
+      `FieldValueForbidden spec.interfaces.${name} Forbidden: interfaces.${name} cannot be used with the protocol PrimaryReplica`,
+    ]),
+    [
+      { backup: { storage: { volume: { claimName: 'archive' } } }, interfaces: { s3: { enabled: true } } },
+      'FieldValueForbidden spec.interfaces.s3 Forbidden: interfaces.s3 cannot be used with backup',
+    ],
     [
       { podTemplate: { metadata: { labels: { 'quorate.io/x': 'y' } } } },
       'FieldValueForbidden spec.podTemplate.metadata.labels Forbidden: labels under quorate.io/',
@@ -214,6 +222,9 @@ describe("errors of the schema, in the API's own words", () => {
     expect(refusal({ storage: { storageClassName: 'slow' } })).toContain('spec.storage.storageClassName: Forbidden');
     expect(refusal({ auth: { enabled: false } })).toContain('spec.auth.enabled: Forbidden');
     expect(model.merge(orders, { spec: { storage: { size: '20480Mi' } } }).metadata.generation).toBe(2);
+    model.merge(orders, { spec: { interfaces: { s3: { enabled: true }, etcd: { enabled: true } } } });
+    model.merge(orders, { spec: { interfaces: { etcd: null } } });
+    expect(refusal({ interfaces: null })).toContain('interfaces.s3 cannot be disabled');
   });
 });
 

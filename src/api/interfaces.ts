@@ -1,0 +1,74 @@
+/** The APIs that a StorageCluster serves besides the Redis protocol. Their data is in shard 0, so only its members serve them. */
+import * as z from 'zod';
+import { field } from './schema.ts';
+import type { DeepReadonly, ValidationRule } from './schema.ts';
+
+export const INTERFACE_NAMES = ['s3', 'etcd'] as const;
+export type InterfaceName = (typeof INTERFACE_NAMES)[number];
+
+const interfaceField = (description: string) =>
+  field(z.object({ enabled: field(z.boolean().optional(), 'Whether the members serve this API.') }).optional(), description);
+
+export const interfacesField = field(
+  z
+    .object({
+      s3: interfaceField('Object storage with the S3 API, on port 9000. Once it is enabled, it cannot be disabled.'),
+      etcd: interfaceField('A versioned key-value store with the etcd API, on port 2379.'),
+    })
+    .optional(),
+  'APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of Redis clients. A change restarts these members one at a time.',
+);
+
+interface SpecWithInterfaces {
+  readonly interfaces?: DeepReadonly<z.output<typeof interfacesField>>;
+}
+
+export function interfacesOf({ interfaces }: SpecWithInterfaces): readonly InterfaceName[] {
+  return INTERFACE_NAMES.filter((name) => interfaces?.[name]?.enabled === true);
+}
+
+function isEnabled(name: InterfaceName, spec = 'self'): string {
+  const path = `${spec}.interfaces.${name}`;
+  return `(has(${spec}.interfaces) && has(${path}) && has(${path}.enabled) && ${path}.enabled)`;
+}
+
+/** Rules for the whole spec. */
+export const interfaceRules: readonly ValidationRule[] = [
+  {
+    rule: `!${isEnabled('etcd')} || self.replication.protocol != 'PrimaryReplica'`,
+    message:
+      'interfaces.etcd cannot be used with the protocol PrimaryReplica: a failover could lose revisions that clients have seen',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.interfaces.etcd',
+  },
+  {
+    rule: `!${isEnabled('s3')} || self.replication.protocol != 'PrimaryReplica'`,
+    message:
+      'interfaces.s3 cannot be used with the protocol PrimaryReplica: a failover could bring back objects whose content was deleted',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.interfaces.s3',
+  },
+  {
+    rule: `!${isEnabled('s3')} || !has(self.backup)`,
+    message:
+      'interfaces.s3 cannot be used with backup: an archive would have the names of objects but not their content; copy the buckets with an S3 client instead',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.interfaces.s3',
+  },
+  {
+    rule: `!${isEnabled('s3', 'oldSelf')} || ${isEnabled('s3')}`,
+    message: 'interfaces.s3 cannot be disabled: the members would stop repairing the content of objects',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.interfaces.s3',
+  },
+];
+
+export const endpointsField = field(
+  z
+    .object({
+      s3: field(z.string().max(320).optional(), 'URL of the S3 API inside Kubernetes.'),
+      etcd: field(z.string().max(320).optional(), 'URL of the etcd API inside Kubernetes.'),
+    })
+    .optional(),
+  'Addresses of the APIs in spec.interfaces. Each appears once a ready member serves it.',
+);

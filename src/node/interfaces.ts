@@ -1,0 +1,52 @@
+/** Starts and stops the servers of the APIs besides the Redis protocol (`spec.interfaces`). */
+import { INTERFACE_NAMES } from '../api/interfaces.ts';
+import type { InterfaceName } from '../api/interfaces.ts';
+import type { ResolveAddress } from '../shared/address-book.ts';
+import type { MemberTls } from '../tls/member-tls.ts';
+import type { Log } from './log.ts';
+import type { NodeConfig } from './node-config.ts';
+import type { StorageNode } from './storage-node.ts';
+import type { User } from './users/user.ts';
+
+export interface InterfaceParts {
+  readonly node: StorageNode;
+  readonly log: Log;
+  /** The configured port of this interface. */
+  readonly port: number;
+  readonly addresses: ResolveAddress;
+  readonly tls: MemberTls | undefined;
+  /** A user with its current passwords, as for AUTH. @throws SecretError */
+  readonly findUser: (name: string) => User | undefined;
+}
+
+export interface RunningInterface {
+  /** Stops listening, waits at most this long for open requests, and closes all connections. */
+  close(drainMsMax: number): Promise<void>;
+}
+
+/** Resolves once the server listens. The member may not belong to a cluster yet. */
+type StartInterface = (parts: InterfaceParts) => Promise<RunningInterface>;
+
+const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = {};
+
+export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
+  return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);
+}
+
+/** Why this member can't serve its interfaces; null if it can. */
+export function interfaceProblem(config: NodeConfig): string | null {
+  const [name] = configuredInterfaces(config);
+  if (name === undefined) return null;
+  if (config.shard !== 0) return `${name}Port requires shard 0, which has the data of this API (got ${config.shard})`;
+  if (config.protocol === 'PrimaryReplica') return `${name}Port cannot be used with the protocol PrimaryReplica`;
+  return null;
+}
+
+export async function startInterfaces(parts: Omit<InterfaceParts, 'port'>): Promise<RunningInterface> {
+  const running: RunningInterface[] = [];
+  for (const name of INTERFACE_NAMES) {
+    const [port, start] = [parts.node.config[`${name}Port`], SERVERS[name]];
+    if (port !== undefined && start !== undefined) running.push(await start({ ...parts, port }));
+  }
+  return { close: async (drainMsMax) => void (await Promise.all(running.map((each) => each.close(drainMsMax)))) };
+}

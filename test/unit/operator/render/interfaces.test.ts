@@ -1,0 +1,50 @@
+import { expect, test } from '@jest/globals';
+import { API_VERSION, defaultSpec, KIND } from '../../../../src/api/storage-cluster.ts';
+import type { StorageCluster, StorageClusterSpecInput } from '../../../../src/api/storage-cluster.ts';
+import { networkPolicy } from '../../../../src/operator/render/network-policy.ts';
+import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
+import { clientService, membersService } from '../../../../src/operator/render/services.ts';
+
+const settings = { imageRepository: 'quorate' };
+const both = { interfaces: { s3: { enabled: true }, etcd: { enabled: true } } };
+
+function clusterWith(spec: StorageClusterSpecInput, shard = 0): StorageCluster {
+  return {
+    apiVersion: API_VERSION,
+    kind: KIND,
+    metadata: { name: 'orders', namespace: 'shop', uid: 'uid', resourceVersion: '1', generation: 1 },
+    spec: defaultSpec(spec),
+    shard: { number: shard, clusterId: 'id', uid: 'uid', resourceVersion: '1' },
+  };
+}
+
+const portsIn = (value: unknown): number[] =>
+  [...JSON.stringify(value).matchAll(/"(?:containerPort|port)":(\d+)/g)].map(([, port]) => Number(port));
+
+test('the pods of shard 0 open the ports of their interfaces, and the Services offer those for clients', () => {
+  const cluster = clusterWith(both);
+  const template = podTemplate(cluster, settings);
+  expect(portsIn(template)).toEqual([6379, 6380, 7946, 8080, 9000, 7947, 2379]);
+  for (const [name, port] of Object.entries({ S3: 9000, CHUNK: 7947, ETCD: 2379 }))
+    expect(JSON.stringify(template)).toContain(`{"name":"QUORATE_${name}_PORT","value":"${port}"}`);
+  expect(portsIn(clientService(cluster))).toEqual([6379, 6380, 9000, 2379]);
+  expect(portsIn(membersService(cluster))).toEqual([7946, 8080, 6379, 6380, 9000, 2379]);
+});
+
+test('only members can connect to the port for chunks', () => {
+  expect(networkPolicy(clusterWith(both))).toMatchObject({
+    spec: {
+      ingress: [
+        { from: [{ podSelector: {} }], ports: [{ port: 7946 }, { port: 7947 }] },
+        { ports: [{ port: 6379 }, { port: 6380 }, { port: 9000 }, { port: 2379 }] },
+        { ports: [{ port: 8080 }] },
+      ],
+    },
+  });
+});
+
+test('disabled interfaces change no pod, and enabled ones change no pod of another shard', () => {
+  const disabled = { interfaces: { s3: { enabled: false }, etcd: {} } };
+  expect(podTemplate(clusterWith(disabled), settings)).toEqual(podTemplate(clusterWith({}), settings));
+  expect(podTemplate(clusterWith(both, 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+});
