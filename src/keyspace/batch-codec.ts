@@ -7,6 +7,7 @@
  */
 import { assert } from '../shared/assert.ts';
 import { asBuffer, BufferView, MalformedBytesError, parseJson } from '../shared/bytes.ts';
+import { SPACE_NAMES } from '../shared/space.ts';
 import type { WaiterId } from './announcement.ts';
 import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
 import { commandByOpcode } from './command-table.ts';
@@ -30,6 +31,7 @@ const STOP_WAITING = 5;
 const FORGET_WAITERS = 6;
 const NOTIFY_EVENTS = 7;
 const SHARD = 8;
+const SPACE = 9;
 
 /** The upper four bits of a command's opcode are the number of its database. */
 const OPCODE_BYTES = 2;
@@ -102,6 +104,8 @@ function operationBytes(operation: Operation): number {
       return OPCODE_BYTES + 4 + operation.flags.length;
     case 'shard':
       return OPCODE_BYTES + 4 + Buffer.byteLength(JSON.stringify(operation.step)) + 4 + operation.payload.length;
+    case 'space':
+      return OPCODE_BYTES + 1 + 4 + operation.payload.length;
   }
 }
 
@@ -168,6 +172,10 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number): n
       const next = writeBytes(buffer, Buffer.from(JSON.stringify(operation.step)), buffer.writeUInt16LE(SHARD, offset));
       return writeBytes(buffer, operation.payload, next);
     }
+    case 'space': {
+      const next = buffer.writeUInt8(SPACE_NAMES.indexOf(operation.space), buffer.writeUInt16LE(SPACE, offset));
+      return writeBytes(buffer, operation.payload, next);
+    }
   }
 }
 
@@ -226,6 +234,11 @@ function readOperation(cursor: Cursor): Operation {
       return { type: 'notify-events', flags: cursor.bytes().toString('latin1') };
     case SHARD:
       return { type: 'shard', step: parseJson(cursor.bytes()) as ShardStep, payload: cursor.bytes() };
+    case SPACE: {
+      const space = SPACE_NAMES[cursor.uint8()];
+      if (!space) throw new MalformedBytesError('a batch names an unsupported space');
+      return { type: 'space', space, payload: cursor.bytes() };
+    }
     default:
       return readCommand(cursor, opcode);
   }

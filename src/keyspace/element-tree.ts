@@ -119,6 +119,15 @@ export class ElementTree {
     return ranks;
   }
 
+  /** Empties the tree, and drops each page once its elements were returned, so that a snapshot doesn't keep old pages alive. */
+  *drain(): Generator<Element, void, undefined> {
+    const pages = Array.from(this.#tree.pagesFrom(0), ({ page }) => page).reverse();
+    this.#tree = new RecordTree();
+    this.#bytes = 0;
+    for (let page = pages.pop(); page; page = pages.pop())
+      for (let at = 0; at < page.count; at += 1) yield elementAt({ page, at });
+  }
+
   /** The records in order, for snapshots. */
   places(): Generator<RecordLocation, void, undefined> {
     return this.#tree.placesAt(0);
@@ -134,7 +143,11 @@ function writeRecord(key: Buffer, value: Buffer): number {
 }
 
 function outsideOf(value: Buffer): LargeValue | null {
-  return value.length > COMPACT_VALUE_BYTES_MAX ? new LargeValue(Buffer.from(value), value.length, null) : null;
+  if (value.length <= COMPACT_VALUE_BYTES_MAX) return null;
+  // Not from the shared pool: the value would keep the garbage around it in memory, which nothing accounts for (rule S17).
+  const own = Buffer.allocUnsafeSlow(value.length);
+  own.set(value);
+  return new LargeValue(own, own.length, null);
 }
 
 function elementAt(place: RecordLocation): Element {

@@ -20,6 +20,7 @@ import { ReplyBudget } from './reply-budget.ts';
 import { Scripts } from './scripts.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
+import { Spaces } from './spaces/spaces.ts';
 import { StateHash } from './state-hash.ts';
 import type { KeyspacePoint } from './state-hash.ts';
 import { LargeValue, valueBytes } from './value.ts';
@@ -47,6 +48,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   /** Null if this is the only shard, and always was. */
   shard: ShardState | null = null;
   slotWrites = SlotWrites.unused;
+  spaces = new Spaces();
   isServingWaiter = false;
   /** Set by the state machine, which knows the commands. */
   runForScript: KeyspaceWriter['callFromScript'] | null = null;
@@ -94,7 +96,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   get dataBytes(): number {
-    return this.#dataBytes;
+    return this.#dataBytes + this.spaces.bytes;
   }
 
   get hash(): StateHash {
@@ -145,6 +147,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     copy.#waiters = this.#waiters.clone();
     copy.notifiedEvents = this.notifiedEvents;
     copy.#scripts = this.#scripts.clone();
+    copy.spaces = this.spaces.clone();
     copy.shard = this.shard;
     if (this.shard) copy.slotWrites = this.slotWrites.clone();
     copy.#hash = this.#hash.clone();
@@ -367,7 +370,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   hasRoom(bytes: number): boolean {
-    return this.#dataBytes + bytes <= this.#dataBytesMax;
+    return this.dataBytes + bytes <= this.#dataBytesMax;
   }
 
   announce(announcement: Announcement): void {

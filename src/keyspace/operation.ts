@@ -2,6 +2,7 @@
  * The content of a log entry of kind `command`: a batch of operations and the log time at which all of them are applied (rule
  * S13). Everything that clients send during one turn of the leader's event loop becomes one batch.
  */
+import type { SpaceName } from '../shared/space.ts';
 import type { WaiterId } from './announcement.ts';
 import type { Command } from './command.ts';
 import type { Key } from './key.ts';
@@ -33,6 +34,13 @@ export interface ShardOperation {
   readonly payload: Buffer;
 }
 
+/** Changes a space. Only the function of that space understands the payload. */
+export interface SpaceOperation {
+  readonly type: 'space';
+  readonly space: SpaceName;
+  readonly payload: Buffer;
+}
+
 /** Each operation gets its own revision. */
 export type Operation =
   /** Was checked before it was proposed (rule S15). */
@@ -46,6 +54,7 @@ export type Operation =
   /** CONFIG SET notify-keyspace-events */
   | { readonly type: 'notify-events'; readonly flags: string }
   | ShardOperation
+  | SpaceOperation
   /** Only advances log time, so that keys expire (rule S13). */
   | { readonly type: 'tick' }
   /** Raises the feature level. Levels that are not higher than the current one change nothing (rule S16). */

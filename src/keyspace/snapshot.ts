@@ -1,6 +1,6 @@
 /**
  * Encodes the keyspace for snapshots: the format version, the global fields, then each database: its tombstones, and the record
- * of every key ordered by position. Equal states have equal bytes. A snapshot contains everything that affects later replies.
+ * of every key ordered by position, then the spaces if they have rows. Equal states have equal bytes. A snapshot contains everything that affects later replies.
  * Checksums are part of the file or frame around it.
  */
 import { present } from '../shared/assert.ts';
@@ -20,6 +20,7 @@ import type { Page } from './page.ts';
 import { partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
 import { RecordTree } from './record-tree.ts';
 import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
+import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
 import type { Tombstone } from './tombstones.ts';
@@ -44,12 +45,15 @@ export function* keyspaceChunks(
 ): Generator<Buffer, void, undefined> {
   const { hash } = keyspace;
   const { databases } = keyspace;
+  const tables = keyspace.spaces.stored();
+  const sections = databases.length + (tables.length > 0 ? 1 : 0);
   const chunks = new Chunks(isReusing);
   const writer = new ByteWriter(HEADER_BYTES).uint8(STATE_FORMAT_VERSION);
   writer.uint53(keyspace.nowMs).uint53(keyspace.index).uint53(keyspace.revision).uint32(featureLevel);
-  chunks.add(writer.uint32(hash.first).uint32(hash.second).uint8(databases.length).view());
+  chunks.add(writer.uint32(hash.first).uint32(hash.second).uint8(sections).view());
   chunks.addWithLength(encodeSettings(keyspace));
   for (const database of databases) yield* databaseChunks(database, chunks);
+  if (tables.length > 0) yield* tableChunks(tables, chunks);
   chunks.add(Buffer.alloc(END_BYTES));
   yield* chunks.takeAll();
 }
@@ -157,6 +161,7 @@ export class KeyspaceReader {
   #isComplete = false;
   #database: OpenDatabase | null = null;
   #collection: OpenCollection | null = null;
+  #tables: TableReader | null = null;
 
   /** @throws MalformedBytesError */
   push(chunk: Uint8Array): void {
@@ -188,6 +193,9 @@ export class KeyspaceReader {
     const keyspace = this.#keyspace;
     if (!keyspace) return this.#readHeader(reader, bytes);
     const database = this.#database;
+    if (!database && this.#databasesLeft === 1 && bytes[reader.offset] === SPACES_MARK)
+      this.#tables ??= new TableReader(keyspace.spaces);
+    if (this.#tables) return this.#readTables(reader, bytes, this.#tables);
     if (!database) return this.#readDatabase(reader);
     if (this.#collection) return this.#readElement(reader, bytes, this.#collection, keyspace, database);
     if (database.young.length < database.youngCount) return this.#readTombstone(reader, database.young, keyspace, database);
@@ -234,6 +242,12 @@ export class KeyspaceReader {
     this.#databasesLeft -= 1;
     this.#database = { number, floor, youngCount, oldCount, keys, young: [], old: [], keysRead: 0, lastKey: null };
     this.#continue(this.#keyspace, this.#database);
+    return true;
+  }
+
+  #readTables(reader: ByteReader, bytes: Buffer, tables: TableReader): boolean {
+    if (!tables.readItem(reader, bytes, (needed) => this.#has(reader, needed))) return false;
+    if (tables.isComplete) [this.#tables, this.#databasesLeft] = [null, 0];
     return true;
   }
 

@@ -10,6 +10,7 @@ import { loadOf } from './shard/load.ts';
 import type { LoadPart } from './shard/load.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { keysIn } from './shard/steps.ts';
+import type { Spaces } from './spaces/spaces.ts';
 import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
 
@@ -55,6 +56,10 @@ export class StateFacts {
       keys: records.size,
       keysWithDeadline: deadlines.size,
     }));
+  }
+
+  get spaces(): Pick<Spaces, 'view' | 'changes' | 'bytes'> {
+    return this.#keyspace.spaces;
   }
 
   /** What the last entry announced to other clients. */

@@ -176,6 +176,8 @@ export class StateMachine extends StateFacts {
         return OK;
       case 'shard':
         return this.#runShardStep(operation);
+      case 'space':
+        return this.#keyspace.spaces.apply(operation, this.#keyspace, this.#walk !== null);
     }
   }
 

@@ -36,6 +36,7 @@ export interface RunningMemberParts {
   readonly ports: NodePorts;
   readonly admission: Admission;
   readonly subscriptions: Subscriptions;
+  readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;
   readonly log: Log;
   readonly events: RunningMemberEvents;

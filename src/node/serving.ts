@@ -39,6 +39,7 @@ import { LogTail } from './archiving/log-tail.ts';
 import type { OpenedParts, RunningMemberParts } from './serving-parts.ts';
 import { Relay } from './shards/relay.ts';
 import { ShardPart } from './shards/shard-part.ts';
+import { SpaceChanges } from './spaces/space-changes.ts';
 import type { ShardLink, ShardLinkEvents } from '../wire/peer/shard-link.ts';
 
 export class RunningMember implements PeerHandler {
@@ -173,7 +174,7 @@ export class RunningMember implements PeerHandler {
       },
     });
     this.replica.register(this.protocolSwitch);
-    this.replica.register(new WriteThrottleLog(parts.log));
+    this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,
       segmentBytes: limits.segmentBytes,

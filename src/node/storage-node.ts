@@ -65,6 +65,7 @@ export class StorageNode {
   readonly admission: Admission;
   readonly writeGaps: WriteGaps;
   readonly subscriptions = new Subscriptions();
+  readonly spaceListeners = new Set<() => void>();
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -275,9 +276,10 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
-    const { config, ports, admission, subscriptions } = this;
+    const { config, ports, admission, subscriptions, spaceListeners } = this;
     const target = new NodeService(this, 0);
-    const parts = { config, membership, folder: CURRENT_FOLDER, ports, admission, subscriptions, target, log: this.#log };
+    const clients = { admission, subscriptions, spaceListeners, target };
+    const parts = { config, membership, folder: CURRENT_FOLDER, ports, ...clients, log: this.#log };
     let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);
     if (!opened.ok && canRepair(opened.reason)) {
       // Save this before the damaged part is overwritten, so that the next start still knows that acknowledged entries were lost

@@ -14,6 +14,7 @@ import { mayWait } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { UNBLOCKED } from '../../keyspace/errors.ts';
 import type { Key } from '../../keyspace/key.ts';
+import type { SpaceOperation } from '../../keyspace/operation.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
@@ -32,7 +33,7 @@ import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
 import type { ReadCall } from '../reads/read-part.ts';
 import type { WriteGaps } from './write-gaps.ts';
 
-export type ClientRequest = Write | ReadAfterWrite | ReadCall;
+export type ClientRequest = Write | ReadAfterWrite | SpaceOperation | ReadCall;
 
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
@@ -101,7 +102,7 @@ export class ClientCalls implements ShardService {
     this.#holding = holding;
   }
 
-  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
+  write(operation: Write | ReadAfterWrite | SpaceOperation, done: OutcomeCallback): void {
     this.#begin(operation, operationBytes(operation), done);
   }
 
@@ -111,6 +112,11 @@ export class ClientCalls implements ShardService {
 
   lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
     this.#begin({ type: 'last-touches', keys }, keysBytes(keys), done);
+  }
+
+  /** Replies once this member has applied every write that was acknowledged before the call. It asks the leader with every protocol. */
+  catchUp(done: OutcomeCallback): void {
+    this.#begin({ type: 'last-touches', keys: [], followsWrites: true }, 0, done);
   }
 
   waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void {

@@ -2,6 +2,7 @@
 import type { Origin } from '../../keyspace/batch-codec.ts';
 import type { Key } from '../../keyspace/key.ts';
 import type { Operation } from '../../keyspace/operation.ts';
+import { SPACE_MACHINES } from '../../keyspace/spaces/machines.ts';
 import type { OutcomeCallback, ReadAfterWrite } from '../clients/command-service.ts';
 
 /** Everything that the leader executes in order of arrival. */
@@ -38,6 +39,8 @@ export function operationBytes(operation: OrderedOperation): number {
       return 32;
     case 'shard':
       return 256 + operation.payload.length;
+    case 'space':
+      return 32 + operation.payload.length;
   }
 }
 
@@ -51,6 +54,8 @@ export function addsData(operation: OrderedOperation): boolean {
       );
     case 'shard':
       return operation.step.type === 'chunk';
+    case 'space':
+      return SPACE_MACHINES[operation.space]?.addsData(operation.payload) ?? false;
     case 'blocking':
       return addsData(operation.command);
     case 'transaction':

@@ -1,0 +1,4 @@
+/** The function of each space. Every member applies all of them, whether or not it serves their interfaces. */
+import type { SpaceMachine, SpaceName } from '../../shared/space.ts';
+
+export const SPACE_MACHINES: Partial<Record<SpaceName, SpaceMachine>> = {};

@@ -1,0 +1,169 @@
+/** The tables of all spaces (src/shared/space.ts). Redis commands and slot moves never see them. */
+import { crc32 } from 'node:zlib';
+import { assert } from '../../shared/assert.ts';
+import { bulkReply, errorReply } from '../../shared/reply.ts';
+import type { Reply } from '../../shared/reply.ts';
+import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../shared/space.ts';
+import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../shared/space.ts';
+import { ElementTree } from '../element-tree.ts';
+import type { SpaceOperation } from '../operation.ts';
+import type { StateHash } from '../state-hash.ts';
+import { SPACE_MACHINES } from './machines.ts';
+
+/** All rows have the same order in their tree, so only their keys sort them. */
+const ORDER = 0;
+
+/** What an operation needs from the rest of the state. */
+interface Surroundings {
+  readonly nowMs: number;
+  readonly hash: StateHash;
+  hasRoom(bytes: number): boolean;
+}
+
+export interface StoredTable {
+  readonly space: SpaceName;
+  readonly name: string;
+  readonly tree: ElementTree;
+}
+
+export class Spaces {
+  /** What all tables count towards the memory limit (rule S17). */
+  bytes = 0;
+  /** Counts the changes since this state was created or restored. Not part of the state. */
+  changes = 0;
+  /** Null during a restore, which doesn't count as a change. */
+  #hash: StateHash | null = null;
+  readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
+
+  /** Takes constant time for each table. */
+  clone(): Spaces {
+    const copy = new Spaces();
+    copy.bytes = this.bytes;
+    for (const { space, name, tree } of this.stored()) copy.#tablesOf(space).set(name, new SpaceTable(copy, name, tree.clone()));
+    return copy;
+  }
+
+  #tablesOf(space: SpaceName): Map<string, SpaceTable> {
+    const tables = this.#tables.get(space) ?? new Map<string, SpaceTable>();
+    this.#tables.set(space, tables);
+    return tables;
+  }
+
+  table(space: SpaceName, name: string): Table {
+    const tables = this.#tablesOf(space);
+    let table = tables.get(name);
+    if (!table) tables.set(name, (table = new SpaceTable(this, name, new ElementTree())));
+    return table;
+  }
+
+  /** Follows later changes of this state. */
+  view(space: SpaceName): SpaceView {
+    const tables = this.#tablesOf(space);
+    return {
+      get bytes() {
+        return bytesOf(tables);
+      },
+      table: (name) => this.table(space, name),
+    };
+  }
+
+  /** The tables with rows, in an order that doesn't depend on when they were created. */
+  stored(): StoredTable[] {
+    return SPACE_NAMES.flatMap((space) =>
+      [...(this.#tables.get(space) ?? [])]
+        .filter(([, table]) => table.size > 0)
+        .sort(([left], [right]) => (left < right ? -1 : 1))
+        .map(([name, { tree }]) => ({ space, name, tree })),
+    );
+  }
+
+  apply({ space, payload }: SpaceOperation, state: Surroundings, isAnswered: boolean): Reply {
+    const machine = SPACE_MACHINES[space];
+    if (!machine) return errorReply(`ERR this version does not support the space ${space}`);
+    const tables = this.#tablesOf(space);
+    const writer: SpaceWriter = {
+      get bytes() {
+        return bytesOf(tables);
+      },
+      table: (name) => this.table(space, name),
+      timeMs: state.nowMs,
+      hasRoom: (bytes) => state.hasRoom(bytes),
+      isAnswered,
+    };
+    this.#hash = state.hash;
+    return bulkReply(machine.apply(writer, payload));
+  }
+
+  /** The state hash covers every change (rule S15). */
+  changed(grownBytes: number, tableChecksum: number, key: Buffer, value: Buffer | null): void {
+    this.bytes += grownBytes;
+    this.changes += 1;
+    if (!this.#hash) return;
+    this.#hash.add(checksumOf(key, tableChecksum));
+    if (value) this.#hash.add(checksumOf(value, value.length));
+  }
+}
+
+/** zlib returns 0 for some empty buffers, depending on how they were allocated. */
+function checksumOf(bytes: Buffer, seed: number): number {
+  return bytes.length === 0 ? seed : crc32(bytes, seed);
+}
+
+function bytesOf(tables: ReadonlyMap<string, SpaceTable>): number {
+  let bytes = 0;
+  for (const { tree } of tables.values()) bytes += tree.bytes;
+  return bytes;
+}
+
+class SpaceTable implements Table {
+  readonly tree: ElementTree;
+  readonly #spaces: Spaces;
+  readonly #checksum: number;
+
+  constructor(spaces: Spaces, name: string, tree: ElementTree) {
+    this.#spaces = spaces;
+    this.#checksum = crc32(name);
+    this.tree = tree;
+  }
+
+  get size(): number {
+    return this.tree.size;
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    return this.tree.get(ORDER, key);
+  }
+
+  has(key: Buffer): boolean {
+    return this.tree.has(ORDER, key);
+  }
+
+  rankOf(key: Buffer): number {
+    return this.tree.rankOf(ORDER, key);
+  }
+
+  at(rank: number): Row | undefined {
+    return this.tree.at(rank);
+  }
+
+  *range(from: Buffer | null, to: Buffer | null): Generator<Row, void, undefined> {
+    for (const row of this.tree.from(from ? this.rankOf(from) : 0)) {
+      if (to && row.key.compare(to) >= 0) return;
+      yield row;
+    }
+  }
+
+  set(key: Buffer, value: Buffer): void {
+    assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
+    const before = this.tree.bytes;
+    this.tree.set(ORDER, key, value);
+    this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
+  }
+
+  delete(key: Buffer): boolean {
+    const before = this.tree.bytes;
+    if (!this.tree.delete(ORDER, key)) return false;
+    this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, null);
+    return true;
+  }
+}

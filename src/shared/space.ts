@@ -1,0 +1,63 @@
+/**
+ * Spaces are replicated state next to the Redis databases: named tables in byte order. Each space belongs to one interface, which
+ * changes it with a pure function. The log, snapshots and backups cover spaces like any other data.
+ */
+
+/** The order defines their codes in the log and in snapshots. */
+export const SPACE_NAMES = ['etcd', 'objects'] as const;
+export type SpaceName = (typeof SPACE_NAMES)[number];
+
+/** The functions of spaces must reject longer keys and values before they store them. */
+export const TABLE_KEY_BYTES_MAX = 64 * 1024;
+export const TABLE_VALUE_BYTES_MAX = 8 * 1024 * 1024;
+
+/** Later changes of the table don't affect these buffers. Don't change them. */
+export interface Row {
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
+
+/** Lookups take O(log n). */
+export interface TableView {
+  readonly size: number;
+  get(key: Buffer): Buffer | undefined;
+  has(key: Buffer): boolean;
+  /** The number of rows before this key, whether or not it exists. */
+  rankOf(key: Buffer): number;
+  /** The row with `rank` rows before it. */
+  at(rank: number): Row | undefined;
+  /** The rows with `from <= key < to`, in order; null has no limit. Don't change the table during the iteration. */
+  range(from: Buffer | null, to: Buffer | null): Iterable<Row>;
+}
+
+export interface Table extends TableView {
+  /** Copies the key and the value. */
+  set(key: Buffer, value: Buffer): void;
+  /** True if the key existed. */
+  delete(key: Buffer): boolean;
+}
+
+export interface SpaceView {
+  /** What the tables count towards the memory limit; the same on every member (rule S17). */
+  readonly bytes: number;
+  /** A table that was never written is empty. */
+  table(name: string): TableView;
+}
+
+/** A space while an operation is applied. */
+export interface SpaceWriter extends SpaceView {
+  table(name: string): Table;
+  /** The log time of the entry (rule S13). */
+  readonly timeMs: number;
+  /** Whether the data may grow by this much (rule S17). */
+  hasRoom(bytes: number): boolean;
+  /** False if nobody reads the reply, as on most followers. It may save work, but must never affect the tables. */
+  readonly isAnswered: boolean;
+}
+
+export interface SpaceMachine {
+  /** Returns the reply. Must be deterministic and bounded, and never throw (rule S15). `payload` is only valid during the call. */
+  apply(space: SpaceWriter, payload: Buffer): Buffer;
+  /** Whether a leader with a full disk should reject the operation (rule S17). */
+  addsData(payload: Buffer): boolean;
+}
