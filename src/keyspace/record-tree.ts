@@ -287,7 +287,7 @@ export class RecordTree {
       return { page: whole, at, pages: [whole] };
     }
     // Records that are added in ascending order fill one page after the other. Deadlines and restored snapshots do that.
-    if (at < page.count && page.count > 1) {
+    if ((at < page.count || !this.#mayStartPage()) && page.count > 1) {
       const middle = page.middle();
       const pages = [this.#part(page, 0, middle), this.#part(page, middle, page.count)] as const;
       const isLeft = at <= middle;
@@ -298,6 +298,13 @@ export class RecordTree {
     const left = at === page.count ? page : this.#part(page, 0, at);
     const pages = [left, own, this.#part(page, at, page.count)];
     return { page: own, at: 0, pages: pages.filter((part) => part === own || part.count > 0) };
+  }
+
+  /** False if the next page may be almost empty. Otherwise, records that arrive in descending order could each get a page. */
+  #mayStartPage(): boolean {
+    const next = this.#branches.at(-1)?.children[(this.#steps[this.#branches.length - 1] ?? 0) + 1];
+    if (next?.isPage) return next.liveBytes >= PAGE_BYTES / 2;
+    return this.#branches.every(({ children }, depth) => this.#steps[depth] === children.length - 1);
   }
 
   /** Copies some records into a new page, without the gaps of deleted records. */
@@ -320,7 +327,7 @@ export class RecordTree {
       const before = present(pages[offset - 1], INSIDE);
       const isShared = before.sortKeyAt(before.count - 1) === order;
       branch.orders.splice(at + offset, 0, order);
-      branch.keys.splice(at + offset, 0, isShared ? page.keyAt(0) : NO_KEY);
+      branch.keys.splice(at + offset, 0, isShared ? unpooled(page.keyAt(0)) : NO_KEY);
     });
     if (depth < 0) {
       branch.size = this.#size;
@@ -416,4 +423,11 @@ export class RecordTree {
       return;
     }
   }
+}
+
+/** A key in a branch stays for long. In Buffer's shared pool, it would keep all the garbage around it in memory (rule S17). */
+function unpooled(key: Buffer): Buffer {
+  const own = Buffer.alloc(key.length);
+  own.set(key);
+  return own;
 }
