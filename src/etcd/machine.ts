@@ -1,0 +1,93 @@
+/** The function of the space `etcd`: what its operations in the log look like, and what they do. */
+import { MalformedBytesError } from '../shared/bytes.ts';
+import type { SpaceMachine } from '../shared/space.ts';
+import { CompactionRequest, Empty, LeaseGrantRequest, LeaseId, TxnRequest, TxnResponse } from './api/messages.ts';
+import { decode, encode } from './api/protobuf.ts';
+import { flag, integer, message, NO_BYTES, optional, text } from './api/schema.ts';
+import type { Draft, MessageOf } from './api/schema.ts';
+import { Budget } from './budget.ts';
+import { checkTxn, operationsIn } from './checks.ts';
+import { CODES, COMPACTED, EtcdError, FUTURE_REVISION, REQUEST_TOO_LARGE } from './errors.ts';
+import { expire, grant, renew, revoke } from './leases.ts';
+import { KEYS_PER_WRITE_MAX, REQUEST_BYTES_MAX } from './limits.ts';
+import { Store } from './store.ts';
+import { runTxn } from './transaction.ts';
+
+const Expiry = message({ leadership: integer(1) });
+
+/** Exactly one field is set. The numbers are part of the log's format. */
+export const Operation = message({
+  txn: optional(1, () => TxnRequest),
+  compact: optional(2, () => CompactionRequest),
+  continueCompaction: optional(3, () => Empty),
+  grant: optional(4, () => LeaseGrantRequest),
+  renew: optional(5, () => LeaseId),
+  revoke: optional(6, () => LeaseId),
+  expire: optional(7, () => Expiry),
+});
+export type Operation = MessageOf<typeof Operation>;
+
+export const Outcome = message({
+  /** 0 if the operation succeeded. */
+  errorCode: integer(1),
+  errorMessage: text(2),
+  revision: integer(3),
+  txn: optional(4, () => TxnResponse),
+  ttlSeconds: integer(5),
+  isCompacting: flag(6),
+});
+export type Outcome = MessageOf<typeof Outcome>;
+
+export const etcdMachine: SpaceMachine = {
+  apply(space, payload) {
+    const store = new Store(space);
+    const outcome = attempt(() => run(store, parse(payload)));
+    return space.isAnswered ? encode(Outcome, { ...outcome, revision: store.revision }) : NO_BYTES;
+  },
+
+  addsData(payload) {
+    const operation = attempt(() => parse(payload));
+    if (!('txn' in operation)) return false;
+    return operation.txn ? operationsIn(operation.txn).some(({ requestPut }) => requestPut) : operation.grant !== null;
+  },
+};
+
+function attempt<Value>(act: () => Value): Value | { readonly errorCode: number; readonly errorMessage: string } {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof EtcdError) return { errorCode: error.code, errorMessage: error.message };
+    if (error instanceof MalformedBytesError) return { errorCode: CODES.invalidArgument, errorMessage: error.message };
+    throw error;
+  }
+}
+
+function parse(payload: Buffer): Operation {
+  if (payload.length > REQUEST_BYTES_MAX) throw REQUEST_TOO_LARGE;
+  return decode(Operation, payload);
+}
+
+function run(store: Store, operation: Operation): Draft<Outcome> {
+  if (operation.txn) {
+    checkTxn(operation.txn);
+    return { txn: runTxn(store, operation.txn, new Budget(KEYS_PER_WRITE_MAX)) };
+  }
+  if (operation.grant) return { ttlSeconds: grant(store, operation.grant.id, operation.grant.ttl) };
+  if (operation.renew) return { ttlSeconds: renew(store, operation.renew.id) };
+  if (operation.compact || operation.continueCompaction) {
+    if (operation.compact) compact(store, operation.compact.revision);
+    store.continueCompaction();
+    return { isCompacting: store.isCompacting };
+  }
+  if (operation.revoke) revoke(store, operation.revoke.id);
+  else if (operation.expire) expire(store, Math.max(0, operation.expire.leadership));
+  else throw new EtcdError(CODES.unimplemented, 'quorate: this version does not support the operation');
+  return {};
+}
+
+function compact(store: Store, revision: number): void {
+  if (revision === 0 && store.compactRevision === 0) return;
+  if (revision <= store.compactRevision) throw COMPACTED;
+  if (revision > store.revision) throw FUTURE_REVISION;
+  store.beginCompaction(revision);
+}

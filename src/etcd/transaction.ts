@@ -1,0 +1,122 @@
+/**
+ * Transactions, which also carry single puts and deletes. All comparisons, including nested ones, see the state before the
+ * transaction. Everything that can fail is checked before the first change, so a transaction takes effect fully or not at all.
+ */
+import { assert, present } from '../shared/assert.ts';
+import { COMPARE_RESULT, COMPARE_TARGET, KeyValue } from './api/messages.ts';
+import type { Compare, DeleteRangeRequest, PutRequest, RequestOp, ResponseOp, TxnRequest, TxnResponse } from './api/messages.ts';
+import type { Draft } from './api/schema.ts';
+import { Budget } from './budget.ts';
+import { KEY_NOT_FOUND, LEASE_NOT_FOUND, limitExceeded, NO_SPACE } from './errors.ts';
+import { rangeOf } from './key-range.ts';
+import { findLease, keyCountOf } from './leases.ts';
+import { KEYS_PER_WRITE_MAX } from './limits.ts';
+import { readRange } from './range.ts';
+import { Store } from './store.ts';
+import type { StoreView } from './store.ts';
+
+/** The branch that the comparisons have chosen. */
+interface Path {
+  readonly succeeded: boolean;
+  readonly steps: readonly { readonly operation: RequestOp; readonly nested: Path | null }[];
+}
+
+/**
+ * @param store a `Store`, unless the transaction only reads
+ * @param txn has passed `checkTxn`
+ * @throws EtcdError, and has changed nothing then
+ */
+export function runTxn(store: StoreView, txn: TxnRequest, budget: Budget): Draft<TxnResponse> {
+  const path = choosePath(store, txn, budget);
+  const operations = operationsOn(path);
+  if (operations.every(({ requestRange }) => requestRange))
+    return { ...follow(store, path, budget), header: { revision: store.revision } };
+  assert(store instanceof Store, 'transactions that write go through the log');
+  for (const operation of operations) rehearse(store, operation, budget);
+  // The rehearsal has spent the budget. The changes of the transaction itself add at most its own size to each read.
+  return { ...follow(store, path, new Budget(Infinity, Infinity)), header: { revision: store.revision } };
+}
+
+function choosePath(store: StoreView, { compare, success, failure }: TxnRequest, budget: Budget): Path {
+  const succeeded = compare.every((each) => holds(store, each, budget));
+  const steps = (succeeded ? success : failure).map((operation) => ({
+    operation,
+    nested: operation.requestTxn && choosePath(store, operation.requestTxn, budget),
+  }));
+  return { succeeded, steps };
+}
+
+function operationsOn({ steps }: Path): RequestOp[] {
+  return steps.flatMap(({ operation, nested }) => (nested ? operationsOn(nested) : [operation]));
+}
+
+/** A comparison must hold for every key of its range. A missing key has no value, and zero for everything else. */
+function holds(store: StoreView, compare: Compare, budget: Budget): boolean {
+  let isEmpty = true;
+  for (const kv of store.scan(rangeOf(compare))) {
+    budget.visit(1);
+    if (!holdsFor(kv, compare)) return false;
+    isEmpty = false;
+  }
+  return !isEmpty || (compare.target !== COMPARE_TARGET.VALUE && holdsFor(KeyValue.empty, compare));
+}
+
+function holdsFor(kv: KeyValue, compare: Compare): boolean {
+  const difference = differenceOf(kv, compare);
+  if (compare.result === COMPARE_RESULT.EQUAL) return difference === 0;
+  if (compare.result === COMPARE_RESULT.GREATER) return difference > 0;
+  if (compare.result === COMPARE_RESULT.LESS) return difference < 0;
+  return compare.result !== COMPARE_RESULT.NOT_EQUAL || difference !== 0;
+}
+
+function differenceOf(kv: KeyValue, compare: Compare): number {
+  if (compare.target === COMPARE_TARGET.VERSION) return kv.version - compare.version;
+  if (compare.target === COMPARE_TARGET.CREATE) return kv.createRevision - compare.createRevision;
+  if (compare.target === COMPARE_TARGET.MOD) return kv.modRevision - compare.modRevision;
+  if (compare.target === COMPARE_TARGET.VALUE) return kv.value.compare(compare.value);
+  return compare.target === COMPARE_TARGET.LEASE ? Number(kv.lease - compare.lease) : 0;
+}
+
+/** Throws what the operation could throw, and changes nothing. */
+function rehearse(store: Store, { requestRange, requestPut, requestDeleteRange }: RequestOp, budget: Budget): void {
+  if (requestRange) readRange(store, requestRange, budget);
+  if (requestPut) rehearsePut(store, requestPut, budget);
+  if (!requestDeleteRange) return;
+  const range = rangeOf(requestDeleteRange);
+  budget.visit(store.count(range));
+  if (requestDeleteRange.prevKv) for (const kv of store.scan(range)) budget.respond(kv);
+}
+
+function rehearsePut(store: Store, { key, lease, prevKv, ignoreValue, ignoreLease }: PutRequest, budget: Budget): void {
+  // Only a full store rejects puts, so that the alarm NOSPACE is raised exactly while they fail. One request can exceed the limit.
+  if (!store.space.hasRoom(1)) throw NO_SPACE;
+  const before = prevKv || ignoreValue || ignoreLease || lease ? store.get(key) : null;
+  if ((ignoreValue || ignoreLease) && !before) throw KEY_NOT_FOUND;
+  if (before && (prevKv || ignoreValue)) budget.respond(before);
+  if (lease === 0n || before?.lease === lease) return;
+  if (!findLease(store, lease)) throw LEASE_NOT_FOUND;
+  if (keyCountOf(store, lease) >= KEYS_PER_WRITE_MAX) throw limitExceeded(`a lease can have at most ${KEYS_PER_WRITE_MAX} keys`);
+}
+
+function follow(store: StoreView, { succeeded, steps }: Path, budget: Budget): Draft<TxnResponse> {
+  const responses = steps.map(({ operation: { requestRange, requestPut, requestDeleteRange }, nested }): Draft<ResponseOp> => {
+    if (nested) return { responseTxn: follow(store, nested, budget) };
+    if (requestRange) return { responseRange: readRange(store, requestRange, budget) };
+    assert(store instanceof Store, 'transactions that write go through the log');
+    return requestPut ? put(store, requestPut) : deleteRange(store, present(requestDeleteRange, 'an operation has a request'));
+  });
+  return { header: {}, succeeded, responses };
+}
+
+function put(store: Store, { key, value, lease, prevKv, ignoreValue, ignoreLease }: PutRequest): Draft<ResponseOp> {
+  const before = store.get(key);
+  store.put(key, before && ignoreValue ? before.value : value, before && ignoreLease ? before.lease : lease, before);
+  return { responsePut: { header: { revision: store.revision }, prevKv: prevKv ? before : null } };
+}
+
+function deleteRange(store: Store, request: DeleteRangeRequest): Draft<ResponseOp> {
+  const deleted = [...store.scan(rangeOf(request))];
+  for (const kv of deleted) store.delete(kv);
+  const prevKvs = request.prevKv ? deleted : [];
+  return { responseDeleteRange: { header: { revision: store.revision }, deleted: deleted.length, prevKvs } };
+}
