@@ -45,6 +45,7 @@ const peer = z.strictObject({
   /** If it differs from this member's. */
   clusterPort: wholeNumber(1, 65_535).optional(),
   chunkPort: wholeNumber(1, 65_535).optional(),
+  etcdPort: wholeNumber(1, 65_535).optional(),
 });
 
 export const nodeSettings = z.strictObject({

@@ -3,6 +3,7 @@ import { INTERFACE_NAMES } from '../api/interfaces.ts';
 import type { InterfaceName } from '../api/interfaces.ts';
 import type { ResolveAddress } from '../shared/address-book.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
+import { startEtcdServer } from './etcd/server.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
 import type { StorageNode } from './storage-node.ts';
@@ -27,7 +28,7 @@ export interface RunningInterface {
 /** Resolves once the server listens. The member may not belong to a cluster yet. */
 type StartInterface = (parts: InterfaceParts) => Promise<RunningInterface>;
 
-const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = {};
+const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = { etcd: startEtcdServer };
 
 export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
   return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);

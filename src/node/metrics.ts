@@ -6,10 +6,11 @@ import { countSlots, SLOTS } from '../shared/slots.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import type { RunningMember } from './serving.ts';
 import type { StorageNode } from './storage-node.ts';
+import { etcdReadings } from './etcd/etcd-metrics.ts';
 import { writeLimit } from './writes/write-pace.ts';
 import type { NodeTls } from '../api/tls.ts';
 
-type Reading = (serving: RunningMember) => number;
+type Reading = (serving: RunningMember, node: StorageNode) => number;
 
 const readings: Readonly<Record<string, { readonly help: string; readonly read: Reading }>> = {
   quorate_raft_term: { help: 'Current term.', read: ({ replica }) => replica.status.term },
@@ -114,6 +115,7 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
     help: '1 while writes that need more space are rejected (S17), else 0.',
     read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1),
   },
+  ...etcdReadings,
 };
 
 const commandCounters: Readonly<Record<string, { readonly help: string; readonly read: (totals: CommandTotals) => number }>> = {
@@ -208,7 +210,7 @@ export class NodeMetrics {
     this.#confirmations.set(confirmations.count);
     this.#writeGapSeconds.set(node.writeGaps.totalMs / 1000);
     this.#ready.set(node.readiness().ready ? 1 : 0);
-    for (const [name, { read }] of Object.entries(readings)) this.#gauges.get(name)?.set(serving ? read(serving) : NaN);
+    for (const [name, { read }] of Object.entries(readings)) this.#gauges.get(name)?.set(serving ? read(serving, node) : NaN);
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
   }
 }

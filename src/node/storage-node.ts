@@ -20,6 +20,7 @@ import type { LogDamage } from '../wal/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
 import { WriteGaps } from './clients/write-gaps.ts';
+import type { EtcdActivity } from './etcd/etcd-metrics.ts';
 import type { AdminRefusalReason } from './membership/admin-part.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
@@ -66,6 +67,8 @@ export class StorageNode {
   readonly writeGaps: WriteGaps;
   readonly subscriptions = new Subscriptions();
   readonly spaceListeners = new Set<() => void>();
+  /** Set by the server of the etcd API. */
+  etcdActivity: (() => EtcdActivity) | null = null;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;

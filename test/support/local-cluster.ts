@@ -59,6 +59,8 @@ export interface LocalClusterOptions {
   /** Each member gets a copy. `admin` uses plain text, so the mode for HTTP must allow that. */
   readonly tls?: TlsFiles | undefined;
   readonly stopDelayMs?: number;
+  /** The lines of a users file. */
+  readonly users?: string;
   /** If false, clients need no password. */
   readonly hasPassword?: boolean;
   /** The host under which members reach each other, and which they announce to cluster clients. The default is 127.0.0.1. */
@@ -123,6 +125,7 @@ export class LocalCluster {
       ['peer-secret', 'a peer secret'],
       ['admin-token', TOKEN],
       ['client-password', PASSWORD],
+      ['users', options.users ?? ''],
     ] as const) {
       writeFileSync(join(folder, file), text, { mode: 0o600 });
     }
@@ -274,16 +277,18 @@ export class LocalCluster {
       httpPort: member.httpPort,
       ...(hasS3 ? { s3Port: member.s3Port, chunkPort: member.chunkPort } : {}),
       ...(interfaces.includes('etcd') ? { etcdPort: member.etcdPort } : {}),
-      peers: this.members.map(({ name, clusterPort, chunkPort }, index) => ({
+      peers: this.members.map(({ name, clusterPort, chunkPort, etcdPort }, index) => ({
         name,
         host: this.#options.announcedHost ?? '127.0.0.1',
         port: peerPorts[index],
         clusterPort,
         ...(hasS3 ? { chunkPort } : {}),
+        ...(interfaces.includes('etcd') ? { etcdPort } : {}),
       })),
       peerSecretFile: join(this.folder, 'peer-secret'),
       adminTokenFile: join(this.folder, 'admin-token'),
       clientPasswordFile: this.#options.hasPassword === false ? undefined : join(this.folder, 'client-password'),
+      usersFile: this.#options.users && join(this.folder, 'users'),
       tlsFolder: this.#options.tls && this.tlsFolder(member),
       protocol: this.#options.protocol ?? 'Raft',
       stopDelayMs: this.#options.stopDelayMs ?? 0,

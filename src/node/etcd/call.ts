@@ -1,0 +1,244 @@
+/** One call of a client, with a single request or a stream of them. It limits the memory of requests and of unread responses. */
+import type { Readable } from 'node:stream';
+import type { NodeLimits } from '../../api/node-settings.ts';
+import { NO_BYTES } from '../../etcd/api/schema.ts';
+import type { Draft, MessageType } from '../../etcd/api/schema.ts';
+import { CODES, EtcdError, TOO_MANY_REQUESTS } from '../../etcd/errors.ts';
+import { MalformedBytesError } from '../../shared/bytes.ts';
+import type { Clock } from '../../shared/clock.ts';
+import { SecretError } from '../secrets.ts';
+import {
+  ANONYMOUS_MESSAGE_BYTES_MAX,
+  CROWDED_STALLED_MS_MAX,
+  MESSAGE_BYTES_MAX,
+  SMALL_RESPONSE_BYTES,
+  STALLED_MS_MAX,
+  STREAM_UNREAD_BYTES_MAX,
+} from './limits.ts';
+import type { Transport } from './transports.ts';
+
+export interface Method<Request extends object = object, Response extends object = object> {
+  readonly grpcPath: string;
+  readonly jsonPaths: readonly string[];
+  readonly request: MessageType<Request>;
+  readonly response: MessageType<Response>;
+  /** It needs no token. */
+  readonly isAnonymous?: boolean;
+  /** Only for streams: how many requests are handled at once, and whether responses continue after the last one. */
+  readonly stream?: { readonly requestsMax: number; readonly isEndless: boolean };
+  /** Sends its responses to the call. @throws EtcdError, which ends the call */
+  handle(request: Request, call: Call<Response>): Promise<void>;
+}
+
+/** What all calls of a server share. */
+export interface Load {
+  readonly clock: Clock;
+  readonly limits: NodeLimits;
+  /** A call removes itself when it is closed. */
+  readonly calls: Set<Call>;
+  /** Size of the requests that are being received or handled. */
+  requestBytes: number;
+  unreadBytes: number;
+  failedCalls: number;
+  /** Called with an error that is our own bug. */
+  readonly onBug: (error: unknown) => void;
+}
+
+export interface Client {
+  /** Empty if the method needs no token and the client sent none. */
+  readonly user: string;
+  readonly isTls: boolean;
+  readonly requiresLeader: boolean;
+  /** The client has proved that it knows a password. */
+  trust(): void;
+}
+
+export class Call<Response extends object = object> {
+  readonly client: Client;
+  /** Called once no responses are unread. */
+  onDrained: () => void = () => undefined;
+  onClosed: () => void = () => undefined;
+  readonly #method: Method;
+  readonly #input: Readable;
+  readonly #transport: Transport;
+  readonly #load: Load;
+  /** The bytes from `#start` to `#end` are received and not parsed yet. */
+  #received = NO_BYTES;
+  #start = 0;
+  #end = 0;
+  #hasInputEnded = false;
+  #requests = 0;
+  #handling = 0;
+  #unreadBytes = 0;
+  /** Since when the server waits for the client. */
+  #waitingSinceMs: number;
+  #isEnded = false;
+
+  constructor(method: Method, input: Readable, transport: Transport, client: Client, load: Load) {
+    this.client = client;
+    this.#method = method;
+    this.#input = input;
+    this.#transport = transport;
+    this.#load = load;
+    this.#waitingSinceMs = load.clock.monotonicMs();
+    transport.output.once('close', () => this.#onClosed());
+    input.on('data', (bytes: Buffer) => this.#onData(bytes));
+    input.once('end', () => {
+      this.#hasInputEnded = true;
+      this.#proceed();
+    });
+  }
+
+  get isStream(): boolean {
+    return this.#method.stream !== undefined;
+  }
+
+  get isClosed(): boolean {
+    const { output } = this.#transport;
+    return this.#isEnded || output.destroyed || output.writableEnded || output.closed;
+  }
+
+  get isBlocked(): boolean {
+    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.#isCrowded;
+  }
+
+  get #isCrowded(): boolean {
+    return this.#load.unreadBytes >= this.#load.limits.unreadBytesMax;
+  }
+
+  /** White space may follow a request in JSON. A message of gRPC starts with a zero byte. */
+  get #hasPartialRequest(): boolean {
+    return this.#received.subarray(this.#start, this.#end).some((byte) => byte === 0 || byte > 0x20);
+  }
+
+  /** @param isRead true if the request had no effect, so that it can still be rejected */
+  send(response: Draft<Response>, isRead = false): void {
+    if (this.isClosed) return;
+    const bytes = this.#transport.format(this.#method.response, response);
+    if (isRead && bytes.length > SMALL_RESPONSE_BYTES && this.#isCrowded) {
+      this.end(TOO_MANY_REQUESTS);
+      return;
+    }
+    if (this.#unreadBytes === 0) this.#waitingSinceMs = this.#load.clock.monotonicMs();
+    this.#addUnread(bytes.length);
+    this.#transport.begin();
+    this.#transport.output.write(bytes, () => this.#onRead(bytes.length));
+    if (!this.isStream) this.end(null);
+  }
+
+  end(error: EtcdError | null): void {
+    if (this.isClosed) return;
+    if (this.#unreadBytes === 0) this.#waitingSinceMs = this.#load.clock.monotonicMs();
+    if (error) this.#load.failedCalls += 1;
+    this.#dropInput();
+    this.#transport.end(error);
+    this.#input.resume();
+  }
+
+  /** Call regularly. */
+  closeIfStalled(nowMs: number): void {
+    const awaitsRequest = this.#handling === 0 && (!this.isStream || this.#hasPartialRequest);
+    const patienceMs = this.#unreadBytes > 0 && this.#isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
+    const isWaiting = awaitsRequest || this.#unreadBytes > 0 || this.#isEnded;
+    if (isWaiting && nowMs - this.#waitingSinceMs >= patienceMs)
+      this.#transport.output.destroy(new Error('the client has stalled'));
+  }
+
+  #addUnread(bytes: number): void {
+    this.#unreadBytes += bytes;
+    this.#load.unreadBytes += bytes;
+  }
+
+  #onRead(bytes: number): void {
+    if (!this.#load.calls.has(this)) return;
+    this.#addUnread(-bytes);
+    this.#waitingSinceMs = this.#load.clock.monotonicMs();
+    if (this.#unreadBytes > 0) return;
+    this.onDrained();
+    this.#proceed();
+  }
+
+  #onClosed(): void {
+    this.#dropInput();
+    this.#addUnread(-this.#unreadBytes);
+    this.#load.calls.delete(this);
+    this.onClosed();
+  }
+
+  #dropInput(): void {
+    this.#isEnded = true;
+    this.#load.requestBytes -= this.#end - this.#start;
+    [this.#received, this.#start, this.#end] = [NO_BYTES, 0, 0];
+  }
+
+  /** Copies the bytes, because a small piece would keep the whole buffer of its socket in memory. */
+  #onData(bytes: Buffer): void {
+    if (this.#isEnded) return;
+    const waiting = this.#end - this.#start;
+    if (waiting === 0 && this.#unreadBytes === 0) this.#waitingSinceMs = this.#load.clock.monotonicMs();
+    if (this.#end + bytes.length > this.#received.length) {
+      const grown = Buffer.allocUnsafe(2 * waiting + bytes.length);
+      this.#received.copy(grown, 0, this.#start, this.#end);
+      [this.#received, this.#start, this.#end] = [grown, 0, waiting];
+    }
+    this.#end += bytes.copy(this.#received, this.#end);
+    this.#load.requestBytes += bytes.length;
+    if (this.#load.requestBytes > this.#load.limits.requestBytesMax) this.end(TOO_MANY_REQUESTS);
+    else this.#proceed();
+  }
+
+  /** Starts the requests that are complete, as far as the limits allow. */
+  #proceed(): void {
+    const { stream, isAnonymous } = this.#method;
+    const bytesMax = isAnonymous ? ANONYMOUS_MESSAGE_BYTES_MAX : MESSAGE_BYTES_MAX;
+    try {
+      while (!this.isClosed) {
+        const isBusy = stream
+          ? this.#handling >= stream.requestsMax || this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX
+          : this.#requests > 0;
+        if (isBusy) {
+          if (this.#end > this.#start) this.#input.pause();
+          return;
+        }
+        const waiting = this.#received.subarray(this.#start, this.#end);
+        const isLast = this.#hasInputEnded && (!stream || this.#hasPartialRequest);
+        const length = this.#transport.measure(waiting, bytesMax) ?? (isLast ? waiting.length : null);
+        if (length === null) break;
+        this.#start += length;
+        if (this.#start === this.#end) [this.#received, this.#start, this.#end] = [NO_BYTES, 0, 0];
+        void this.#handle(waiting.subarray(0, length));
+      }
+      const hasWatches = stream?.isEndless === true && this.#requests > 0;
+      if (this.#hasInputEnded && this.#handling === 0 && !hasWatches) this.end(null);
+      else this.#input.resume();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  async #handle(bytes: Buffer): Promise<void> {
+    this.#requests += 1;
+    this.#handling += 1;
+    try {
+      await this.#method.handle(this.#transport.parse(this.#method.request, bytes), this);
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#handling -= 1;
+    this.#load.requestBytes -= bytes.length;
+    this.#proceed();
+  }
+
+  #fail(error: unknown): void {
+    this.end(errorFor(error, this.#load));
+  }
+}
+
+/** What the client is told. */
+export function errorFor(error: unknown, { onBug }: Load): EtcdError {
+  if (error instanceof EtcdError) return error;
+  if (error instanceof MalformedBytesError) return new EtcdError(CODES.invalidArgument, `quorate: ${error.message}`);
+  if (error instanceof SecretError) return new EtcdError(CODES.unavailable, 'quorate: this member cannot read its passwords');
+  onBug(error);
+  return new EtcdError(CODES.internal, 'quorate: internal error; see the log of this member');
+}

@@ -1,0 +1,33 @@
+/** The metrics of the etcd API. They are NaN on members that don't serve it. */
+import { leaseCount } from '../../etcd/leases.ts';
+import { StoreView } from '../../etcd/store.ts';
+import type { RunningMember } from '../serving.ts';
+import type { StorageNode } from '../storage-node.ts';
+
+export interface EtcdActivity {
+  readonly calls: number;
+  readonly failedCalls: number;
+  readonly watches: number;
+  readonly slowWatches: number;
+}
+
+function reading(help: string, read: (store: StoreView, activity: EtcdActivity) => number) {
+  return {
+    help,
+    read: ({ replica }: RunningMember, { etcdActivity }: StorageNode): number =>
+      etcdActivity ? read(new StoreView(replica.state.spaces.view('etcd')), etcdActivity()) : NaN,
+  };
+}
+
+export const etcdReadings = {
+  quorate_etcd_revision: reading('Current revision of the etcd API.', (store) => store.revision),
+  quorate_etcd_compact_revision: reading('Oldest revision that can be read or watched.', (store) => store.compactRevision),
+  quorate_etcd_keys: reading('Keys of the etcd API.', (store) => store.keyCount),
+  quorate_etcd_history_changes: reading('Changes in the history of the etcd API.', (store) => store.changeCount),
+  quorate_etcd_leases: reading('Leases of the etcd API.', leaseCount),
+  quorate_etcd_bytes: reading('Part of quorate_data_bytes that belongs to the etcd API.', (store) => store.space.bytes),
+  quorate_etcd_watches: reading('Watches on this member.', (_store, { watches }) => watches),
+  quorate_etcd_slow_watches: reading('Watches that are catching up.', (_store, { slowWatches }) => slowWatches),
+  quorate_etcd_calls_total: reading('Calls of the etcd API.', (_store, { calls }) => calls),
+  quorate_etcd_failed_calls_total: reading('Calls that ended with an error.', (_store, { failedCalls }) => failedCalls),
+};

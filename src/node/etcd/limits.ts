@@ -1,0 +1,45 @@
+/** Limits and intervals of the server of the etcd API. Those of the store are in src/etcd/limits.ts. */
+import { REQUEST_BYTES_MAX } from '../../etcd/limits.ts';
+
+/** A message on the wire. JSON needs a third more for base64. Larger ones are rejected before they are read. */
+export const MESSAGE_BYTES_MAX = 2 * REQUEST_BYTES_MAX;
+/** The same for the calls that need no token. */
+export const ANONYMOUS_MESSAGE_BYTES_MAX = 4096;
+/** A connection is closed after this many calls if none of them had a valid token or password. */
+export const ANONYMOUS_CALLS_MAX = 64;
+/** Open calls of all such connections together. Above this, the connection of the oldest is closed. */
+export const OPEN_ANONYMOUS_CALLS_MAX = 256;
+
+/** Open calls of one HTTP/2 connection. A Kubernetes API server has one for each watched resource. */
+export const STREAMS_PER_CONNECTION_MAX = 4096;
+/** Renewals of one stream that are in the log at the same time. */
+export const RENEWALS_PER_STREAM_MAX = 256;
+
+/** While a client has not read this much, its stream gets no events and its requests aren't read. */
+export const STREAM_UNREAD_BYTES_MAX = 256 * 1024;
+/** While all clients together have not read `unreadBytesMax`, reads with longer responses are rejected. */
+export const SMALL_RESPONSE_BYTES = 16 * 1024;
+
+/** A call is closed if its client takes this long to send a request or to read a response. */
+export const STALLED_MS_MAX = 30_000;
+/** The same while `unreadBytesMax` is reached, because other clients are waiting. */
+export const CROWDED_STALLED_MS_MAX = 5000;
+
+/** Reads that become ready together run for this long, and then let heartbeats and writes go first. */
+export const READ_SLICE_MS = 10;
+
+/** Each attempt waits up to HOLD_MS for a leader. Together they last about as long as etcd's timeout. */
+export const ATTEMPTS_MAX = 3;
+
+/** Streams that require a leader end after this long without one, so that their clients try another member. */
+export const LEADERLESS_STREAM_MS_MAX = 3000;
+
+/** What kubeadm configures for etcd. */
+export const PROGRESS_INTERVAL_MS = 5000;
+
+/** How often the leader looks for expired leases and unfinished compactions. */
+export const UPKEEP_INTERVAL_MS = 100;
+
+/** When the data reaches this share of its limit, the leader compacts the history that is older than HISTORY_KEPT_MS. */
+export const COMPACTION_FULLNESS = 0.75;
+export const HISTORY_KEPT_MS = 300_000;

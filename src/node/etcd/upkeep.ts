@@ -1,0 +1,78 @@
+/** What the leader does for the etcd API without a request: it expires leases, finishes compactions, and compacts before memory is full. */
+import { encode } from '../../etcd/api/protobuf.ts';
+import type { Draft } from '../../etcd/api/schema.ts';
+import { firstDeadlineMs } from '../../etcd/leases.ts';
+import { Operation } from '../../etcd/machine.ts';
+import { StoreView } from '../../etcd/store.ts';
+import type { Log } from '../log.ts';
+import type { RunningMember } from '../serving.ts';
+import type { StorageNode } from '../storage-node.ts';
+import { COMPACTION_FULLNESS, HISTORY_KEPT_MS, UPKEEP_INTERVAL_MS } from './limits.ts';
+
+const HALF_OF_LEADERSHIP = 2 ** 23;
+
+export class Upkeep {
+  readonly #node: StorageNode;
+  readonly #log: Log;
+  /** The number is random, because terms repeat after a restore. */
+  #leadership = { term: -1, number: 0 };
+  /** A revision that is at least HISTORY_KEPT_MS old, and the one that replaces it when it reaches that age. */
+  #history = { old: 0, recent: 0, recentAtMs: -Infinity };
+  #isProposing = false;
+  #cancel: () => void = () => undefined;
+
+  constructor(node: StorageNode, log: Log) {
+    this.#node = node;
+    this.#log = log;
+  }
+
+  start(): void {
+    this.#cancel = this.#node.ports.clock.schedule(UPKEEP_INTERVAL_MS, () => {
+      this.start();
+      this.#check();
+    });
+  }
+
+  stop(): void {
+    this.#cancel();
+  }
+
+  #check(): void {
+    const { serving, ports } = this.#node;
+    if (!serving || serving.replica.isStopped) return;
+    const store = new StoreView(serving.replica.state.spaces.view('etcd'));
+    const nowMs = ports.clock.monotonicMs();
+    if (nowMs - this.#history.recentAtMs >= HISTORY_KEPT_MS)
+      this.#history = { old: this.#history.recent, recent: store.revision, recentAtMs: nowMs };
+    if (this.#isProposing || serving.replica.status.role !== 'leader') return;
+    const operation = this.#expiry(serving, store) ?? this.#compaction(serving, store);
+    if (!operation) return;
+    this.#isProposing = true;
+    // Never forwarded: a later leader must extend the leases before any of them expires.
+    serving.commands.proposeOperation({ type: 'space', space: 'etcd', payload: encode(Operation, operation) }, ({ type }) => {
+      this.#isProposing = false;
+      if (type === 'replied') ports.clock.schedule(0, () => this.#check());
+    });
+  }
+
+  #expiry({ replica }: RunningMember, store: StoreView): Draft<Operation> | null {
+    const deadlineMs = firstDeadlineMs(store);
+    if (deadlineMs === null) return null;
+    const { random } = this.#node.ports;
+    if (this.#leadership.term !== replica.status.term) {
+      const number = 1 + random.below(HALF_OF_LEADERSHIP) * HALF_OF_LEADERSHIP + random.below(HALF_OF_LEADERSHIP);
+      this.#leadership = { term: replica.status.term, number };
+    }
+    const leadership = this.#leadership.number;
+    return deadlineMs <= replica.timeMs() || leadership !== store.number('leadership') ? { expire: { leadership } } : null;
+  }
+
+  #compaction({ replica, commands }: RunningMember, store: StoreView): Draft<Operation> | null {
+    if (store.isCompacting) return { continueCompaction: {} };
+    const revision = this.#history.old;
+    const isUseful = revision > Math.max(1, store.compactRevision) && revision <= store.revision;
+    if (!isUseful || replica.state.dataBytes < COMPACTION_FULLNESS * commands.dataBytesMax) return null;
+    this.#log.warn({ event: 'history-compacted', revision }, 'memory is almost full; compacting the history of the etcd API');
+    return { compact: { revision } };
+  }
+}

@@ -1,0 +1,100 @@
+/** A small client of the etcd API. `make etcd-suite` uses the real ones. */
+import { connect } from 'node:http2';
+import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import * as api from '../../src/etcd/api/messages.ts';
+import { decode, encode } from '../../src/etcd/api/protobuf.ts';
+import type { Draft, MessageType } from '../../src/etcd/api/schema.ts';
+
+export class GrpcCall<Request extends object, Response extends object> {
+  readonly stream: ClientHttp2Stream;
+  readonly responses: Response[] = [];
+  /** The error message; empty if the call succeeded. */
+  readonly ended: Promise<string>;
+  readonly #request: MessageType<Request>;
+
+  constructor(stream: ClientHttp2Stream, request: MessageType<Request>, response: MessageType<Response>) {
+    this.stream = stream;
+    this.#request = request;
+    let [received, status] = [Buffer.alloc(0), 'the connection was lost'];
+    stream.on('data', (bytes: Buffer) => {
+      received = Buffer.concat([received, bytes]);
+      while (received.length >= 5 && received.length >= 5 + received.readUInt32BE(1)) {
+        const end = 5 + received.readUInt32BE(1);
+        this.responses.push(decode(response, received.subarray(5, end)));
+        received = received.subarray(end);
+      }
+    });
+    const onHeaders = (headers: IncomingHttpHeaders): void => {
+      if (headers['grpc-status'] !== undefined) status = String(headers['grpc-message'] ?? '');
+    };
+    stream
+      .on('response', onHeaders)
+      .on('trailers', onHeaders)
+      .on('error', () => undefined);
+    this.ended = new Promise((resolve) => stream.once('end', () => stream.close()).once('close', () => resolve(status)));
+  }
+
+  send(request: Draft<Request>): this {
+    const frame = encode(this.#request, request, 5);
+    frame.writeUInt32BE(frame.length - 5, frame.writeUInt8(0));
+    this.stream.write(frame);
+    return this;
+  }
+}
+
+export class EtcdClient {
+  readonly session: ClientHttp2Session;
+  headers: Record<string, string> = {};
+
+  /** @param ca if given, the client uses TLS */
+  constructor(port: number, ca?: string) {
+    this.session = connect(`${ca ? 'https' : 'http'}://127.0.0.1:${port}`, ca ? { ca } : {}).on('error', () => undefined);
+  }
+
+  open<Request extends object, Response extends object>(
+    path: string,
+    request: MessageType<Request>,
+    response: MessageType<Response>,
+  ) {
+    const headers = { ':method': 'POST', ':path': `/etcdserverpb.${path}`, 'content-type': 'application/grpc', ...this.headers };
+    return new GrpcCall(this.session.request(headers), request, response);
+  }
+
+  async call<Request extends object, Response extends object>(
+    path: string,
+    types: readonly [MessageType<Request>, MessageType<Response>],
+    request: Draft<Request>,
+  ): Promise<Response> {
+    const call = this.open(path, ...types).send(request);
+    call.stream.end();
+    const error = await call.ended;
+    if (error !== '') throw new Error(error);
+    return call.responses[0]!;
+  }
+
+  async logIn(name: string, password: string): Promise<this> {
+    const { token } = await this.call('Auth/Authenticate', [api.AuthenticateRequest, api.AuthenticateResponse], {
+      name,
+      password,
+    });
+    this.headers['token'] = token;
+    return this;
+  }
+
+  async put(key: string, value: string, more: Draft<api.PutRequest> = {}): Promise<api.PutResponse> {
+    return this.call('KV/Put', [api.PutRequest, api.PutResponse], { key: Buffer.from(key), value: Buffer.from(value), ...more });
+  }
+
+  async range(key: string, rangeEnd = '', more: Draft<api.RangeRequest> = {}): Promise<api.RangeResponse> {
+    return this.call('KV/Range', [api.RangeRequest, api.RangeResponse], {
+      key: Buffer.from(key),
+      rangeEnd: Buffer.from(rangeEnd),
+      ...more,
+    });
+  }
+
+  watch(key: string, rangeEnd = '', more: Draft<api.WatchCreateRequest> = {}): GrpcCall<api.WatchRequest, api.WatchResponse> {
+    const createRequest = { key: Buffer.from(key), rangeEnd: Buffer.from(rangeEnd), ...more };
+    return this.open('Watch/Watch', api.WatchRequest, api.WatchResponse).send({ createRequest });
+  }
+}
