@@ -1,0 +1,100 @@
+/** etcd's own benchmark against both systems, and what a key costs in memory. */
+import { readFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import * as api from '../../src/etcd/api/messages.ts';
+import { errorMessage } from '../../src/shared/error-message.ts';
+import { EtcdClient } from '../support/etcd-client.ts';
+import { addressesOf, run } from './suite.ts';
+import type { Suite } from './suite.ts';
+
+const PUT = '--key-size=16 --val-size=256 --key-space-size=10000';
+const CASES = {
+  'Put, 1 client': `put ${PUT} --total=1000`,
+  'Put, 100 clients': `put ${PUT} --total=20000 --conns=10 --clients=100`,
+  'Transaction with 4 puts, 100 clients': `txn-put ${PUT} --txn-ops=4 --total=10000 --conns=10 --clients=100`,
+  'Linearizable read, 1 client': 'range key --total=2000',
+  'Linearizable read, 100 clients': 'range key --total=30000 --conns=10 --clients=100',
+  'Lease renewal, 100 clients': 'lease-keepalive --total=10000 --conns=10 --clients=100',
+};
+
+export async function measureSpeed(suite: Suite): Promise<void> {
+  const [cluster, etcd] = [await suite.quorate(), await suite.etcd()];
+  const targets = { Quorate: addressesOf(cluster), etcd: (await etcd.members()).map(({ address }) => address) };
+  for (const addresses of Object.values(targets))
+    await run(suite.tool('etcdctl'), ['--endpoints', addresses.join(), 'put', 'key', 'x'.repeat(256)]);
+  suite.report('Load average before the start', String(loadavg()[0]?.toFixed(1)));
+  for (const [title, command] of Object.entries(CASES)) {
+    const results: string[] = [];
+    let isGood = true;
+    for (const [name, addresses] of Object.entries(targets)) {
+      const { ok, output } = await run(suite.tool('benchmark'), ['--endpoints', addresses.join(), ...command.split(' ')]);
+      const [rate, slowest] = [/Requests\/sec:\s+([\d.]+)/, /99% in ([\d.]+)/].map((pattern) =>
+        Number(pattern.exec(output)?.[1]),
+      );
+      isGood &&= ok && !output.includes('Error distribution');
+      results.push(`${name} ${rate!.toFixed(0)}/s (p99 ${(slowest! * 1000).toFixed(0)} ms)`);
+    }
+    suite.report(title, results.join(', '), isGood);
+  }
+}
+
+const KEY_BYTES = 40;
+
+export async function measureMemory(suite: Suite): Promise<void> {
+  for (const [keys, valueBytes] of [
+    [500_000, 100],
+    [100_000, 2000],
+  ] as const) {
+    const cluster = await suite.quorate({ members: 1, memoryLimit: '2Gi' });
+    const member = cluster.members[0]!;
+    const client = new EtcdClient(member.etcdPort);
+    const value = Buffer.alloc(valueBytes, 'v');
+    let revision = 0;
+    const fill = async (): Promise<void> => {
+      for (let first = 0; first < keys; first += 100) {
+        // Scattered, because keys that arrive in order fill their pages better.
+        const keyOf = (at: number): Buffer =>
+          Buffer.from(`/registry/pods/${((first + at) * 7919) % keys}`.padEnd(KEY_BYTES, '-'));
+        const success = Array.from({ length: 100 }, (_, at) => ({ requestPut: { key: keyOf(at), value } }));
+        revision = (await client.call('KV/Txn', [api.TxnRequest, api.TxnResponse], { success })).header?.revision ?? 0;
+      }
+    };
+    const counted = async (): Promise<number> => Math.round((await cluster.metric(member, 'quorate_etcd_bytes')) / keys);
+    const resident = (): number =>
+      1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8'))?.[1]);
+    const emptyBytes = resident();
+    await fill();
+    const [written, residentBytes] = [await counted(), Math.round((resident() - emptyBytes) / keys)];
+    await fill();
+    const twice = await counted();
+    await client.call('KV/Compact', [api.CompactionRequest, api.EmptyResponse], { revision, physical: true });
+    const result = `${written} when written (the process grew by ${residentBytes}), ${twice - written} for each further version, ${await counted()} after a compaction`;
+    suite.report(`Bytes for each of ${keys} keys of ${KEY_BYTES} bytes with values of ${valueBytes}`, result);
+    client.session.destroy();
+    await cluster.stop();
+  }
+  for (const valueBytes of [100, 2000]) await fillUp(suite, valueBytes);
+}
+
+/** The process must stay within its memory limit when the data reaches its own (rule S17). */
+async function fillUp(suite: Suite, valueBytes: number): Promise<void> {
+  const cluster = await suite.quorate({ members: 1, memoryLimit: '512Mi' });
+  const member = cluster.members[0]!;
+  const client = new EtcdClient(member.etcdPort);
+  const value = Buffer.alloc(valueBytes, 'v');
+  let [keys, error] = [0, ''];
+  for (; error === ''; keys += 100) {
+    const keyOf = (at: number): Buffer => Buffer.from(`/registry/pods/${((keys + at) * 7919) % 999_983}`.padEnd(KEY_BYTES, '-'));
+    const success = Array.from({ length: 100 }, (_, at) => ({ requestPut: { key: keyOf(at), value } }));
+    error = await client.call('KV/Txn', [api.TxnRequest, api.TxnResponse], { success }).then(() => '', errorMessage);
+  }
+  const peakMiB = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8'))?.[1]) / 1024;
+  const result = `full after ${await cluster.metric(member, 'quorate_etcd_keys')} keys; the process used at most ${peakMiB.toFixed(0)} MiB`;
+  suite.report(
+    `A member with 512 MiB and values of ${valueBytes} bytes`,
+    result,
+    error.includes('space exceeded') && peakMiB < 512,
+  );
+  client.session.destroy();
+  await cluster.stop();
+}
