@@ -13,7 +13,8 @@ export interface KindWorld {
   /** Returns a free address. The default range is `10.96.0.0/16`. */
   allocateClusterIp(): string;
   /** Returns a free port. The default range is 30000 to 32767. */
-  allocateNodePort(): number;
+  /** @param unstored the ports of the Service that is being written */
+  allocateNodePort(unstored: readonly number[]): number;
 }
 
 /** An object from a request. It is not stored yet, so some metadata may be missing. */

@@ -72,12 +72,12 @@ export class World implements KindWorld {
     throw new ApiFailure(500, 'InternalError', 'Internal error occurred: failed to allocate IP: range is full');
   }
 
-  allocateNodePort(): number {
+  allocateNodePort(unstored: readonly number[]): number {
     const ports = this.store.list(SERVICES, null).flatMap((service) => listAt(service, 'spec', 'ports'));
     const taken = new Set(ports.map((port) => numberAt(port, 'nodePort')));
     for (let index = 0; index < NODE_PORTS; index += 1) {
       const port = this.#nodePort(index);
-      if (!taken.has(port)) return port;
+      if (!taken.has(port) && !unstored.includes(port)) return port;
     }
     throw new ApiFailure(500, 'InternalError', 'Internal error occurred: failed to allocate a nodePort: range is full');
   }

@@ -242,6 +242,10 @@ describe('defaults', () => {
     expect(model.call('POST', services, { metadata: { name: 'np' }, spec: { type: 'NodePort', ports } }).spec).toMatchObject({
       ports: [{ nodePort: 30_000 }],
     });
+    const pair = { type: 'NodePort', ports: [80, 81].map((port) => ({ name: `port-${port}`, port })) };
+    expect(model.call('POST', services, { metadata: { name: 'pair' }, spec: pair }).spec).toMatchObject({
+      ports: [{ nodePort: 30_001 }, { nodePort: 30_002 }],
+    });
   });
 
   test('stringData in a Secret is stored as data', () => {

@@ -65,9 +65,13 @@ function allocateAddresses(service: JsonObject, world: World): JsonObject {
   if (!hasNodePorts(service)) return result;
   if (type === 'LoadBalancer') result = withDefaultsAt(result, { 'spec.allocateLoadBalancerNodePorts': true });
   result = withDefaultsAt(result, { 'spec.externalTrafficPolicy': 'Cluster' });
-  return mapItems(result, ['spec', 'ports'], (port) =>
-    (numberAt(port, 'nodePort') ?? 0) > 0 ? port : { ...port, nodePort: world.allocateNodePort() },
-  );
+  const own = listAt(result, 'spec', 'ports').map((port) => numberAt(port, 'nodePort') ?? 0);
+  return mapItems(result, ['spec', 'ports'], (port) => {
+    if ((numberAt(port, 'nodePort') ?? 0) > 0) return port;
+    const nodePort = world.allocateNodePort(own);
+    own.push(nodePort);
+    return { ...port, nodePort };
+  });
 }
 
 function errors(service: JsonObject): readonly FieldError[] {
