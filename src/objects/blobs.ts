@@ -1,0 +1,122 @@
+/**
+ * The life of a blob: an intent, then stored, then garbage. It is in exactly one of these tables, and never goes back. So no chunk
+ * is ever deleted because a list lacks it, only because the garbage names it (rule S26).
+ */
+import { createHash } from 'node:crypto';
+import { present } from '../shared/assert.ts';
+import type { SpaceView, SpaceWriter } from '../shared/space.ts';
+import type { OperationOf, Rejection, WrittenBlob } from './operations.ts';
+import { chunkCount, deleteRow, firstOf, rowOf, rowsOf, sequenceKey, setRow } from './records.ts';
+import type { Blob } from './records.ts';
+
+/** An intent becomes garbage unless it is renewed within this time. */
+export const INTENT_MS = 300_000;
+/** Rows of garbage that one operation drops. More than a member deletes between two reports, so that the list shrinks. */
+const TRIMMED_MAX = 1024;
+export const GROUP_KEY_LENGTH = 16;
+
+export function epochOf(view: SpaceView): number {
+  return rowOf(view, 'counters', 'epoch') ?? 0;
+}
+
+/** Null unless the blob is stored. */
+export function holdersOf(view: SpaceView, id: string): readonly string[] | null {
+  const blob = rowOf(view, 'blobs', id);
+  return blob ? present(rowOf(view, 'groups', blob[2]), 'every blob has a group').holders : null;
+}
+
+export function begin(space: SpaceWriter, { id, size }: OperationOf<'begin'>): Rejection | null {
+  if (rowOf(space, 'intents', id) || rowOf(space, 'blobs', id)) return 'malformed';
+  setRow(space, 'intents', id, { size, expiresMs: space.timeMs + INTENT_MS });
+  return null;
+}
+
+export function renew(space: SpaceWriter, id: string): Rejection | null {
+  const intent = rowOf(space, 'intents', id);
+  if (!intent) return 'no-intent';
+  setRow(space, 'intents', id, { ...intent, expiresMs: space.timeMs + INTENT_MS });
+  return null;
+}
+
+/** Has no effect on a stored blob, so it is safe after a write with an unknown outcome. */
+export function abandon(space: SpaceWriter, id: string): void {
+  const intent = rowOf(space, 'intents', id);
+  if (!intent) return;
+  deleteRow(space, 'intents', id);
+  discard(space, { id, size: intent.size });
+}
+
+export function expire(space: SpaceWriter, ids: readonly string[]): void {
+  for (const id of ids) if ((rowOf(space, 'intents', id)?.expiresMs ?? Infinity) <= space.timeMs) abandon(space, id);
+}
+
+/** The blob of an intent that may be stored now. */
+export function storable(view: SpaceView, { id, epoch }: WrittenBlob): Blob | Rejection {
+  const intent = rowOf(view, 'intents', id);
+  if (!intent) return 'no-intent';
+  return epoch === epochOf(view) ? { id, size: intent.size } : 'old-epoch';
+}
+
+/** The blob has no references yet; the caller adds one. */
+export function store(space: SpaceWriter, blob: Blob, holders: readonly string[]): void {
+  deleteRow(space, 'intents', blob.id);
+  setRow(space, 'blobs', blob.id, [blob.size, 0, enterGroup(space, blob, holders)]);
+}
+
+export function addReferences(space: SpaceWriter, blobs: readonly Blob[], added: 1 | -1): void {
+  for (const { id } of blobs) {
+    const [size, references, group] = present(rowOf(space, 'blobs', id), 'objects and parts contain only stored blobs');
+    if (references + added > 0) {
+      setRow(space, 'blobs', id, [size, references + added, group]);
+      continue;
+    }
+    deleteRow(space, 'blobs', id);
+    leaveGroup(space, { id, size }, group);
+    discard(space, { id, size });
+  }
+}
+
+export function changeHolders(
+  space: SpaceWriter,
+  ids: readonly string[],
+  change: (holders: readonly string[]) => readonly string[],
+): void {
+  for (const id of ids) {
+    const [blob, holders] = [rowOf(space, 'blobs', id), holdersOf(space, id)];
+    if (!blob || !holders) continue;
+    const [size, references, group] = blob;
+    leaveGroup(space, { id, size }, group);
+    setRow(space, 'blobs', id, [size, references, enterGroup(space, { id, size }, change(holders))]);
+  }
+}
+
+/** Garbage is forgotten once all members have deleted it. */
+export function recordSweep(space: SpaceWriter, { member, through, members }: OperationOf<'swept'>): void {
+  const sweptBy = (id: string): number => rowOf(space, 'swept', id) ?? 0;
+  setRow(space, 'swept', member, Math.max(sweptBy(member), Math.min(through, rowOf(space, 'counters', 'garbage') ?? 0)));
+  const last = sequenceKey(Math.min(...[member, ...members].map(sweptBy)));
+  for (const [key] of firstOf(rowsOf(space, 'garbage'), TRIMMED_MAX)) if (key <= last) deleteRow(space, 'garbage', key);
+  for (const [id] of firstOf(rowsOf(space, 'swept'), TRIMMED_MAX)) if (!members.includes(id)) deleteRow(space, 'swept', id);
+}
+
+function discard(space: SpaceWriter, { id, size }: Blob): void {
+  const sequence = (rowOf(space, 'counters', 'garbage') ?? 0) + 1;
+  setRow(space, 'counters', 'garbage', sequence);
+  setRow(space, 'garbage', sequenceKey(sequence), { id, size, sinceMs: space.timeMs });
+}
+
+function enterGroup(space: SpaceWriter, { id, size }: Blob, members: readonly string[]): string {
+  const holders = [...new Set(members)].sort();
+  const key = createHash('sha256').update(holders.join()).digest('hex').slice(0, GROUP_KEY_LENGTH);
+  const { blobs = 0, chunks = 0, bytes = 0 } = rowOf(space, 'groups', key) ?? {};
+  setRow(space, 'groups', key, { holders, blobs: blobs + 1, chunks: chunks + chunkCount(size), bytes: bytes + size });
+  setRow(space, 'placement', key + id, size);
+  return key;
+}
+
+function leaveGroup(space: SpaceWriter, { id, size }: Blob, key: string): void {
+  const { holders, blobs, chunks, bytes } = present(rowOf(space, 'groups', key), 'every blob has a group');
+  if (blobs === 1) deleteRow(space, 'groups', key);
+  else setRow(space, 'groups', key, { holders, blobs: blobs - 1, chunks: chunks - chunkCount(size), bytes: bytes - size });
+  deleteRow(space, 'placement', key + id);
+}

@@ -1,0 +1,106 @@
+/** The operations of the space `objects`. The log stores them as JSON. */
+import * as z from 'zod';
+import {
+  BLOB_BYTES_MAX,
+  checksum,
+  checksumKind,
+  description,
+  INLINE_BYTES_MAX,
+  KEY_BYTES_MAX,
+  pairs,
+  PARTS_MAX,
+} from './records.ts';
+
+/** Blobs that one operation of the upkeep changes. */
+export const BLOBS_PER_OPERATION_MAX = 256;
+const MEMBERS_MAX = 16;
+
+const id = z.string().regex(/^[0-9a-f]{32}$/);
+const member = z.string().regex(/^[0-9a-f]{16}$/);
+const members = z.array(member).max(MEMBERS_MAX).readonly();
+const blobs = z.array(id).max(BLOBS_PER_OPERATION_MAX).readonly();
+const etag = z.string().max(64);
+const bucket = z.string().regex(/^[a-z0-9.-]{3,63}$/);
+const key = z
+  .string()
+  .min(1)
+  .refine((text) => Buffer.byteLength(text) <= KEY_BYTES_MAX && !text.includes('\0'));
+const object = { bucket, key };
+const upload = { ...object, uploadId: id };
+const partNumber = z.int().min(1).max(PARTS_MAX);
+
+/** `ifMatch` is an ETag or `*`. */
+const conditions = z.object({ ifMatch: z.string().max(256).optional(), ifAbsent: z.boolean().optional() });
+
+/** A blob whose chunks `holders` have synced. They were a majority of the voters when the counter `epoch` had this value. */
+const written = z.object({ id, holders: members, epoch: z.int().min(0) });
+
+const variant = <Type extends string, Shape extends z.ZodRawShape>(type: Type, shape: Shape) =>
+  z.object({ type: z.literal(type), ...shape });
+
+export const objectOperation = z.discriminatedUnion('type', [
+  variant('create-bucket', { bucket }),
+  variant('delete-bucket', { bucket }),
+  /** Logged before the first chunk is written, so that the chunks of an interrupted request can be found. */
+  variant('begin', { bucket, id, size: z.int().min(0).max(BLOB_BYTES_MAX) }),
+  variant('renew', { id }),
+  variant('abandon', { id }),
+  variant('put', {
+    ...object,
+    description,
+    conditions,
+    etag,
+    checksum: checksum.optional(),
+    content: z.union([z.base64().max(Math.ceil(INLINE_BYTES_MAX / 3) * 4), written]),
+  }),
+  /** The copy shares the blobs of its source, which must still be the object that the member has read. */
+  variant('copy', { ...object, description, conditions, source: z.object({ ...object, etag, modifiedMs: z.number() }) }),
+  variant('tag', { ...object, tags: pairs }),
+  variant('delete', { ...object, conditions }),
+  variant('create-upload', { ...upload, description, checksum: checksumKind.optional() }),
+  variant('put-part', { ...upload, number: partNumber, etag, checksum: checksum.optional(), content: written }),
+  /** `digest` identifies the blobs of the parts from which the member has computed `etag` and `checksum`. */
+  variant('complete', {
+    ...upload,
+    numbers: z.array(partNumber).min(1).max(PARTS_MAX).readonly(),
+    digest: z.string().max(64),
+    conditions,
+    etag,
+    checksum: checksum.optional(),
+  }),
+  variant('abort', upload),
+  /** The member has synced these blobs. Holders outside of `members` were removed. */
+  variant('hold', { member, blobs, members }),
+  /** The member has found these blobs damaged. */
+  variant('release', { member, blobs }),
+  variant('swept', { member, through: z.int().min(0), members }),
+  variant('expire', { blobs }),
+  /** Precedes the removal of a member (rule S26). */
+  variant('fence', {}),
+]);
+
+export type ObjectOperation = z.output<typeof objectOperation>;
+export type OperationOf<Type extends ObjectOperation['type']> = Extract<ObjectOperation, { readonly type: Type }>;
+export type Conditions = z.output<typeof conditions>;
+export type WrittenBlob = z.output<typeof written>;
+
+/** A rejected operation has changed nothing. Most reasons are error codes of S3. */
+export type Rejection =
+  | 'BucketAlreadyOwnedByYou'
+  | 'BucketNotEmpty'
+  | 'NoSuchBucket'
+  | 'NoSuchKey'
+  | 'NoSuchUpload'
+  | 'PreconditionFailed'
+  | 'TooManyBuckets'
+  | 'malformed'
+  | 'memory-full'
+  | 'no-intent'
+  | 'old-epoch'
+  /** What the member had read is no longer current. */
+  | 'changed';
+
+export interface OperationReply {
+  readonly rejection: Rejection | null;
+  readonly timeMs: number;
+}
