@@ -9,8 +9,12 @@ import type { RequestListener, Server, ServerOptions } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { Server as SecureServer, ServerOptions as SecureServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
+import { countStreamed } from './memory-guard.ts';
 
 const PIECE_BYTES = 1024;
+
+/** Connections of authenticated clients that send long bodies. */
+export const trustedConnections = new WeakSet<Socket>();
 
 export function createHttpServer(options: ServerOptions, handle: RequestListener): Server {
   const handleOne = oneAtATime(handle);
@@ -28,15 +32,26 @@ export function createHttpsServer(options: SecureServerOptions, handle: RequestL
 }
 
 function oneAtATime(handle: RequestListener): RequestListener {
-  const busy = new WeakSet<Socket>();
-  return (request, response) => {
+  /** With the request that waits, if there is one. */
+  const busy = new WeakMap<Socket, (() => void) | null>();
+  const start: RequestListener = (request, response) => {
     const { socket } = request;
+    // A client has a streamed body before its response is closed here, so one further request may wait.
+    if (busy.get(socket) === null && trustedConnections.has(socket)) {
+      busy.set(socket, () => start(request, response));
+      return;
+    }
     if (busy.has(socket)) socket.destroy();
     if (socket.destroyed) return;
-    busy.add(socket);
-    response.once('close', () => busy.delete(socket));
+    busy.set(socket, null);
+    response.once('close', () => {
+      const waiting = busy.get(socket);
+      busy.delete(socket);
+      waiting?.();
+    });
     handle(request, response);
   };
+  return start;
 }
 
 /** Node.js parses a read to its end even if the connection is closed meanwhile, so this passes on small pieces. */
@@ -44,7 +59,12 @@ function parseInPieces(socket: Socket): void {
   const parsers = socket.listeners('data');
   socket.removeAllListeners('data');
   socket.on('data', (bytes: Buffer) => {
-    for (let at = 0; at < bytes.length && !socket.destroyed; at += PIECE_BYTES)
-      for (const parse of parsers) parse.call(socket, bytes.subarray(at, at + PIECE_BYTES));
+    // The parser copies the body.
+    if (trustedConnections.has(socket)) countStreamed(2 * bytes.length);
+    for (let at = 0; at < bytes.length && !socket.destroyed;) {
+      const piece = bytes.subarray(at, trustedConnections.has(socket) ? bytes.length : at + PIECE_BYTES);
+      for (const parse of parsers) parse.call(socket, piece);
+      at += piece.length;
+    }
   });
 }

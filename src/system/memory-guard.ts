@@ -22,14 +22,31 @@ export interface ProcessMemory {
 export const processMemory: ProcessMemory = {
   residentBytes: () => process.memoryUsage.rss(),
   bufferBytes: () => getHeapStatistics().external_memory,
-  collect: () => {
-    setFlagsFromString('--expose-gc');
-    collector ??= runInNewContext('gc') as () => void;
-    collector();
-  },
+  collect: () => collectorOf()(),
 };
 
-let collector: (() => void) | null = null;
+type Collector = (options?: { readonly type: 'minor' }) => void;
+let collector: Collector | null = null;
+
+function collectorOf(): Collector {
+  if (collector === null) setFlagsFromString('--expose-gc');
+  return (collector ??= runInNewContext('gc') as Collector);
+}
+
+/** With 8 MiB, V8 still collected the whole heap after every second time. */
+const STREAMED_BYTES_MAX = 2 * 1024 * 1024;
+let streamedBytes = 0;
+
+/**
+ * Counts buffers that are only used for a moment. A stream creates so few other objects that V8 would not collect the young ones, but
+ * the whole heap, which took most of the CPU time of an upload.
+ */
+export function countStreamed(bytes: number): void {
+  streamedBytes += bytes;
+  if (streamedBytes < STREAMED_BYTES_MAX) return;
+  streamedBytes = 0;
+  collectorOf()({ type: 'minor' });
+}
 
 /** Checks regularly, until the returned function is called. */
 export function guardMemory(limitBytes: number, clock: Clock, memory = processMemory): () => void {

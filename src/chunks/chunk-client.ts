@@ -1,0 +1,138 @@
+/** Sends chunks to other members, and reads them from there (chunk-protocol.ts). */
+import { Agent, request as httpRequest } from 'node:http';
+import type { ClientRequest, ClientRequestArgs, IncomingMessage } from 'node:http';
+import { Socket } from 'node:net';
+import type { Clock } from '../shared/clock.ts';
+import { errorMessage } from '../shared/error-message.ts';
+import type { Random } from '../shared/random.ts';
+import { ByteSource } from '../system/byte-source.ts';
+import { IDLE_CONNECTION_MS, writePieces } from '../system/streaming-server.ts';
+import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
+import type { Block, BlockRange, Chunk } from './blocks.ts';
+import { DISK_FULL_STATUS, isProof, NONCE_HEADER, pathOfCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
+
+/** How long another member may take to store a chunk. */
+export const SEND_MS_MAX = 30_000;
+/** How long it may take to return the next block, before the next member is asked. */
+export const BLOCK_MS_MAX = 5000;
+const IDLE_SOCKETS_MAX = 32;
+
+export interface Peer {
+  readonly id: string;
+  readonly name: string;
+}
+
+export interface ChunkClientParts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly secret: () => string | null;
+  /** Null if the member has no address. */
+  readonly dial: (name: string) => Socket | null;
+}
+
+interface OpenCall {
+  readonly request: ClientRequest;
+  /** Never rejects, so it may be awaited late. */
+  readonly response: Promise<IncomingMessage | ChunkError>;
+}
+
+/** Keeps connections by the name of a member, which is passed as the host. */
+class PeerAgent extends Agent {
+  readonly #dial: ChunkClientParts['dial'];
+
+  constructor(dial: ChunkClientParts['dial']) {
+    super({ keepAlive: true, maxFreeSockets: IDLE_SOCKETS_MAX, timeout: IDLE_CONNECTION_MS / 2 });
+    this.#dial = dial;
+  }
+
+  override createConnection({ host }: ClientRequestArgs): Socket {
+    return this.#dial(host ?? '')?.setNoDelay(true) ?? new Socket().destroy(new Error('it has no address'));
+  }
+}
+
+export class ChunkClient {
+  readonly #parts: ChunkClientParts;
+  readonly #agent: PeerAgent;
+
+  constructor(parts: ChunkClientParts) {
+    this.#parts = parts;
+    this.#agent = new PeerAgent(parts.dial);
+  }
+
+  /** Resolves once the peer has synced the chunk. @throws ChunkError, or the error of `blocks` */
+  async send(peer: Peer, chunk: Chunk, blocks: AsyncIterable<Block>, signal: AbortSignal): Promise<void> {
+    const { request, response } = this.#call('PUT', peer, chunk, allBlocks(chunk));
+    const abort = (): void => void request.destroy(new Error('no response in time'));
+    const cancelTimeout = this.#parts.clock.schedule(SEND_MS_MAX, abort);
+    signal.addEventListener('abort', abort);
+    try {
+      for await (const { checksum, content } of blocks) if (!(await writePieces(request, [checksum, ...content]))) break;
+      request.end();
+      const answer = await response;
+      if (answer instanceof ChunkError) throw answer;
+      answer.resume();
+    } catch (error) {
+      request.destroy();
+      throw error;
+    } finally {
+      cancelTimeout();
+      signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** Yields only blocks whose checksums match. @throws ChunkError with the code `unreachable` */
+  async *read(peer: Peer, chunk: Chunk, range: BlockRange): AsyncGenerator<Block, void, undefined> {
+    const { request, response } = this.#call('GET', peer, chunk, range);
+    const startTimeout = () => this.#parts.clock.schedule(BLOCK_MS_MAX, () => request.destroy(new Error('no response in time')));
+    let [cancelTimeout, isComplete] = [startTimeout(), false];
+    try {
+      request.end();
+      const answer = await response;
+      if (answer instanceof ChunkError) throw answer;
+      const source = new ByteSource(answer);
+      for await (const block of parseBlocks(chunk, range, source)) {
+        // Time that our own client takes doesn't count.
+        cancelTimeout();
+        yield block;
+        cancelTimeout = startTimeout();
+      }
+      isComplete = (await source.next(1)) === null;
+    } catch (error) {
+      throw new ChunkError('unreachable', `failed to read from ${peer.name}: ${errorMessage(error)}`, { cause: error });
+    } finally {
+      cancelTimeout();
+      if (!isComplete) request.destroy();
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #call(method: 'GET' | 'PUT', peer: Peer, chunk: Chunk, range: BlockRange): OpenCall {
+    const { clock, random, secret: readSecret } = this.#parts;
+    const secret = readSecret();
+    if (secret === null) throw new ChunkError('unreachable', 'this member cannot read its peer secret');
+    const [path, nonce] = [pathOfCall({ memberId: peer.id, chunk, range }), `${Math.floor(clock.wallMs())}-${random.hex(32)}`];
+    const headers = {
+      [NONCE_HEADER]: nonce,
+      [PROOF_HEADER]: proofOf(secret, nonce, `${method} ${path}`),
+      'content-length': method === 'PUT' ? storedBytes(chunk, range) : 0,
+    };
+    const request = httpRequest({ agent: this.#agent, host: peer.name, method, path, headers });
+    const response = new Promise<IncomingMessage | ChunkError>((resolve) => {
+      const fail = (reason: string, code: ChunkError['code'] = 'unreachable'): void =>
+        resolve(new ChunkError(code, `${peer.name}: ${reason}`));
+      request.on('error', (error) => fail(error.message));
+      request.on('close', () => fail('the connection was closed'));
+      request.on('response', (answer) => {
+        answer.on('error', () => request.destroy());
+        if (!isProof(answer.headers[PROOF_HEADER], proofOf(secret, nonce, 'response'))) fail('the secrets or the clocks differ');
+        else if (answer.statusCode === DISK_FULL_STATUS) fail('the disk is full', 'disk-full');
+        else if (answer.statusCode === 200) resolve(answer);
+        else fail(`status ${answer.statusCode ?? 0}`);
+      });
+    });
+    return { request, response };
+  }
+}

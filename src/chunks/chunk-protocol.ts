@@ -1,0 +1,47 @@
+/**
+ * Members exchange chunks over HTTP on a port of their own, so that they never delay the log (rule S18):
+ *
+ *     PUT /<member id>/<blob>/<index>/<size>/<from>/<to>    stores the chunk; the response means that it is synced
+ *     GET /<member id>/<blob>/<index>/<size>/<from>/<to>    returns these blocks
+ *
+ * Both sides prove that they know the secret of the members (rule S19). The path names the ID of the receiver, so a copy never counts
+ * for another disk than the one that has it.
+ */
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import { CHUNK_BYTES } from '../objects/records.ts';
+import { allBlocks } from './blocks.ts';
+import type { BlockRange, Chunk } from './blocks.ts';
+
+/** The time of the request and a random number. */
+export const NONCE_HEADER = 'quorate-nonce';
+export const PROOF_HEADER = 'quorate-proof';
+/** Older requests are rejected, so that someone who has seen one in plain text can't repeat it later. */
+export const NONCE_AGE_MS_MAX = 15 * 60_000;
+export const DISK_FULL_STATUS = 507;
+
+export interface ChunkCall {
+  readonly memberId: string;
+  readonly chunk: Chunk;
+  readonly range: BlockRange;
+}
+
+export function pathOfCall({ memberId, chunk, range }: ChunkCall): string {
+  return ['', memberId, chunk.blob, chunk.index, chunk.size, range.from, range.to].join('/');
+}
+
+export function parseCall(path: string): ChunkCall | null {
+  const [, memberId, blob, numbers = ''] = /^\/([0-9a-f]{16})\/([0-9a-f]{32})((?:\/\d{1,7}){4})$/.exec(path) ?? [];
+  const [, index = 0, size = 0, from = 0, to = 0] = numbers.split('/').map(Number);
+  if (memberId === undefined || blob === undefined || size > CHUNK_BYTES) return null;
+  const chunk = { blob, index, size };
+  return from < to && to <= allBlocks(chunk).to ? { memberId, chunk, range: { from, to } } : null;
+}
+
+/** @param subject the method and the path of a request, or `response` */
+export function proofOf(secret: string, nonce: string, subject: string): string {
+  return createHmac('sha256', secret).update(`quorate chunk\n${nonce}\n${subject}`).digest('hex');
+}
+
+export function isProof(given: unknown, expected: string): boolean {
+  return typeof given === 'string' && /^[0-9a-f]{64}$/.test(given) && timingSafeEqual(Buffer.from(given), Buffer.from(expected));
+}

@@ -1,0 +1,66 @@
+/** Answers the calls of other members (chunk-protocol.ts). */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Clock } from '../shared/clock.ts';
+import { ByteSource } from '../system/byte-source.ts';
+import { trustConnection, writePieces } from '../system/streaming-server.ts';
+import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
+import type { Chunk } from './blocks.ts';
+import { DISK_FULL_STATUS, isProof, NONCE_AGE_MS_MAX, NONCE_HEADER, parseCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
+import type { ChunkCall } from './chunk-protocol.ts';
+import type { ChunkStore } from './chunk-store.ts';
+
+export interface ChunkServerParts {
+  readonly clock: Clock;
+  readonly secret: () => string | null;
+  /** Null while this member belongs to no cluster. */
+  readonly store: () => Promise<ChunkStore | null>;
+  readonly onDamage: (chunk: Chunk, message: string) => void;
+}
+
+export async function answerChunkCall(
+  parts: ChunkServerParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const { method = '', url = '', headers } = request;
+  const [secret, nonce] = [parts.secret(), String(headers[NONCE_HEADER])];
+  const isRecent = Math.abs(Number.parseInt(nonce, 10) - parts.clock.wallMs()) <= NONCE_AGE_MS_MAX;
+  if (secret === null || !isRecent || !isProof(headers[PROOF_HEADER], proofOf(secret, nonce, `${method} ${url}`))) {
+    response.writeHead(403, { connection: 'close' }).end();
+    return;
+  }
+  trustConnection(request.socket);
+  response.setHeader(PROOF_HEADER, proofOf(secret, nonce, 'response'));
+  const [call, store] = [parseCall(url), await parts.store()];
+  if (call === null || store?.memberId !== call.memberId) {
+    response.writeHead(409).end();
+    return;
+  }
+  try {
+    if (method === 'PUT') await receive(store, call, request);
+    else await send(store, call, response);
+    response.end();
+  } catch (error) {
+    if (!(error instanceof ChunkError)) throw error;
+    if (method !== 'PUT') parts.onDamage(call.chunk, error.message);
+    if (response.headersSent) response.destroy();
+    else response.writeHead(error.code === 'disk-full' ? DISK_FULL_STATUS : 404).end();
+  }
+}
+
+async function receive(store: ChunkStore, { chunk }: ChunkCall, request: IncomingMessage): Promise<void> {
+  const source = new ByteSource(request.iterator({ destroyOnReturn: false }));
+  try {
+    await store.write(chunk, parseBlocks(chunk, allBlocks(chunk), source));
+  } finally {
+    await source.close();
+    request.resume();
+  }
+}
+
+async function send(store: ChunkStore, { chunk, range }: ChunkCall, response: ServerResponse): Promise<void> {
+  for await (const { checksum, content } of store.read(chunk, range)) {
+    if (!response.headersSent) response.writeHead(200, { 'content-length': storedBytes(chunk, range) });
+    if (!(await writePieces(response, [checksum, ...content]))) return;
+  }
+}

@@ -1,0 +1,127 @@
+/** Chunks on a simulated disk, and between two members. */
+import { randomBytes } from 'node:crypto';
+import { connect } from 'node:net';
+import { Readable } from 'node:stream';
+import { describe, expect, test } from '@jest/globals';
+import { allBlocks, BLOCK_BYTES, sealBlocks } from '../../../src/chunks/blocks.ts';
+import type { Block, Chunk } from '../../../src/chunks/blocks.ts';
+import { ChunkClient } from '../../../src/chunks/chunk-client.ts';
+import { answerChunkCall } from '../../../src/chunks/chunk-server.ts';
+import { ChunkStore } from '../../../src/chunks/chunk-store.ts';
+import { SeededRandom } from '../../../src/shared/random.ts';
+import { ByteSource } from '../../../src/system/byte-source.ts';
+import { systemClock } from '../../../src/system/clock.ts';
+import { StreamingServer } from '../../../src/system/streaming-server.ts';
+import { freePorts } from '../../support/local-cluster.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
+
+const [ID, NEXT_ID] = ['a'.repeat(16), 'b'.repeat(16)];
+const content = randomBytes(BLOCK_BYTES + 100);
+const chunk: Chunk = { blob: '12'.repeat(16), index: 0, size: content.length };
+const PATH = `chunks/cluster/${ID}/12/${chunk.blob}.0`;
+
+const open = (disk: SimulatedDisk, memberId = ID, reserveBytes = 0) =>
+  ChunkStore.open({ disk, clusterId: 'cluster', memberId, reserveBytes });
+const blocksOf = (each: Chunk, bytes = content) => sealBlocks(each, new ByteSource(Readable.from([bytes])));
+
+async function hasContent(blocks: AsyncIterable<Block>): Promise<boolean> {
+  const pieces: Buffer[] = [];
+  for await (const block of blocks) pieces.push(...block.content);
+  return Buffer.concat(pieces).equals(content);
+}
+
+async function stored(): Promise<{ readonly disk: SimulatedDisk; readonly store: ChunkStore }> {
+  const disk = new SimulatedDisk();
+  const store = await open(disk);
+  await store.write(chunk, blocksOf(chunk));
+  return { disk, store };
+}
+
+test('a chunk survives a power failure as soon as its write has resolved (S26)', async () => {
+  const after = await open((await stored()).disk.afterCrash(new SeededRandom(1), 'lose-all'));
+  expect(await hasContent(after.read(chunk, allBlocks(chunk)))).toBe(true);
+});
+
+test('a write that is cut off keeps the earlier file, and leaves nothing behind', async () => {
+  const { disk, store } = await stored();
+  const before = disk.listing();
+  await expect(store.write(chunk, blocksOf(chunk, content.subarray(1)))).rejects.toMatchObject({ code: 'incomplete' });
+  expect([await store.damageOf(chunk), disk.listing()]).toEqual([null, before]);
+});
+
+test.each<[string, (disk: SimulatedDisk, store: ChunkStore) => unknown]>([
+  ['a flipped bit', (disk) => disk.flipBit(PATH, BLOCK_BYTES + 50, 3)],
+  ['a short file', (disk) => disk.shorten(PATH, BLOCK_BYTES + 4)],
+  ['a lost file', (disk) => disk.remove(PATH)],
+  [
+    'the file of another chunk',
+    async (disk, store) => {
+      await store.write({ ...chunk, index: 1 }, blocksOf({ ...chunk, index: 1 }));
+      await disk.rename(PATH.replace(/0$/, '1'), PATH);
+    },
+  ],
+])('%s is damage', async (_, damage) => {
+  const { disk, store } = await stored();
+  await damage(disk, store);
+  await expect(hasContent(store.read(chunk, allBlocks(chunk)))).rejects.toMatchObject({ code: 'damaged' });
+  expect(await store.adopt(chunk)).toBe(false);
+});
+
+test('concurrent writes never use the reserve of the log (S17)', async () => {
+  const [capacityBytes, reserveBytes] = [10 * BLOCK_BYTES, 6 * BLOCK_BYTES];
+  const disk = new SimulatedDisk({ capacityBytes });
+  const store = await open(disk, ID, reserveBytes);
+  const write = (index: number) => store.write({ ...chunk, index }, blocksOf({ ...chunk, index }));
+  await write(0);
+  const results = await Promise.allSettled([1, 2, 3, 4, 5, 6].map(write));
+  expect(results).toContainEqual({ status: 'rejected', reason: expect.objectContaining({ code: 'disk-full' }) });
+  expect(disk.usedBytes).toBeLessThanOrEqual(capacityBytes - reserveBytes);
+});
+
+test('a member with a new ID keeps the chunks that it adopts, and drops the others', async () => {
+  const { disk, store: former } = await stored();
+  await former.write({ ...chunk, index: 1 }, blocksOf({ ...chunk, index: 1 }));
+  const store = await open(disk, NEXT_ID);
+  expect(await store.adopt(chunk)).toBe(true);
+  await store.dropInherited();
+  expect(await disk.list('chunks/cluster')).toEqual([NEXT_ID]);
+  const after = await open(disk.afterCrash(new SeededRandom(1), 'lose-all'), NEXT_ID);
+  expect(await after.damageOf(chunk)).toBeNull();
+});
+
+describe('between members', () => {
+  test.each([
+    ['the right secret and ID', 'secret', ID, true],
+    ['another secret (S19)', 'guess', ID, false],
+    ['the ID of a former member', 'secret', NEXT_ID, false],
+  ])('with %s, chunks are stored and returned: %#', async (_, secret, id, succeeds) => {
+    const { store } = await stored();
+    const parts = { clock: systemClock, secret: () => 'secret', store: () => Promise.resolve(store), onDamage: () => undefined };
+    const errors: unknown[] = [];
+    const server = new StreamingServer(
+      (request, response) => answerChunkCall(parts, request, response),
+      (error) => errors.push(error),
+      undefined,
+    );
+    const [port = 0] = await freePorts(1);
+    await server.listen({ host: '127.0.0.1', port }, (error) => errors.push(error));
+    const client = new ChunkClient({
+      ...parts,
+      random: new SeededRandom(1),
+      secret: () => secret,
+      dial: () => connect(port, '127.0.0.1'),
+    });
+    const [peer, second] = [
+      { id, name: 'member' },
+      { ...chunk, index: 1 },
+    ];
+    const sent = await client.send(peer, second, blocksOf(second), new AbortController().signal).then(
+      () => true,
+      () => false,
+    );
+    const read = await hasContent(client.read(peer, chunk, allBlocks(chunk))).catch(() => false);
+    client.close();
+    await server.close(0);
+    expect([sent, read, (await store.damageOf(second)) === null, errors]).toEqual([succeeds, succeeds, succeeds, []]);
+  });
+});
