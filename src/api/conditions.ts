@@ -66,6 +66,7 @@ export const CONDITION_REASONS = {
     'VolumesTerminating',
     'MembersHalted',
     'Full',
+    'ChunksLackCopies',
     'ClockSkew',
     'CertificateInvalid',
     'StateDiverged',
@@ -114,6 +115,8 @@ export const BLOCKING_GATES = [
   'Paused',
   /** A learner has not caught up yet. */
   'CaughtUp',
+  /** S26: without this member, chunks of objects would lack copies. */
+  'ChunkCopies',
   /** Leadership could not be transferred. */
   'LeadershipTransfer',
   /** The eviction was rejected, for example because of another disruption. */

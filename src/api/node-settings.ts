@@ -33,6 +33,8 @@ const limits = z.strictObject({
     'bytes of snapshots that a leader sends per second, to all members together',
   ),
   scrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of the disk that are checked for damage per second'),
+  chunkScrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of objects that are checked for damage per second'),
+  garbageGraceMs: wholeNumber(1000).describe('milliseconds for which the content of a deleted object stays on disk'),
 });
 export type NodeLimits = Readonly<z.output<typeof limits>>;
 

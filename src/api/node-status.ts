@@ -103,6 +103,29 @@ const writeGap = z.object({
   failedWrites: count,
 });
 
+/** The objects of the S3 API, as far as the member has applied the log (S26). */
+const objects = z.object({
+  buckets: count,
+  objects: count,
+  /** Multipart uploads that are not completed. */
+  uploads: count,
+  chunks: count,
+  /** Of one copy. */
+  chunkBytes: count,
+  /** Chunks that this member does not hold. */
+  missingChunks: count,
+  /** Chunks that no majority of the voters holds. */
+  chunksLackingCopies: count,
+  /** Those of them that no member holds. */
+  chunksWithoutCopies: count,
+  /** Members that must not be removed, with the number of chunks that would lack copies without them. */
+  needed: boundedList(z.object({ id: memberId(), chunks: count }), MEMBERS_MAX),
+  /** Deleted blobs whose files some member may still have. */
+  garbageBlobs: count,
+  /** Whether the disk of this member has no room for chunks. */
+  isFull: z.boolean(),
+});
+
 const nodeStatus = z.object({
   formatVersion: z.literal(1),
   name: printableText,
@@ -156,6 +179,8 @@ const nodeStatus = z.object({
   clients: count,
   /** The APIs that it serves besides the Redis protocol; absent if there are none. */
   interfaces: list(printableText).optional(),
+  /** Absent in a cluster without the S3 API. */
+  objects: objects.optional(),
   /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),
   /** Commands with keys in several slots since the process started. They fail once there are several shards. */
@@ -168,6 +193,7 @@ const nodeStatus = z.object({
 });
 
 export type NodeStatus = DeepReadonly<z.output<typeof nodeStatus>>;
+export type NodeObjects = DeepReadonly<z.output<typeof objects>>;
 export type WriteGap = Readonly<z.output<typeof writeGap>>;
 export type NodeState = NodeStatus['state'];
 export type Halt = NonNullable<NodeStatus['halt']>;

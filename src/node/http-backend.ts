@@ -28,6 +28,8 @@ import { describeNode } from './describe.ts';
 import { configuredInterfaces } from './interfaces.ts';
 import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
+import { describeObjects, removalRefusal } from './objects/copies-report.ts';
+import type { ObjectActivity } from './objects/object-metrics.ts';
 import type { ShardPart } from './shards/shard-part.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
@@ -41,6 +43,7 @@ export interface HttpBackendParts {
   readonly adminToken: () => string | null;
   readonly clients: () => number;
   readonly users?: UsersWatch | null;
+  readonly objectActivity?: ObjectActivity;
   readonly commands: () => CommandTotals;
   /** Stops the process gracefully. */
   readonly stop: () => void;
@@ -62,6 +65,8 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'name-in-use': 'another member has this name',
   'last-voter': 'the last voter cannot be removed',
   'would-lose-quorum': 'too few voters of the new configuration are reachable',
+  'chunks-lack-copies':
+    'without this member, chunks of objects would lack copies (S26); try again when the others have copied them',
   'too-many-members': 'the configuration already has the maximum number of members',
   'snapshot-failed': 'the member failed to write a snapshot to its disk; see its log and its free disk space',
   'transfer-failed': 'the other member did not become the leader in time',
@@ -103,6 +108,7 @@ export class NodeHttpBackend implements HttpBackend {
       ...describeNode(node, confirmed, clients()),
       ...(interfaces.length === 0 ? {} : { interfaces }),
       crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
+      objects: describeObjects(node, this.#parts.objectActivity),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };
@@ -118,7 +124,7 @@ export class NodeHttpBackend implements HttpBackend {
     if (this.#rendered === null || nowMs - this.#rendered.atMs >= METRICS_REUSE_MS)
       this.#rendered = {
         atMs: nowMs,
-        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status),
+        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status, this.#parts.objectActivity),
       };
     return this.#rendered.metrics;
   }
@@ -137,7 +143,10 @@ export class NodeHttpBackend implements HttpBackend {
 
   async changeConfiguration({ change, expectedIndex }: ChangeConfigurationRequest): Promise<AdminOutcome> {
     return this.#ask(
-      (serving) => serving.admin.changeConfiguration(change, expectedIndex),
+      async (serving) => {
+        const refusal = change.type === 'remove' ? await removalRefusal(this.#parts.node, change.id) : null;
+        return refusal === null ? serving.admin.changeConfiguration(change, expectedIndex) : refuse(refusal);
+      },
       (index) => ({ index }),
     );
   }

@@ -6,6 +6,8 @@ import type { MemberTls } from '../tls/member-tls.ts';
 import { startEtcdServer } from './etcd/server.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
+import type { ObjectActivity } from './objects/object-metrics.ts';
+import { startS3 } from './s3/s3-server.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { User } from './users/user.ts';
 
@@ -16,6 +18,7 @@ export interface InterfaceParts {
   readonly port: number;
   readonly addresses: ResolveAddress;
   readonly tls: MemberTls | undefined;
+  readonly objectActivity: ObjectActivity;
   /** A user with its current passwords, as for AUTH. @throws SecretError */
   readonly findUser: (name: string) => User | undefined;
 }
@@ -28,7 +31,7 @@ export interface RunningInterface {
 /** Resolves once the server listens. The member may not belong to a cluster yet. */
 type StartInterface = (parts: InterfaceParts) => Promise<RunningInterface>;
 
-const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = { etcd: startEtcdServer };
+const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = { s3: startS3, etcd: startEtcdServer };
 
 export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
   return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);
@@ -49,5 +52,9 @@ export async function startInterfaces(parts: Omit<InterfaceParts, 'port'>): Prom
     const [port, start] = [parts.node.config[`${name}Port`], SERVERS[name]];
     if (port !== undefined && start !== undefined) running.push(await start({ ...parts, port }));
   }
-  return { close: async (drainMsMax) => void (await Promise.all(running.map((each) => each.close(drainMsMax)))) };
+  return {
+    close: async (drainMsMax) => {
+      await Promise.all(running.map((each) => each.close(drainMsMax)));
+    },
+  };
 }

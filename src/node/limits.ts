@@ -25,6 +25,8 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     trailingBytesMax: Math.min(16 * MIB, Math.floor(memoryBytes / 16)),
     snapshotBytesPerSecond: 64 * MIB,
     scrubBytesPerSecond: MIB,
+    chunkScrubBytesPerSecond: 8 * MIB,
+    garbageGraceMs: 300_000,
   };
 }
 

@@ -4,6 +4,8 @@ export type Log = StructuredLog<LogEvent>;
 export type LogFields = EventFields<LogEvent>;
 
 export type LogEvent =
+  | 'chunk-damaged'
+  | 'chunk-upkeep-failed'
   | 'client-disconnected'
   | 'client-server-failed'
   | 'data-folder-opened'
@@ -21,6 +23,7 @@ export type LogEvent =
   | 'log-replaying'
   | 'log-torn'
   | 'move-interrupted'
+  | 'objects-failed'
   | 'peer-rejected'
   | 'protocol-switched'
   | 'recovered'

@@ -4,6 +4,9 @@ import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { countSlots, SLOTS } from '../shared/slots.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
+import { describeObjects } from './objects/copies-report.ts';
+import { objectReadings } from './objects/object-metrics.ts';
+import type { ObjectActivity } from './objects/object-metrics.ts';
 import type { RunningMember } from './serving.ts';
 import type { StorageNode } from './storage-node.ts';
 import { etcdReadings } from './etcd/etcd-metrics.ts';
@@ -148,6 +151,7 @@ export const METRIC_NAMES: readonly string[] = [
   'quorate_clients',
   ...Object.keys(tlsReadings),
   ...Object.keys(commandCounters),
+  ...Object.keys(objectReadings),
   'quorate_confirm_seconds_sum',
   'quorate_confirm_seconds_count',
   'quorate_write_gap_seconds_total',
@@ -167,7 +171,7 @@ export class NodeMetrics {
   constructor() {
     collectDefaultMetrics({ register: this.#registry });
     const registers = [this.#registry];
-    for (const [name, { help }] of Object.entries({ ...readings, ...commandCounters, ...tlsReadings }))
+    for (const [name, { help }] of Object.entries({ ...readings, ...commandCounters, ...tlsReadings, ...objectReadings }))
       this.#gauges.set(name, new Gauge({ name, help, registers }));
     this.#clients = new Gauge({ name: 'quorate_clients', help: 'Connected clients.', registers });
     this.#confirmSeconds = new Gauge({
@@ -201,9 +205,13 @@ export class NodeMetrics {
     commands: CommandTotals,
     confirmations: Durations,
     tls?: NodeTls,
+    activity?: ObjectActivity,
   ): Promise<{ readonly contentType: string; readonly text: string }> {
     const { serving } = node;
     this.#clients.set(clients);
+    const objects = describeObjects(node, activity);
+    for (const [name, { read }] of Object.entries(objectReadings))
+      this.#gauges.get(name)?.set(objects && activity ? read(objects, activity) : NaN);
     for (const [name, { read }] of Object.entries(tlsReadings)) this.#gauges.get(name)?.set(tls ? read(tls) : NaN);
     for (const [name, { read }] of Object.entries(commandCounters)) this.#gauges.get(name)?.set(read(commands));
     this.#confirmSeconds.set(confirmations.totalMs / 1000);

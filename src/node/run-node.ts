@@ -18,6 +18,7 @@ import type { Log } from './log.ts';
 import { NodeMetrics } from './metrics.ts';
 import type { NodeConfig } from './node-config.ts';
 import { NodeService } from './node-service.ts';
+import { ObjectActivity } from './objects/object-metrics.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from './ports.ts';
 import { clientPasswords, readSecret, secretReader } from './secrets.ts';
 import { StorageNode } from './storage-node.ts';
@@ -107,6 +108,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       .all()
       .map((client) => `${clientLine(registry, client, [])}\n`)
       .join('');
+  registry.hidesPasswordHashes = config.s3Port !== undefined;
+  const objectActivity = new ObjectActivity();
   const http = new NodeHttpServer(
     new NodeHttpBackend({
       node,
@@ -115,6 +118,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       adminToken: secretReader(config.adminTokenFile, log),
       clients: () => clients.count,
       users,
+      objectActivity,
       commands: () => clients.registry.commands.totals,
       stop: stopRequested,
     }),
@@ -131,6 +135,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     log,
     addresses,
     tls,
+    objectActivity,
     findUser: (name) => findUser({ environment: { registry, passwords } }, name),
   });
   const clientPort = clients.port;

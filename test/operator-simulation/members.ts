@@ -38,6 +38,8 @@ const LIMITS: NodeConfig['limits'] = {
   trailingBytesMax: 64 * 1024,
   snapshotBytesPerSecond: 16 * MIB,
   scrubBytesPerSecond: 4 * 1024,
+  chunkScrubBytesPerSecond: 1024 * 1024,
+  garbageGraceMs: 1000,
 };
 
 /** A volume, and the node that runs on it or ran on it last. */

@@ -51,6 +51,8 @@ const LIMITS: NodeConfig['limits'] = {
   trailingBytesMax: 64 * 1024,
   snapshotBytesPerSecond: 256 * 1024,
   scrubBytesPerSecond: 256 * 1024,
+  chunkScrubBytesPerSecond: 1024 * 1024,
+  garbageGraceMs: 1000,
 };
 
 /** How long it takes to create a cluster without faults. */

@@ -6,7 +6,7 @@ const END = '<!-- end -->';
 export function writeMeasured(page: string, target: string, measured: string): void {
   const begin = `<!-- measured by \`make ${target}\` -->\n`;
   const [before = '', rest = ''] = readFileSync(page, 'utf8').split(begin);
-  writeFileSync(page, `${before}${begin}\n${measured}\n\n${END}${rest.split(END)[1] ?? ''}`);
+  writeFileSync(page, `${before}${begin}\n${measured}\n\n${END}${rest.split(END).slice(1).join(END)}`);
 }
 
 export function table(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string {

@@ -21,7 +21,7 @@ export interface S3Server {
   stop(): Promise<void>;
 }
 
-export async function startS3Server(name: (typeof S3_SERVERS)[number]): Promise<S3Server> {
+export async function startS3Server(name: (typeof S3_SERVERS)[number], volumeMib = 64): Promise<S3Server> {
   const host = '127.0.0.1';
   const programs = execFileSync('scripts/s3-servers.sh', { encoding: 'utf8' }).trim();
   const folder = mkdtempSync(join(tmpdir(), 'quorate-s3-'));
@@ -40,7 +40,7 @@ export async function startS3Server(name: (typeof S3_SERVERS)[number]): Promise<
           `-dir=${folder}`,
           `-ip=${host}`,
           '-master.telemetry=false',
-          '-master.volumeSizeLimitMB=64',
+          `-master.volumeSizeLimitMB=${volumeMib}`,
           '-volume.max=32',
           '-s3.port.iceberg=0',
           '-s3.port.lance=0',

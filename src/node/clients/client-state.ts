@@ -117,6 +117,9 @@ export class ClientRegistry {
   }
 
   /** Replaces all users, also for open connections. */
+  /** The hash of a password is the secret key for the S3 API, so ACL must not show it then. */
+  hidesPasswordHashes = false;
+
   setUsers(users: readonly DeclaredUser[]): void {
     this.#users = new Map(users.map((user) => [user.name, { ...user, permissions: new Permissions(user.rules) }]));
     for (const client of this.all()) client.usersChanged();

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { CATEGORIES, commandsIn } from '../../acl/commands.ts';
 import { describeRules, describeSelector } from '../../acl/rules.ts';
 import type { Selector } from '../../acl/rules.ts';
-import { DEFAULT_USER, userLine } from '../../acl/users-file.ts';
+import { DEFAULT_USER, passwordHash, userLine } from '../../acl/users-file.ts';
 import { argumentAt, optionAt } from '../../keyspace/arguments.ts';
 import { fitsArity } from '../../keyspace/command.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../shared/reply.ts';
@@ -23,6 +23,7 @@ import {
 import type { Container, Handler, LocalContext } from '../clients/local-command.ts';
 import { denialOf } from './denials.ts';
 import { shown } from './user.ts';
+import type { User } from './user.ts';
 
 const PASSWORD_BITS = 256;
 const PASSWORD_BITS_MAX = 4096;
@@ -48,13 +49,19 @@ function userNames({ environment }: LocalContext): readonly string[] {
   return [...new Set([DEFAULT_USER, ...environment.registry.users.keys()])].sort();
 }
 
+function shownUser(context: LocalContext, name: string): User | undefined {
+  const user = findUser(context, name);
+  if (!user?.passwordHashes || !context.environment.registry.hidesPasswordHashes) return user;
+  return { ...user, passwordHashes: user.passwordHashes.map(passwordHash) };
+}
+
 const list: Handler = (context) => {
-  const users = userNames(context).flatMap((name) => findUser(context, name) ?? []);
+  const users = userNames(context).flatMap((name) => shownUser(context, name) ?? []);
   return arrayReply(users.map((user) => bulkReply(userLine(user, describeRules(user.rules)))));
 };
 
 const getUser: Handler = (context, words) => {
-  const user = findUser(context, argumentAt(words, 2).toString());
+  const user = shownUser(context, argumentAt(words, 2).toString());
   if (!user) return NULL;
   const [root, ...others] = user.rules.selectors;
   const flags = [user.isEnabled ? 'on' : 'off', ...(user.passwordHashes === null ? ['nopass'] : [])];

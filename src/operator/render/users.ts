@@ -1,9 +1,11 @@
 /** The Secrets for users: the file that members mount, generated passwords, and the bindings of applications. */
 import * as z from 'zod';
-import { DEFAULT_USER, userLine } from '../../acl/users-file.ts';
+import { DEFAULT_USER, passwordHash, userLine } from '../../acl/users-file.ts';
+import { interfacesOf } from '../../api/interfaces.ts';
 import type { DeepReadonly } from '../../api/schema.ts';
 import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { endpointOf } from './interfaces.ts';
 import { SECRET_KEYS, secretName } from './names.ts';
 
 export const ACL_VOLUME = 'acl';
@@ -73,11 +75,12 @@ export function aclValues(records: readonly UserRecord[]): SecretValues {
  * @param password null if clients need none
  */
 export function bindingValues(
-  { metadata, spec }: StorageCluster,
+  cluster: StorageCluster,
   username: string,
   password: string | null,
   authorities: string,
 ): SecretValues {
+  const { metadata, spec } = cluster;
   const host = `${metadata.name}.${metadata.namespace}.svc`;
   const credentials = password === null ? '' : `${username}:${encodeURIComponent(password)}@`;
   const address = `${credentials}${host}:${PORTS.client}`;
@@ -91,5 +94,16 @@ export function bindingValues(
     ssl: String(requiresTls),
     ...(spec.tls.clients === 'Disabled' || authorities === '' ? {} : { 'ca.crt': authorities, 'tls-uri': `rediss://${address}` }),
     ...(password === null ? {} : { username, password }),
+    ...(interfacesOf(spec).includes('s3') ? s3Values(cluster, username, password) : {}),
+  };
+}
+
+/** The environment variables of the AWS SDKs. They insist on keys, even if the server needs none. */
+function s3Values(cluster: StorageCluster, username: string, password: string | null): SecretValues {
+  return {
+    AWS_ENDPOINT_URL: endpointOf(cluster, 's3'),
+    AWS_REGION: 'us-east-1',
+    AWS_ACCESS_KEY_ID: username,
+    AWS_SECRET_ACCESS_KEY: passwordHash(password ?? ''),
   };
 }

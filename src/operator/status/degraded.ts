@@ -35,6 +35,11 @@ export function degraded({ facts, outcome, gates, archive }: Snapshot, quorum: F
   if (halted !== '') return worst('MembersHalted', halted);
   const full = said((member) => fullOf(member));
   if (full !== '') return worst('Full', full);
+  const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
+  if (chunksLackingCopies > 0) {
+    const lost = chunksWithoutCopies === 0 ? '' : ` No member has an intact copy of ${chunksWithoutCopies} of them.`;
+    return worst('ChunksLackCopies', `${chunksLackingCopies} chunks of objects are not on a majority of the voters.${lost}`);
+  }
   const certificate = certificateProblem(facts.observation);
   if (certificate !== null) return worst('CertificateInvalid', certificate);
   const skewed = said((member) => skewOf(member));
@@ -72,6 +77,8 @@ function divergenceOf(member: MemberObservation): string | null {
 
 function fullOf(member: MemberObservation): string | null {
   const full = answerOf(member)?.full ?? 'no';
+  if (full === 'no' && answerOf(member)?.objects?.isFull === true)
+    return `the disk of ${member.name} has no room for more objects`;
   return full === 'no' ? null : `the ${full} of ${member.name} is full, so it rejects writes that add data`;
 }
 

@@ -88,6 +88,30 @@ const half = (first: number, bytes = 0): Partial<ShardReport> => ({
   load: [{ first, last: first + 8191, bytes, writesPerSecond: 0 }],
 });
 
+/** The leader reports that 7 chunks need the member with the highest ordinal. */
+function withNeededChunks(observation: Observation): Observation {
+  const { leader, members } = observation;
+  const counts = { buckets: 1, objects: 7, uploads: 0, chunks: 7, chunkBytes: 7, missingChunks: 0, garbageBlobs: 0 };
+  const needed = [{ id: idOf(members.length - 1), chunks: 7 }];
+  const objects = { ...counts, chunksLackingCopies: 3, chunksWithoutCopies: 1, needed, isFull: false };
+  return { ...observation, leader: leader && { ...leader, status: { ...leader.status, objects } } };
+}
+
+test.each([
+  ['scaling in', healthy(5, { replicas: 3 })],
+  ['a replacement', only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) })],
+])('%s waits while chunks would lack copies (S26)', (_, observation) => {
+  const removes = (each: Observation) => planOf(each).steps.some(({ type }) => type === 'remove-member');
+  expect([removes(observation), removes(withNeededChunks(observation))]).toEqual([true, false]);
+});
+
+test('the condition Degraded counts the chunks that lack copies (S26)', () => {
+  expect(statusOf(withNeededChunks(healthy(3))).conditions?.find(({ type }) => type === 'Degraded')).toMatchObject({
+    reason: 'ChunksLackCopies',
+    message: '3 chunks of objects are not on a majority of the voters. No member has an intact copy of 1 of them.',
+  });
+});
+
 const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus | readonly [Step, Error]>> = {
   QuorumMargin: {
     ...only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) }),
@@ -110,6 +134,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   },
   ReplaceRequest: annotated(healthy(3), { 'quorate.io/replace': 'orders-shard-0-x' }),
   Maintenance: annotated(only(2, { pod: podOf(2, { revision: 'old' }) }), { 'quorate.io/maintenance': nameOf(2) }),
+  ChunkCopies: withNeededChunks(healthy(5, { replicas: 3 })),
   Paused: healthy(3, { paused: true }),
   CaughtUp: rollWith(answered(nodeStatus(2))),
   LeadershipTransfer: [

@@ -4,6 +4,7 @@ import type { StorageCluster, StorageClusterSpecInput } from '../../../../src/ap
 import { networkPolicy } from '../../../../src/operator/render/network-policy.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { clientService, membersService } from '../../../../src/operator/render/services.ts';
+import { bindingValues } from '../../../../src/operator/render/users.ts';
 
 const settings = { imageRepository: 'quorate' };
 const both = { interfaces: { s3: { enabled: true }, etcd: { enabled: true } } };
@@ -47,4 +48,13 @@ test('disabled interfaces change no pod, and enabled ones change no pod of anoth
   const disabled = { interfaces: { s3: { enabled: false }, etcd: {} } };
   expect(podTemplate(clusterWith(disabled), settings)).toEqual(podTemplate(clusterWith({}), settings));
   expect(podTemplate(clusterWith(both, 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+});
+
+test('with the S3 API, a binding has the variables of the AWS SDKs', () => {
+  expect(bindingValues(clusterWith({ ...both, tls: { clients: 'Require' } }), 'app', 'abc', '')).toMatchObject({
+    AWS_ENDPOINT_URL: 'https://orders.shop.svc:9000',
+    AWS_ACCESS_KEY_ID: 'app',
+    AWS_SECRET_ACCESS_KEY: 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
+  });
+  expect(bindingValues(clusterWith({}), 'app', 'abc', '')).not.toHaveProperty('AWS_ACCESS_KEY_ID');
 });

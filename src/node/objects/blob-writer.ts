@@ -1,0 +1,221 @@
+/**
+ * Stores the body of a request as a blob (rule S26): logs an intent, writes the chunks to the disk of this member, sends them from there
+ * to the other voters, and commits the blob once a majority has synced all of them.
+ */
+import { allBlocks, ChunkError, chunksOf, sealBlocks } from '../../chunks/blocks.ts';
+import type { Chunk } from '../../chunks/blocks.ts';
+import type { Peer } from '../../chunks/chunk-client.ts';
+import type { ChunkStore } from '../../chunks/chunk-store.ts';
+import { epochOf, INTENT_MS } from '../../objects/blobs.ts';
+import { hasMajority } from '../../objects/copies.ts';
+import type { ObjectOperation, OperationReply, WrittenBlob } from '../../objects/operations.ts';
+import type { Blob } from '../../objects/records.ts';
+import { errorMessage } from '../../shared/error-message.ts';
+import { ByteSource } from '../../system/byte-source.ts';
+import type { ChunkCopies } from './chunk-copies.ts';
+import { ObjectsError } from './object-space.ts';
+
+/** How many chunks the client may be ahead of the majority. */
+const CHUNKS_AHEAD_MAX = 2;
+/** How long an upload waits for a majority to sync its next chunk. */
+export const MAJORITY_MS_MAX = 15_000;
+/** How long it waits for the other voters after that. They copy the blob later, which costs more. */
+export const STRAGGLER_MS_MAX = 1000;
+const RESEND_MS = 200;
+const RENEW_MS = INTENT_MS / 5;
+/** How often an intent or a commit is tried, if that is safe. */
+const ATTEMPTS_MAX = 4;
+
+export interface BlobRequest {
+  readonly bucket: string;
+  readonly size: number;
+  /** May throw at its end, to reject the body. */
+  readonly body: AsyncIterable<Buffer>;
+  /** The operation that uses the blob. Called after the end of the body. */
+  readonly commit: (blob: WrittenBlob) => ObjectOperation;
+}
+
+/** @throws ObjectsError, or the error of the body */
+export async function writeBlob(copies: ChunkCopies, request: BlobRequest): Promise<OperationReply> {
+  const store = await copies.store();
+  if (store === null) throw new ObjectsError('unavailable', copies.node.readiness().reason);
+  const { bucket, size } = request;
+  if (!(await store.hasRoom(size)))
+    throw new ObjectsError('full', `the disk of ${copies.node.config.name} has no room for ${size} bytes`);
+  // Each attempt has its own ID, so that a delayed one can't bring back an intent that has become garbage.
+  const { id, reply } = await repeating(['unavailable', 'unknown'], async () => {
+    const id = copies.node.ports.random.hex(32);
+    return { id, reply: await copies.space.write({ type: 'begin', bucket, id, size }) };
+  });
+  if (reply.rejection !== null) return reply;
+  const writer = new BlobWriter(copies, store, { id, size });
+  let isStored = false;
+  try {
+    await writer.receive(request.body);
+    const committed = await writer.commit(request.commit);
+    isStored = committed.rejection === null;
+    return committed;
+  } catch (error) {
+    throw error instanceof ChunkError && error.code === 'disk-full'
+      ? new ObjectsError('full', error.message, { cause: error })
+      : error;
+  } finally {
+    await writer.stop();
+    // If this fails, the intent expires.
+    if (!isStored) copies.space.write({ type: 'abandon', id }).catch(() => null);
+  }
+}
+
+async function repeating<Value>(codes: readonly ObjectsError['code'][], attempt: () => Promise<Value>): Promise<Value> {
+  for (let count = 1; ; count += 1) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (!(error instanceof ObjectsError) || !codes.includes(error.code) || count === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
+interface Receiver {
+  readonly peer: Peer;
+  /** It has synced this many chunks, from the first on. */
+  synced: number;
+  /** Of the last attempt. */
+  error: unknown;
+  sending: Promise<void> | null;
+  retryAtMs: number;
+}
+
+class BlobWriter {
+  readonly #copies: ChunkCopies;
+  readonly #store: ChunkStore;
+  readonly #blob: Blob;
+  readonly #chunks: readonly Chunk[];
+  readonly #receivers = new Map<string, Receiver>();
+  readonly #stopping = new AbortController();
+  #written = 0;
+  #renewedAtMs: number;
+  #wake: () => void = () => undefined;
+
+  constructor(copies: ChunkCopies, store: ChunkStore, blob: Blob) {
+    [this.#copies, this.#store, this.#blob, this.#chunks] = [copies, store, blob, chunksOf(blob)];
+    this.#renewedAtMs = copies.clock.monotonicMs();
+  }
+
+  async receive(body: AsyncIterable<Buffer>): Promise<void> {
+    const source = new ByteSource(this.#renewing(body));
+    try {
+      for (const chunk of this.#chunks) {
+        await this.#store.write(chunk, sealBlocks(chunk, source));
+        this.#written += 1;
+        await this.#replicate(this.#written - CHUNKS_AHEAD_MAX);
+      }
+      // The body checks its length and its checksums at its end.
+      await source.next(1);
+    } finally {
+      await source.close();
+    }
+  }
+
+  async commit(operationOf: BlobRequest['commit']): Promise<OperationReply> {
+    const { space } = this.#copies;
+    for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
+      const { holders, epoch } = await this.#replicate(this.#chunks.length);
+      const reply = await repeating(['unavailable'], () => space.write(operationOf({ id: this.#blob.id, holders, epoch })));
+      if (reply.rejection !== 'old-epoch') return reply;
+      // A member is being removed. Count again, with the current voters.
+      await space.read(() => null);
+    }
+    throw new ObjectsError('unavailable', 'the members are changing');
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    for (const { sending } of this.#receivers.values()) await sending;
+  }
+
+  /** No chunk may be written after the intent has become garbage, because nothing would delete it. */
+  async *#renewing(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
+    const { clock, space } = this.#copies;
+    for await (const piece of body) {
+      if (clock.monotonicMs() - this.#renewedAtMs >= RENEW_MS) {
+        this.#renewedAtMs = clock.monotonicMs();
+        const { rejection } = await repeating(['unavailable', 'unknown'], () =>
+          space.write({ type: 'renew', id: this.#blob.id }),
+        );
+        if (rejection !== null) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
+      }
+      yield piece;
+    }
+  }
+
+  /** Waits until a majority has this many chunks, and a little longer for the other voters. */
+  async #replicate(count: number): Promise<Omit<WrittenBlob, 'id'>> {
+    const { clock, space } = this.#copies;
+    let [progress, deadlineMs, hadMajority] = [-1, 0, false];
+    for (;;) {
+      const [nowMs, view, receivers] = [clock.monotonicMs(), space.local, this.#currentReceivers()];
+      for (const receiver of receivers) this.#maybeSend(receiver);
+      const behind = receivers.filter(({ synced }) => synced < count);
+      const holders = [this.#store.memberId, ...receivers.filter((each) => !behind.includes(each)).map(({ peer }) => peer.id)];
+      const synced = receivers.reduce((sum, receiver) => sum + receiver.synced, 0);
+      if (view !== null && hasMajority(holders, space.voterIds)) {
+        if (!hadMajority) [hadMajority, deadlineMs] = [true, nowMs + STRAGGLER_MS_MAX];
+        const awaited = behind.filter(({ peer, error }) => error === null && !this.#copies.isSuspect(peer));
+        if (nowMs >= deadlineMs) for (const { peer } of awaited) this.#copies.suspect(peer);
+        if (nowMs >= deadlineMs || awaited.length === 0) return { holders, epoch: epochOf(view) };
+      } else if (synced > progress) [progress, deadlineMs] = [synced, nowMs + MAJORITY_MS_MAX];
+      else this.#maybeGiveUp(behind, nowMs >= deadlineMs);
+      await new Promise<void>((resolve) => {
+        const cancel = clock.schedule(RESEND_MS, resolve);
+        this.#wake = () => {
+          cancel();
+          resolve();
+        };
+      });
+    }
+  }
+
+  #maybeGiveUp(behind: readonly Receiver[], isLate: boolean): void {
+    const full = behind
+      .filter(({ error }) => error instanceof ChunkError && error.code === 'disk-full')
+      .map(({ peer }) => peer.id);
+    const { voterIds } = this.#copies.space;
+    const withRoom = voterIds.filter((id) => !full.includes(id));
+    const isFull = full.length > 0 && !hasMajority(withRoom, voterIds);
+    if (!isFull && !isLate) return;
+    const reasons = behind.map(({ peer, error }) => (error === null ? `${peer.name}: no response` : errorMessage(error)));
+    throw new ObjectsError(
+      isFull ? 'full' : 'unavailable',
+      `no majority of the members has stored the content: ${reasons.join('; ')}`,
+    );
+  }
+
+  /** Voters that join during the upload get it from the first chunk on. */
+  #currentReceivers(): readonly Receiver[] {
+    return this.#copies.peers
+      .filter(({ role }) => role === 'voter')
+      .map((peer) => {
+        const receiver = this.#receivers.get(peer.id) ?? { peer, synced: 0, error: null, sending: null, retryAtMs: 0 };
+        this.#receivers.set(peer.id, receiver);
+        return receiver;
+      });
+  }
+
+  #maybeSend(receiver: Receiver): void {
+    const { client, clock } = this.#copies;
+    const { signal } = this.#stopping;
+    const chunk = receiver.synced < this.#written ? this.#chunks[receiver.synced] : undefined;
+    if (!chunk || receiver.sending || signal.aborted || clock.monotonicMs() < receiver.retryAtMs) return;
+    const settle = (error: unknown): void => {
+      [receiver.sending, receiver.error] = [null, error];
+      if (error === null) receiver.synced += 1;
+      else receiver.retryAtMs = clock.monotonicMs() + RESEND_MS;
+      this.#maybeSend(receiver);
+      this.#wake();
+    };
+    receiver.sending = client
+      .send(receiver.peer, chunk, this.#store.read(chunk, allBlocks(chunk)), signal)
+      .then(() => settle(null), settle);
+  }
+}

@@ -1,0 +1,194 @@
+/** The chunks of this member and its access to those of the others. */
+import { connect } from 'node:net';
+import { PORTS } from '../../api/constants.ts';
+import { volumeBytesMin } from '../../api/sizing.ts';
+import { BLOCK_BYTES, ChunkError, chunksOf, nameOf } from '../../chunks/blocks.ts';
+import type { Block, BlockRange, Chunk } from '../../chunks/blocks.ts';
+import { ChunkClient } from '../../chunks/chunk-client.ts';
+import type { Peer } from '../../chunks/chunk-client.ts';
+import { answerChunkCall } from '../../chunks/chunk-server.ts';
+import { ChunkStore } from '../../chunks/chunk-store.ts';
+import { holdersOf } from '../../objects/blobs.ts';
+import { CHUNK_BYTES } from '../../objects/records.ts';
+import type { Content } from '../../objects/records.ts';
+import type { Address } from '../../shared/address-book.ts';
+import type { Clock } from '../../shared/clock.ts';
+import { errorMessage } from '../../shared/error-message.ts';
+import { StreamingServer } from '../../system/streaming-server.ts';
+import type { InterfaceParts } from '../interfaces.ts';
+import type { Log } from '../log.ts';
+import { secretReader } from '../secrets.ts';
+import type { StorageNode } from '../storage-node.ts';
+import type { ObjectActivity } from './object-metrics.ts';
+import { ObjectsError, ObjectSpace } from './object-space.ts';
+
+/** Damaged blobs that wait to be reported. The scrubber finds further ones again. */
+export const DAMAGED_BLOBS_MAX = 4096;
+/** For this long after a member has failed or was slow, uploads don't wait for it, and reads ask it last. */
+const SUSPECT_MS = 5000;
+
+export class ChunkCopies {
+  readonly node: StorageNode;
+  readonly log: Log;
+  readonly clock: Clock;
+  readonly space: ObjectSpace;
+  readonly client: ChunkClient;
+  /** Blobs that the state lists on this member, but whose files are damaged. */
+  readonly damaged = new Set<string>();
+  readonly activity: ObjectActivity;
+  readonly #parts: InterfaceParts;
+  readonly #server: StreamingServer;
+  readonly #suspectUntilMs = new Map<string, number>();
+  #opened: { readonly memberId: string; readonly store: Promise<ChunkStore> } | null = null;
+
+  constructor(parts: InterfaceParts) {
+    const { node, log, tls } = parts;
+    const { clock, random } = node.ports;
+    [this.#parts, this.node, this.log, this.clock] = [parts, node, log, clock];
+    this.activity = parts.objectActivity;
+    this.space = new ObjectSpace(node);
+    const secret = secretReader(node.config.peerSecretFile, log);
+    const dial = (name: string) => {
+      const address = this.#addressOf(name);
+      return address && (tls?.dial(name, address) ?? connect(address));
+    };
+    this.client = new ChunkClient({ clock, random, secret, dial });
+    const serverParts = { clock, secret, store: () => this.store(), onDamage: this.reportDamage.bind(this) };
+    this.#server = new StreamingServer(
+      (request, response) => answerChunkCall(serverParts, request, response),
+      (error) => this.reportFailure(error),
+      tls?.addGate('members', { refusal: '' }),
+    );
+  }
+
+  async listen(): Promise<void> {
+    const { host, chunkPort = PORTS.chunk } = this.node.config;
+    await this.#server.listen(this.#parts.addresses({ host, port: chunkPort }), (error) => this.reportFailure(error));
+  }
+
+  async close(): Promise<void> {
+    this.client.close();
+    await this.#server.close(0);
+  }
+
+  /** Null while this member belongs to no cluster. @throws DiskError */
+  async store(): Promise<ChunkStore | null> {
+    const { dataFolder, ports, config } = this.node;
+    const { memberId, membership } = dataFolder.identity;
+    if (membership === null || this.node.halt !== null) return null;
+    if (this.#opened?.memberId !== memberId) {
+      const reserveBytes = volumeBytesMin(config.limits.dataBytesMax);
+      this.#opened = {
+        memberId,
+        store: ChunkStore.open({ disk: ports.disk, clusterId: membership.clusterId, memberId, reserveBytes }),
+      };
+    }
+    try {
+      return await this.#opened.store;
+    } catch (error) {
+      this.#opened = null;
+      throw error;
+    }
+  }
+
+  /** The other members of the latest configuration. */
+  get peers(): readonly (Peer & { readonly role: string })[] {
+    return this.space.service.members.filter(({ id }) => id !== this.node.dataFolder.identity.memberId);
+  }
+
+  suspect({ name }: Peer): void {
+    this.#suspectUntilMs.set(name, this.clock.monotonicMs() + SUSPECT_MS);
+  }
+
+  isSuspect({ name }: Peer): boolean {
+    return (this.#suspectUntilMs.get(name) ?? -Infinity) > this.clock.monotonicMs();
+  }
+
+  holdersOf(blob: string): readonly string[] | null {
+    const { local } = this.space;
+    return local && holdersOf(local, blob);
+  }
+
+  /** Does nothing unless this member counts as a holder: otherwise, it is normal that the file is missing. */
+  reportDamage({ blob }: Chunk, error: string): void {
+    const isHolder = this.holdersOf(blob)?.includes(this.node.dataFolder.identity.memberId) === true;
+    if (!isHolder || this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
+    this.damaged.add(blob);
+    this.activity.damagedBlobs += 1;
+    this.log.error({ event: 'chunk-damaged', blob, error }, 'found a damaged chunk; copying it from another member');
+  }
+
+  reportFailure(error: unknown): void {
+    this.log.error({ event: 'objects-failed', error: errorMessage(error) }, 'failed to store or serve objects');
+  }
+
+  /** The bytes of an object with `start <= position < end`. @throws ObjectsError */
+  async *readContent(content: Content, start: number, end: number): AsyncGenerator<readonly Buffer[], void, undefined> {
+    if (typeof content === 'string') {
+      yield [Buffer.from(content, 'base64').subarray(start, end)];
+      return;
+    }
+    let blobStart = 0;
+    for (const blob of content) {
+      for (const chunk of blobStart < end && blobStart + blob.size > start ? chunksOf(blob) : []) {
+        const chunkStart = blobStart + chunk.index * CHUNK_BYTES;
+        const [from, to] = [Math.max(0, start - chunkStart), Math.min(chunk.size, end - chunkStart)];
+        if (from < to) yield* this.#readBytes(chunk, from, to);
+      }
+      blobStart += blob.size;
+    }
+  }
+
+  async *#readBytes(chunk: Chunk, start: number, end: number): AsyncGenerator<readonly Buffer[], void, undefined> {
+    const range = { from: Math.floor(start / BLOCK_BYTES), to: Math.ceil(end / BLOCK_BYTES) };
+    let position = range.from * BLOCK_BYTES;
+    for await (const { content } of this.readBlocks(chunk, range)) {
+      const pieces: Buffer[] = [];
+      for (const piece of content) {
+        const wanted = piece.subarray(Math.max(0, start - position), Math.max(0, end - position));
+        if (wanted.length > 0) pieces.push(wanted);
+        position += piece.length;
+      }
+      yield pieces;
+    }
+  }
+
+  /**
+   * Reads each block from the first member that has it intact: this one, then the holders, then the others. So a chunk is readable
+   * even if every copy is damaged, in different blocks. @throws ObjectsError
+   */
+  async *readBlocks(chunk: Chunk, range: BlockRange): AsyncGenerator<Block, void, undefined> {
+    const store = await this.store();
+    const holders = this.holdersOf(chunk.blob) ?? [];
+    const rankOf = (peer: Peer): number => (this.isSuspect(peer) ? 1 : 0) + (holders.includes(peer.id) ? 0 : 2);
+    const sources = [...(store ? [store] : []), ...this.peers.toSorted((left, right) => rankOf(left) - rankOf(right))];
+    let [from, problems]: [number, string[]] = [range.from, []];
+    // A source that has returned some blocks gets another turn, after the others.
+    for (let turn = 0; from < range.to; turn += 1) {
+      const source = sources[turn % sources.length];
+      if (source === undefined || problems.length >= sources.length + 1)
+        throw new ObjectsError('unavailable', `no member returned the chunk ${nameOf(chunk)}: ${problems.slice(1).join('; ')}`);
+      const rest = { from, to: range.to };
+      try {
+        for await (const block of source instanceof ChunkStore
+          ? source.read(chunk, rest)
+          : this.client.read(source, chunk, rest)) {
+          [from, problems] = [from + 1, []];
+          yield block;
+        }
+      } catch (error) {
+        if (!(error instanceof ChunkError)) throw error;
+        problems.push(error.message);
+        if (source instanceof ChunkStore) this.reportDamage(chunk, error.message);
+        else if (holders.includes(source.id)) this.suspect(source);
+      }
+    }
+  }
+
+  #addressOf(member: string): Address | null {
+    const { peers, chunkPort = PORTS.chunk } = this.node.config;
+    if (typeof peers === 'string') return this.#parts.addresses({ host: peers.replaceAll('{name}', member), port: chunkPort });
+    const peer = peers.find(({ name }) => name === member);
+    return peer ? { host: peer.host, port: peer.chunkPort ?? chunkPort } : null;
+  }
+}

@@ -1,0 +1,44 @@
+/** What a member says about the copies of chunks, and the gate that keeps them (rule S26). Both work without the S3 API. */
+import type { NodeObjects } from '../../api/node-status.ts';
+import { lackingCopies, lackingCopiesWithout, sumOver } from '../../objects/copies.ts';
+import type { StorageNode } from '../storage-node.ts';
+import type { ObjectActivity } from './object-metrics.ts';
+import { ObjectsError, ObjectSpace } from './object-space.ts';
+
+/** Undefined if the cluster has never had a bucket, and this member doesn't serve the S3 API. */
+export function describeObjects(node: StorageNode, activity: ObjectActivity | undefined): NodeObjects | undefined {
+  const view = node.serving?.replica.state.spaces.view('objects');
+  if (!view || (view.bytes === 0 && node.config.s3Port === undefined)) return undefined;
+  const { memberIds, voterIds } = new ObjectSpace(node);
+  const own = node.dataFolder.identity.memberId;
+  return {
+    buckets: view.table('buckets').size,
+    objects: view.table('objects').size,
+    uploads: view.table('uploads').size,
+    chunks: sumOver(view, 'chunks'),
+    chunkBytes: sumOver(view, 'bytes'),
+    missingChunks: sumOver(view, 'chunks', ({ holders }) => !holders.includes(own)),
+    chunksLackingCopies: lackingCopies(view, voterIds),
+    chunksWithoutCopies: sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id))),
+    needed: memberIds.map((id) => ({ id, chunks: lackingCopiesWithout(view, voterIds, id) })).filter(({ chunks }) => chunks > 0),
+    garbageBlobs: view.table('garbage').size,
+    isFull: activity?.isFull ?? false,
+  };
+}
+
+/**
+ * Why the leader must not remove this member now; null if it may. An upload may have counted its copy and not be committed yet. The
+ * fence makes such a commit fail, so that the upload counts again.
+ */
+export async function removalRefusal(node: StorageNode, id: string): Promise<'chunks-lack-copies' | 'not-leader' | null> {
+  const space = new ObjectSpace(node);
+  if (describeObjects(node, undefined) === undefined) return null;
+  if (!space.service.isLeader) return 'not-leader';
+  try {
+    await space.write({ type: 'fence' });
+    return (await space.read((view) => lackingCopiesWithout(view, space.voterIds, id))) > 0 ? 'chunks-lack-copies' : null;
+  } catch (error) {
+    if (!(error instanceof ObjectsError)) throw error;
+    return 'not-leader';
+  }
+}

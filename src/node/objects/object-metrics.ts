@@ -1,0 +1,48 @@
+/** The Prometheus metrics of objects; docs/reference/metrics.md lists them. */
+import type { NodeObjects } from '../../api/node-status.ts';
+
+/** What this process has done since its start. */
+export class ObjectActivity {
+  requests = 0;
+  failedRequests = 0;
+  receivedBytes = 0;
+  sentBytes = 0;
+  damagedBlobs = 0;
+  copiedChunks = 0;
+  deletedChunks = 0;
+  scrubPasses = 0;
+  /** Whether the disk has no room for another chunk. */
+  isFull = false;
+}
+
+interface Reading {
+  readonly help: string;
+  readonly read: (objects: NodeObjects, activity: ObjectActivity) => number;
+}
+
+export const objectReadings: Readonly<Record<string, Reading>> = {
+  quorate_objects: { help: 'Objects in all buckets.', read: ({ objects }) => objects },
+  quorate_chunks: { help: 'Chunks of objects and multipart uploads.', read: ({ chunks }) => chunks },
+  quorate_chunk_bytes: { help: 'Size of one copy of all chunks.', read: ({ chunkBytes }) => chunkBytes },
+  quorate_chunks_missing: { help: 'Chunks that this member still has to copy.', read: ({ missingChunks }) => missingChunks },
+  quorate_chunks_lacking_copies: {
+    help: 'Chunks that no majority of the voters holds (S26).',
+    read: ({ chunksLackingCopies }) => chunksLackingCopies,
+  },
+  quorate_chunks_full: { help: '1 while the disk has no room for chunks, else 0.', read: ({ isFull }) => Number(isFull) },
+  quorate_garbage_blobs: { help: 'Blobs that not all members have deleted yet.', read: ({ garbageBlobs }) => garbageBlobs },
+  quorate_chunks_copied_total: {
+    help: 'Chunks copied from other members in the background.',
+    read: (_, all) => all.copiedChunks,
+  },
+  quorate_chunks_deleted_total: { help: 'Chunks deleted as garbage.', read: (_, all) => all.deletedChunks },
+  quorate_chunk_damages_total: { help: 'Blobs with a damaged or lost file on this member.', read: (_, all) => all.damagedBlobs },
+  quorate_chunk_scrub_passes_total: { help: 'Completed checks of all chunks of this member.', read: (_, all) => all.scrubPasses },
+  quorate_s3_requests_total: { help: 'Requests to the S3 API.', read: (_, all) => all.requests },
+  quorate_s3_failed_requests_total: {
+    help: 'Requests that failed with the status 500, 503 or 507.',
+    read: (_, all) => all.failedRequests,
+  },
+  quorate_s3_received_bytes_total: { help: 'Bytes of the bodies of requests.', read: (_, all) => all.receivedBytes },
+  quorate_s3_sent_bytes_total: { help: 'Bytes of objects sent to clients.', read: (_, all) => all.sentBytes },
+};

@@ -1,0 +1,254 @@
+/** Multipart uploads. Each part is a blob, and the completed object lists them, so completing copies nothing. */
+import { createHash } from 'node:crypto';
+import { LISTED_MAX } from '../../objects/listing.ts';
+import { digestOf } from '../../objects/machine.ts';
+import { firstOf, objectOf, partKey, PARTS_MAX, rowOf, rowsOf, SEPARATOR, uploadKey } from '../../objects/records.ts';
+import type { Checksum, ChecksumKind, ObjectHead, Part, Upload, UploadName } from '../../objects/records.ts';
+import type { SpaceView } from '../../shared/space.ts';
+import { CHECKSUM_HEADER, parseAlgorithm, RequestBody } from '../../wire/s3/body.ts';
+import { ALGORITHMS, CrcCombiner, digesterOf, isCrc } from '../../wire/s3/checksums.ts';
+import { S3Error } from '../../wire/s3/errors.ts';
+import { uriEncodePath } from '../../wire/s3/request.ts';
+import type { XmlElement } from '../../wire/s3/xml.ts';
+import { writeBlob } from '../objects/blob-writer.ts';
+import { list } from './buckets.ts';
+import {
+  accepted,
+  errorOf,
+  isoTime,
+  nameOf,
+  NO_CONTENT,
+  OWNER,
+  parseCount,
+  quoted,
+  readBucket,
+  readXml,
+  unquoted,
+  untilUnchanged,
+  write,
+  xmlAnswer,
+} from './call.ts';
+import type { Answer, Call, Handler } from './call.ts';
+import { checksumField, conditionsOf, descriptionOf } from './object-headers.ts';
+import { parsePartNumber } from './object-reads.ts';
+import { checksumOf, COPY_SOURCE, readSource, sizeOf } from './object-writes.ts';
+
+/** As in Amazon S3; the last part may be shorter. */
+export const PART_BYTES_MIN = 5 * 1024 * 1024;
+
+function uploadNameOf(call: Call): UploadName {
+  const uploadId = call.query.get('uploadId') ?? '';
+  // No upload has this ID. If the bucket is missing too, that is the error.
+  return { ...nameOf(call), uploadId: /^[0-9a-f]{32}$/.test(uploadId) ? uploadId : '0'.repeat(32) };
+}
+
+function uploadIn(view: SpaceView, name: UploadName): Upload {
+  const upload = rowOf(view, 'uploads', uploadKey(name));
+  if (!upload) throw errorOf('NoSuchUpload');
+  return upload;
+}
+
+export const createUpload: Handler = async (call) => {
+  const { clock, random } = call.copies.node.ports;
+  // The uploads of a key are listed in the order of their IDs.
+  const uploadId = Math.floor(clock.wallMs()).toString(16).padStart(12, '0') + random.hex(20);
+  const checksum = checksumKindOf(call);
+  await write(call, { type: 'create-upload', ...nameOf(call), uploadId, description: descriptionOf(call), checksum });
+  const headers = checksum && {
+    [`${CHECKSUM_HEADER}algorithm`]: checksum.algorithm.toUpperCase(),
+    [`${CHECKSUM_HEADER}type`]: checksum.type,
+  };
+  return xmlAnswer('InitiateMultipartUploadResult', { Bucket: call.bucket, Key: call.key, UploadId: uploadId }, headers);
+};
+
+function checksumKindOf({ headers }: Call): ChecksumKind | undefined {
+  const [name, given] = [headers.get(`${CHECKSUM_HEADER}algorithm`), headers.get(`${CHECKSUM_HEADER}type`)?.toUpperCase()];
+  if (name === undefined && given === undefined) return undefined;
+  const algorithm = parseAlgorithm(name ?? '');
+  const type = given ?? (algorithm === 'crc64nvme' ? 'FULL_OBJECT' : 'COMPOSITE');
+  if ((type === 'FULL_OBJECT' && isCrc(algorithm)) || (type === 'COMPOSITE' && algorithm !== 'crc64nvme'))
+    return { algorithm, type };
+  throw new S3Error('InvalidRequest', `the checksum type ${type} cannot be used with ${algorithm.toUpperCase()}`);
+}
+
+export const putPart: Handler = async (call) => {
+  const [number, name] = [parsePartNumber(call.query.get('partNumber')), uploadNameOf(call)];
+  const { checksum: kind } = await readBucket(call, name.bucket, (view) => uploadIn(view, name));
+  const isCopy = call.headers.has(COPY_SOURCE);
+  const body = isCopy ? await copiedBody(call) : call.openBody();
+  body.algorithm ??= kind?.algorithm;
+  if (kind && body.algorithm !== kind.algorithm)
+    throw new S3Error('InvalidRequest', `the parts of this upload need the checksum ${kind.algorithm.toUpperCase()}`);
+  const reply = await writeBlob(call.copies, {
+    bucket: name.bucket,
+    size: sizeOf(body),
+    body,
+    commit: (content) => ({ type: 'put-part', ...name, number, etag: body.digests.etag, checksum: checksumOf(body), content }),
+  });
+  const [timeMs, { etag, checksum }] = [accepted(reply), body.digests];
+  if (isCopy)
+    return xmlAnswer('CopyPartResult', { LastModified: isoTime(timeMs), ETag: quoted(etag), ...checksumField(checksum) });
+  return { headers: { etag: quoted(etag), ...(checksum ? { [CHECKSUM_HEADER + checksum.algorithm]: checksum.value } : {}) } };
+};
+
+async function copiedBody(call: Call): Promise<RequestBody> {
+  const { head, content } = await readSource(call);
+  const range = call.headers.get(`${COPY_SOURCE}-range`);
+  const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(range ?? '') ?? [];
+  const [start, end] = range === undefined ? [0, head.size] : [Number(first), Number(last) + 1];
+  if (range !== undefined && !(start < end && end <= head.size))
+    throw new S3Error(
+      'InvalidArgument',
+      `${COPY_SOURCE}-range must be bytes=FIRST-LAST, within the ${head.size} bytes of the source`,
+    );
+  async function* stream(): AsyncGenerator<Buffer, void, undefined> {
+    for await (const pieces of call.copies.readContent(content, start, end)) yield* pieces;
+  }
+  const headers = new Map([['content-length', String(end - start)]]);
+  return new RequestBody({ headers, payloadHash: 'UNSIGNED-PAYLOAD', chain: null, stream: stream() });
+}
+
+export const completeUpload: Handler = async (call) => {
+  const [name, conditions] = [uploadNameOf(call), conditionsOf(call.headers)];
+  // These headers have the checksum of the object, not that of the body.
+  const listed = (await readXml(call.openBody(/^x-amz-checksum-/), 'CompleteMultipartUpload')).all('Part');
+  if (listed.length === 0 || listed.length > PARTS_MAX)
+    throw new S3Error('MalformedXML', `an object must have 1 to ${PARTS_MAX} parts`);
+  const numbers = listed.map((part) => parsePartNumber(part.textOf('PartNumber')?.trim()));
+  if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0)))
+    throw new S3Error('InvalidPartOrder', 'the parts must be in ascending order');
+  return untilUnchanged(async () => {
+    const found = await readBucket(call, name.bucket, (view) => {
+      const head = objectOf(view, name)?.head;
+      // The client has not received the first response.
+      if (head?.uploadId === name.uploadId) return head;
+      return {
+        upload: uploadIn(view, name),
+        stored: numbers.map((number) => rowOf(view, 'parts', partKey(name.uploadId, number))),
+      };
+    });
+    if ('etag' in found) return completed(call, found);
+    const parts = listed.map((element, at) => checkPart(element, found.stored[at], at === listed.length - 1));
+    const md5 = createHash('md5').update(parts.map((part) => part.etag).join(''), 'hex');
+    const head = {
+      etag: `${md5.digest('hex')}-${parts.length}`,
+      checksum: found.upload.checksum && combine(found.upload.checksum, parts),
+    };
+    checkWhole(call, parts, head.checksum);
+    const reply = await call.copies.space.write({
+      type: 'complete',
+      ...name,
+      numbers,
+      digest: digestOf(parts),
+      conditions,
+      ...head,
+    });
+    if (reply.rejection === 'changed') return null;
+    accepted(reply);
+    return completed(call, head);
+  });
+};
+
+function checkPart(listed: XmlElement, part: Part | undefined, isLast: boolean): Part {
+  const hasChecksums = ALGORITHMS.every((algorithm) => {
+    const value = listed.textOf(`Checksum${algorithm.toUpperCase()}`);
+    return !value || (part?.checksum?.algorithm === algorithm && part.checksum.value === value);
+  });
+  if (part?.etag !== unquoted(listed.textOf('ETag') ?? '') || !hasChecksums)
+    throw new S3Error('InvalidPart', `part ${listed.textOf('PartNumber') ?? ''} does not exist, or has another ETag or checksum`);
+  if (part.size < PART_BYTES_MIN && !isLast)
+    throw new S3Error('EntityTooSmall', `part ${part.number} has less than 5 MiB, and is not the last`);
+  return part;
+}
+
+function combine(kind: ChecksumKind, parts: readonly Part[]): Checksum {
+  const digestOfPart = (part: Part): Buffer => Buffer.from(part.checksum?.value ?? '', 'base64');
+  if (kind.type === 'FULL_OBJECT' && isCrc(kind.algorithm)) {
+    const combiner = new CrcCombiner(kind.algorithm);
+    for (const part of parts) combiner.add(digestOfPart(part), part.size);
+    return { ...kind, value: combiner.digest().toString('base64') };
+  }
+  const digester = digesterOf(kind.algorithm);
+  digester.update(Buffer.concat(parts.map(digestOfPart)));
+  return { ...kind, value: `${digester.digest().toString('base64')}-${parts.length}` };
+}
+
+function checkWhole({ headers }: Call, parts: readonly Part[], checksum: Checksum | undefined): void {
+  const [size, given] = [parts.reduce((sum, part) => sum + part.size, 0), headers.get('x-amz-mp-object-size')];
+  if (given !== undefined && Number(given) !== size)
+    throw new S3Error('InvalidRequest', `the parts have ${size} bytes, not ${given}`);
+  const type = headers.get(`${CHECKSUM_HEADER}type`);
+  if (checksum && type !== undefined && type.toUpperCase() !== checksum.type)
+    throw new S3Error('InvalidRequest', `the upload was created with the checksum type ${checksum.type}`);
+  for (const algorithm of ALGORITHMS) {
+    const value = headers.get(CHECKSUM_HEADER + algorithm);
+    // An upload that named no algorithm has no checksum to compare with.
+    if (value === undefined || checksum === undefined) continue;
+    if (checksum.algorithm !== algorithm || ![value, `${value}-${parts.length}`].includes(checksum.value))
+      throw new S3Error('BadDigest', `the parts do not match ${CHECKSUM_HEADER}${algorithm}`);
+  }
+}
+
+function completed({ bucket, key, origin }: Call, { etag, checksum }: Pick<ObjectHead, 'etag' | 'checksum'>): Answer {
+  const result = { Location: `${origin}/${bucket}/${uriEncodePath(key)}`, Bucket: bucket, Key: key, ETag: quoted(etag) };
+  return xmlAnswer('CompleteMultipartUploadResult', { ...result, ...checksumField(checksum), ChecksumType: checksum?.type });
+}
+
+export const abortUpload: Handler = async (call) => {
+  await write(call, { type: 'abort', ...uploadNameOf(call) });
+  return NO_CONTENT;
+};
+
+export const listParts: Handler = async (call) => {
+  const name = uploadNameOf(call);
+  const after = Math.min(PARTS_MAX, parseCount('part-number-marker', call.query.get('part-number-marker')) ?? 0);
+  const countMax = Math.min(LISTED_MAX, parseCount('max-parts', call.query.get('max-parts')) ?? LISTED_MAX);
+  const { upload, rows } = await readBucket(call, name.bucket, (view) => ({
+    upload: uploadIn(view, name),
+    rows: firstOf(rowsOf(view, 'parts', name.uploadId, partKey(name.uploadId, after + 1)), countMax + 1),
+  }));
+  const parts = rows.slice(0, countMax).map(([, part]) => part);
+  return xmlAnswer('ListPartsResult', {
+    Bucket: name.bucket,
+    ...describeUpload(name.key, name.uploadId, upload),
+    PartNumberMarker: after,
+    NextPartNumberMarker: parts.at(-1)?.number ?? after,
+    MaxParts: countMax,
+    IsTruncated: rows.length > countMax,
+    Part: parts.map(({ number, modifiedMs, etag, size, checksum }) => ({
+      PartNumber: number,
+      LastModified: isoTime(modifiedMs),
+      ETag: quoted(etag),
+      Size: size,
+      ...checksumField(checksum),
+    })),
+  });
+};
+
+export const listUploads: Handler = async (call) => {
+  const [key = '', uploadId = ''] = [call.query.get('key-marker'), call.query.get('upload-id-marker')];
+  // Without an ID, the listing starts after all uploads of the key.
+  const { rows, next, countMax, encode, fields } = await list(
+    call,
+    'uploads',
+    key === '' ? '' : key + SEPARATOR + (uploadId || '~'),
+  );
+  return xmlAnswer('ListMultipartUploadsResult', {
+    Bucket: call.bucket,
+    KeyMarker: encode(key),
+    UploadIdMarker: uploadId,
+    NextKeyMarker: encode(next?.key),
+    NextUploadIdMarker: next?.uploadId,
+    MaxUploads: countMax,
+    ...fields,
+    Upload: rows.map((row) => {
+      const upload = JSON.parse(row.value.toString()) as Upload;
+      return { ...describeUpload(encode(row.key), row.uploadId, upload), Initiated: isoTime(upload.createdMs) };
+    }),
+  });
+};
+
+function describeUpload(Key: string | undefined, UploadId: string, { checksum }: Upload) {
+  const kind = { ChecksumAlgorithm: checksum?.algorithm.toUpperCase(), ChecksumType: checksum?.type };
+  return { Key, UploadId, Initiator: OWNER, Owner: OWNER, StorageClass: 'STANDARD', ...kind };
+}

@@ -1,0 +1,195 @@
+/** The S3 API on three members. Each test writes through one member and reads through another. */
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { get } from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import { crc32 } from 'node:zlib';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { passwordHash } from '../../../src/acl/users-file.ts';
+import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
+import { buildProgram } from '../../support/program.ts';
+import { RespClient } from '../../support/resp-client.ts';
+import { responseOf, S3_KEYS, S3Client } from '../../support/s3-client.ts';
+import { newTlsFiles } from '../../support/tls.ts';
+
+const MIB = 1024 * 1024;
+const md5 = (bytes: Buffer | string) => createHash('md5').update(bytes).digest('hex');
+const crcOf = (bytes: Buffer) => Buffer.from(crc32(bytes).toString(16).padStart(8, '0'), 'hex').toString('base64');
+const tls = newTlsFiles({ clients: 'AcceptBoth', members: 'Require', http: 'AcceptBoth' });
+
+let cluster: LocalCluster;
+let writer: S3Client;
+let reader: S3Client;
+
+beforeAll(async () => {
+  const users = 'user app on >secret %R~s3://files/shared/* ~s3://files/app/* +@all\nuser cache on >secret ~* +get';
+  cluster = await LocalCluster.create({ program: buildProgram(), interfaces: ['s3'], users, tls });
+  [writer, reader] = [new S3Client(cluster.members[0]!), new S3Client(cluster.members[1]!)];
+  expect((await writer.ask('PUT /files')).outcome).toBe(200);
+});
+
+afterAll(() => cluster.stop());
+
+test.each([0, 1024, 1025, 256 * 1024, 4 * MIB + 1])('an object of %i bytes comes back with its metadata', async (size) => {
+  const content = randomBytes(size);
+  const headers = { 'content-type': 'image/png', 'x-amz-meta-colour': 'red' };
+  expect((await writer.ask(`PUT /files/a%20%2B%C3%A4/${size}`, content, headers)).headers.get('etag')).toBe(`"${md5(content)}"`);
+  const read = await reader.ask(`GET /files/a%20%2B%C3%A4/${size}`);
+  expect(md5(read.bytes)).toBe(md5(content));
+  expect(Object.fromEntries(read.headers)).toMatchObject(headers);
+});
+
+test('metadata of up to 2 KiB is stored, however many headers it has', async () => {
+  const headers = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [`x-amz-meta-${at}`, 'v']));
+  expect((await writer.ask('PUT /files/described', 'x', headers)).outcome).toBe(200);
+  expect((await writer.ask('PUT /files/described', 'x', { 'x-amz-meta-a': 'v'.repeat(2048) })).outcome).toBe('MetadataTooLarge');
+  expect(Object.fromEntries((await reader.ask('HEAD /files/described')).headers)).toMatchObject(headers);
+});
+
+test('a multipart upload joins its parts, and ranges may span parts, chunks and blocks', async () => {
+  const parts = [randomBytes(5 * MIB), randomBytes(300_000)];
+  const whole = Buffer.concat(parts);
+  const kind = { 'x-amz-checksum-algorithm': 'CRC32', 'x-amz-checksum-type': 'FULL_OBJECT' };
+  const upload = `/files/joined?uploadId=${(await writer.ask('POST /files/joined?uploads', null, kind)).all('UploadId').join()}`;
+  for (const [at, part] of parts.entries()) await (at === 0 ? writer : reader).ask(`PUT ${upload}&partNumber=${at + 1}`, part);
+  expect((await reader.ask(`GET ${upload}`)).all('Size')).toEqual(['5242880', '300000']);
+  const complete = (etags: readonly string[]) => {
+    const listed = etags.map((etag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>"${etag}"</ETag></Part>`);
+    return writer.ask(`POST ${upload}`, `<CompleteMultipartUpload>${listed.join('')}</CompleteMultipartUpload>`);
+  };
+  expect((await complete([md5('other')])).outcome).toBe('InvalidPart');
+  // The second call is that of a client that has lost the first response.
+  for (const _ of [1, 2]) expect((await complete(parts.map(md5))).all('ChecksumCRC32')).toEqual([crcOf(whole)]);
+  for (const [start, end] of [
+    [0, 1],
+    [262_143, 262_145],
+    [4 * MIB - 1, 5 * MIB + 2],
+    [5 * MIB, whole.length],
+  ] as const) {
+    const read = await reader.ask('GET /files/joined', null, { range: `bytes=${start}-${end - 1}` });
+    expect([read.status, md5(read.bytes)]).toEqual([206, md5(whole.subarray(start, end))]);
+  }
+  expect((await reader.ask('GET /files/joined', null, { range: `bytes=${whole.length}-` })).outcome).toBe('InvalidRange');
+  await writer.ask('PUT /files/copy', null, { 'x-amz-copy-source': '/files/joined' });
+  await writer.ask('DELETE /files/joined');
+  expect((await reader.ask('GET /files/joined')).outcome).toBe('NoSuchKey');
+  expect(md5((await reader.ask('GET /files/copy')).bytes)).toBe(md5(whole));
+});
+
+test('of concurrent conditional writes on all members, exactly one succeeds', async () => {
+  const race = async (condition: Record<string, string>) => {
+    const contents = Array.from({ length: 9 }, () => randomBytes(2000));
+    const clients = contents.map((_, at) => new S3Client(cluster.members[at % 3]!));
+    const answers = await Promise.all(clients.map((client, at) => client.ask('PUT /files/lock', contents[at], condition)));
+    expect(answers.map(({ status }) => status).sort()).toEqual([200, ...Array<number>(8).fill(412)]);
+    const winner = contents[answers.findIndex(({ status }) => status === 200)]!;
+    expect((await reader.ask('GET /files/lock')).bytes).toEqual(winner);
+    return md5(winner);
+  };
+  const etag = await race({ 'if-match': await race({ 'if-none-match': '*' }) });
+  expect((await reader.ask('GET /files/lock', null, { 'if-none-match': `"${etag}"` })).outcome).toBe(304);
+});
+
+test('listings are paged, and a bucket can only be deleted when it is empty', async () => {
+  const keys = ['a', 'b/1', 'b/2', 'c&d'];
+  await writer.ask('PUT /listed');
+  for (const key of keys) await writer.ask(`PUT /listed/${encodeURIComponent(key)}`, key);
+  const first = await reader.ask('GET /listed?list-type=2&delimiter=/&max-keys=2');
+  expect([first.all('Key'), first.all('Prefix')]).toEqual([['a'], ['', 'b/']]);
+  const second = await reader.ask(
+    `GET /listed?list-type=2&delimiter=/&continuation-token=${first.all('NextContinuationToken').join()}`,
+  );
+  expect([second.all('Key'), second.all('IsTruncated')]).toEqual([['c&amp;d'], ['false']]);
+  expect((await writer.ask('DELETE /listed')).outcome).toBe('BucketNotEmpty');
+  await writer.ask('POST /listed/unfinished?uploads');
+  const listed = keys.map((key) => `<Object><Key>${key.replace('&', '&amp;')}</Key></Object>`);
+  expect((await writer.ask('POST /listed?delete', `<Delete>${listed.join('')}</Delete>`)).all('Deleted')).toHaveLength(4);
+  expect((await writer.ask('DELETE /listed')).outcome).toBe(204);
+  expect((await reader.ask('GET /listed')).outcome).toBe('NoSuchBucket');
+});
+
+test('a body that does not match its checksum or its trailer stores nothing', async () => {
+  const content = randomBytes(5000);
+  const chunked = (crc: string) =>
+    Buffer.concat([Buffer.from('1388\r\n'), content, Buffer.from(`\r\n0\r\nx-amz-checksum-crc32:${crc}\r\n\r\n`)]);
+  const streaming = {
+    'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
+    'x-amz-decoded-content-length': '5000',
+    'x-amz-trailer': 'x-amz-checksum-crc32',
+  };
+  expect((await writer.ask('PUT /files/sum', chunked('AAAAAA=='), streaming)).outcome).toBe('BadDigest');
+  expect((await writer.ask('PUT /files/sum', content, { 'x-amz-content-sha256': '0'.repeat(64) })).outcome).toBe(
+    'XAmzContentSHA256Mismatch',
+  );
+  expect((await reader.ask('GET /files/sum')).outcome).toBe('NoSuchKey');
+  expect((await writer.ask('PUT /files/sum', chunked(crcOf(content)), streaming)).outcome).toBe(200);
+  expect((await reader.ask('GET /files/sum')).bytes).toEqual(content);
+});
+
+test('features that are not supported are rejected, and change nothing', async () => {
+  await writer.ask('PUT /files/kept', 'kept');
+  for (const line of ['PUT /files/kept?acl', 'DELETE /files/kept?someNewFeature', 'PUT /files?versioning'])
+    expect((await writer.ask(line, '<a/>')).outcome).toBe('NotImplemented');
+  expect((await writer.ask('PUT /files/kept', 'x', { 'x-amz-server-side-encryption': 'AES256' })).outcome).toBe('NotImplemented');
+  expect((await reader.ask('GET /files/kept')).bytes.toString()).toBe('kept');
+});
+
+test('users can only do what their rules allow (S19)', async () => {
+  const clientOf = (accessKeyId: string, password = 'secret') =>
+    new S3Client(cluster.members[2]!, { accessKeyId, secretAccessKey: passwordHash(password) });
+  for (const key of ['shared/a', 'private']) await writer.ask(`PUT /files/${key}`, 'text');
+  const app = clientOf('app');
+  const allowed = ['PUT /files/app/a', 'GET /files/shared/a', 'GET /files?prefix=app/', 'DELETE /files/app/a'];
+  const denied = [
+    'PUT /files/shared/a',
+    'DELETE /files/shared/a',
+    'GET /files/private',
+    'GET /files',
+    'PUT /other',
+    'DELETE /files',
+  ];
+  for (const line of allowed) expect([line, (await app.ask(line)).status < 300]).toEqual([line, true]);
+  for (const line of denied) expect([line, (await app.ask(line)).outcome]).toEqual([line, 'AccessDenied']);
+  expect((await app.ask('PUT /files/app/b', null, { 'x-amz-copy-source': 'files/private' })).outcome).toBe('AccessDenied');
+  expect((await app.ask('POST /files?delete', '<Delete><Object><Key>private</Key></Object></Delete>')).all('Code')).toEqual([
+    'AccessDenied',
+  ]);
+  expect((await clientOf('cache').ask('PUT /files/private')).outcome).toBe('AccessDenied');
+  expect((await clientOf('app', 'guess').ask('GET /files/shared/a')).outcome).toBe('SignatureDoesNotMatch');
+  expect((await clientOf('nobody').ask('GET /')).outcome).toBe('InvalidAccessKeyId');
+  expect((await responseOf(await fetch(`${reader.endpoint}/files/private`))).outcome).toBe('AccessDenied');
+});
+
+test('ACL LIST does not reveal secret keys', async () => {
+  const client = await RespClient.connect({ host: '127.0.0.1', port: cluster.members[0]!.clientPort, password: PASSWORD });
+  const shown = JSON.stringify(await client.ask('ACL', 'LIST'), (_, value: { type?: string; data?: number[] } | null) =>
+    value?.type === 'Buffer' ? Buffer.from(value.data!).toString() : value,
+  );
+  client.close();
+  expect(shown).toContain('user default on #');
+  expect(shown).not.toContain(S3_KEYS.secretAccessKey);
+});
+
+test('a presigned URL allows only its own request, also over TLS', async () => {
+  await writer.ask('PUT /files/signed', 'signed');
+  const { url } = await reader.signer.sign(`${reader.endpoint}/files/signed?X-Amz-Expires=600`, { aws: { signQuery: true } });
+  const [response] = (await once(get(url.replace('http', 'https'), { ca: tls['ca.crt'], agent: false }), 'response')) as [
+    IncomingMessage,
+  ];
+  expect(Buffer.concat(await response.toArray()).toString()).toBe('signed');
+  expect((await responseOf(await fetch(url, { method: 'DELETE' }))).outcome).toBe('SignatureDoesNotMatch');
+  expect((await responseOf(await fetch(url, { headers: { 'x-amz-copy-source': 'a/b' } }))).outcome).toBe('AccessDenied');
+});
+
+test('clients that disconnect, pipeline or send garbage harm no member', async () => {
+  const { s3Port, chunkPort } = cluster.members[0]!;
+  const { url } = await writer.signer.sign(`${writer.endpoint}/files/cut`, { method: 'PUT', aws: { signQuery: true } });
+  const cut = `PUT ${url.slice(writer.endpoint.length)} HTTP/1.1\r\nhost: 127.0.0.1:${s3Port}\r\ncontent-length: 9999\r\n\r\nabc`;
+  for (const port of [s3Port, chunkPort])
+    for (const text of [cut, 'GET /%ff HTTP/1.1\r\n\r\n'.repeat(5000), '\0\0\0garbage']) {
+      const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+      await new Promise((resolve) => socket.end(text).resume().on('close', resolve));
+    }
+  expect((await writer.ask('GET /files/cut')).outcome).toBe('NoSuchKey');
+});

@@ -1,0 +1,49 @@
+/** A client for the S3 API of a local member. An independent library signs its requests. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { AwsClient } from 'aws4fetch';
+import { passwordHash } from '../../src/acl/users-file.ts';
+import { PASSWORD } from './local-cluster.ts';
+import type { LocalMember } from './local-cluster.ts';
+
+export const S3_KEYS = { accessKeyId: 'default', secretAccessKey: passwordHash(PASSWORD) };
+
+export interface S3Response {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly bytes: Buffer;
+  /** The texts of all XML elements with this name. */
+  all(name: string): string[];
+  /** The code of the error, or else the status. */
+  readonly outcome: string | number;
+}
+
+export class S3Client {
+  readonly signer: AwsClient;
+  readonly endpoint: string;
+
+  constructor({ s3Port }: Pick<LocalMember, 's3Port'>, keys = S3_KEYS) {
+    this.signer = new AwsClient({ ...keys, service: 's3', region: 'us-east-1', retries: 0 });
+    this.endpoint = `http://127.0.0.1:${s3Port}`;
+  }
+
+  /** @param line the method and the path, such as `GET /bucket/key` */
+  async ask(line: string, body: Buffer | string | null = null, headers: Record<string, string> = {}): Promise<S3Response> {
+    const [method = '', path = ''] = line.split(' ');
+    return responseOf(await this.signer.fetch(this.endpoint + path, { method, body, headers }));
+  }
+}
+
+export async function responseOf(response: Response): Promise<S3Response> {
+  const bytes = Buffer.from(await response.arrayBuffer());
+  const all = (name: string) =>
+    [...bytes.toString().matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'g'))].map(([, text = '']) => text);
+  const { status, headers } = response;
+  return { status, headers, bytes, all, outcome: status < 400 ? status : (all('Code')[0] ?? status) };
+}
+
+/** The paths of the complete chunk files of a member. */
+export function chunkFiles({ folder }: LocalMember): string[] {
+  const paths = readdirSync(join(folder, 'chunks'), { recursive: true, encoding: 'utf8' });
+  return paths.filter((path) => /[0-9a-f]{32}\.\d+$/.test(path)).map((path) => join(folder, 'chunks', path));
+}
