@@ -28,7 +28,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs bullmq-suite etcd-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs s3 bullmq-suite etcd-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -211,13 +211,18 @@ shard-clients: client-programs node redis ## test eight Redis clients, plain and
 
 # The commands run on the file system, so Node.js needs a thread for each that waits.
 .PHONY: juicefs
-juicefs: build node redis python ## keep the metadata of JuiceFS in Quorate: POSIX tests, speed, leader kills; needs root and FUSE (writes a report): ONLY=rename,open
+juicefs: build node redis python ## keep the metadata and content of JuiceFS in Quorate: POSIX tests, speed, leader kills; needs root and FUSE (writes a report): ONLY=rename,open
 	@tools=$$(test/juicefs/tools.sh); UV_THREADPOOL_SIZE=32 ONLY='$(ONLY)' exec node test/juicefs/run.ts dist/quorate.cjs $$tools
 
 .PHONY: etcd-suite
 etcd-suite: build node go ## run Patroni, etcdctl and Kubernetes on the etcd API, and compare it with etcd; needs root (writes a report): ONLY=patroni,apiserver
 	@npx esbuild test/etcd-suite/run.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/etcd-suite.mjs
 	@tools=$$(test/etcd-suite/tools.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' TEST='$(TEST)' exec node node_modules/.cache/etcd-suite.mjs dist/quorate.cjs $$tools
+
+.PHONY: s3
+s3: build node go ## test the S3 API with real clients and suites, and measure it (writes a report): ONLY=clients,suites,memory,throughput; GIB=10
+	@tools=$$(test/s3/tools.sh); servers=$$(scripts/s3-servers.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' GIB='$(GIB)' \
+	  exec node test/s3/run.ts dist/quorate.cjs $$tools $$servers
 
 .PHONY: sidekiq
 sidekiq:
