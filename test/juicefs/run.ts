@@ -1,5 +1,5 @@
 /**
- * `make juicefs`: two clients mount a JuiceFS volume whose metadata is in Quorate. Runs a POSIX test suite, compares the speed with that of
+ * `make juicefs`: two clients mount a JuiceFS volume whose metadata and content are in Quorate. Runs a POSIX test suite, compares the speed with that of
  * Redis, and kills leaders while both clients write. Writes the results into docs/maintainers/reports/juicefs.md.
  */
 import { execFile, spawn } from 'node:child_process';
@@ -15,6 +15,7 @@ import { Worker } from 'node:worker_threads';
 import { present } from '../../src/shared/assert.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import { startRedisServer } from '../support/redis-server.ts';
+import { S3_KEYS } from '../support/s3-client.ts';
 import { eventually } from '../support/system.ts';
 
 const [program = '', juicefs = '', suite = ''] = process.argv.slice(2);
@@ -43,16 +44,13 @@ function report(what: string, result: string, isGood = true): void {
 try {
   const redis = await startRedisServer(['--appendonly', 'yes', '--appendfsync', 'always']);
   cleanups.push(() => redis.stop());
-  const cluster = await LocalCluster.create({ program });
+  const cluster = await LocalCluster.create({ program, interfaces: ['s3'] });
   cleanups.push(() => cluster.stop());
-  const service = new Worker(new URL('service.ts', import.meta.url), {
-    workerData: cluster.members.map(({ clientPort }) => clientPort),
-  });
-  cleanups.push(() => service.terminate());
-  const [port] = (await once(service, 'message')) as [number];
+  const port = await openService(cluster.members.map(({ clientPort }) => clientPort));
+  const s3Port = await openService(cluster.members.map((member) => member.s3Port));
 
-  const onRedis = await format('redis', redis.port);
-  const onQuorate = await format('quorate', port);
+  const onRedis = await format('redis', redis.port, 'file', `${join(folder, 'redis-data')}/`);
+  const onQuorate = await format('quorate', port, 's3', `http://127.0.0.1:${s3Port}/files`);
   const reference = await mount(onRedis, 'redis');
   const first = await mount(onQuorate, 'first');
   const second = await mount(onQuorate, 'second');
@@ -73,10 +71,17 @@ function addressOf(port: number): string {
   return `redis://127.0.0.1:${port}/1`;
 }
 
-/** Creates a volume that stores its data in a local folder. Returns its address. */
-async function format(name: string, port: number): Promise<string> {
+/** One port in front of these. */
+async function openService(ports: readonly number[]): Promise<number> {
+  const service = new Worker(new URL('service.ts', import.meta.url), { workerData: ports });
+  cleanups.push(() => service.terminate());
+  return ((await once(service, 'message')) as [number])[0];
+}
+
+/** Creates a volume, and returns its address. */
+async function format(name: string, port: number, storage: string, bucket: string): Promise<string> {
   const address = addressOf(port);
-  const options = ['--storage', 'file', '--bucket', `${join(folder, `${name}-data`)}/`, '--trash-days', '0'];
+  const options = ['--storage', storage, '--bucket', bucket, '--trash-days', '0'];
   const { code, output } = await run(juicefs, ['format', ...options, address, name]);
   if (code !== 0) throw new Error(output);
   return address;
@@ -98,7 +103,8 @@ async function mount(address: string, name: string): Promise<string> {
 }
 
 function environment(): NodeJS.ProcessEnv {
-  return { ...process.env, META_PASSWORD: PASSWORD };
+  const keys = { AWS_ACCESS_KEY_ID: S3_KEYS.accessKeyId, AWS_SECRET_ACCESS_KEY: S3_KEYS.secretAccessKey };
+  return { ...process.env, META_PASSWORD: PASSWORD, ...keys };
 }
 
 async function run(
