@@ -30,3 +30,7 @@ export function contains({ from, to }: KeyRange, key: Buffer): boolean {
 export function covers(outer: KeyRange, inner: KeyRange): boolean {
   return inner.from.compare(outer.from) >= 0 && (outer.to === null || (inner.to !== null && inner.to.compare(outer.to) <= 0));
 }
+
+export function overlap(left: KeyRange, right: KeyRange): boolean {
+  return contains(left, right.from) || contains(right, left.from);
+}

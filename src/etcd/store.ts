@@ -112,7 +112,7 @@ export class StoreView {
   changedAfter(range: KeyRange, revision: number, budget: Budget): Buffer[] {
     if (range.isSingle) return [range.from];
     const [from, to] = [replacedKey(range.from, 0), range.to && replacedKey(range.to, 0)];
-    const laterChanges = countRows(this.#changes, numberBytes(revision + 1), null);
+    const laterChanges = this.countChangesFrom(revision + 1);
     const rowsInRange = this.count(range) + countRows(this.#replaced, from, to);
     budget.visit(Math.min(laterChanges, rowsInRange));
     const changed = new Set<string>();
@@ -124,6 +124,10 @@ export class StoreView {
         if (key.readUIntBE(key.length - NUMBER_BYTES, NUMBER_BYTES) > revision) changed.add(keyOfReplaced(key));
     }
     return [...changed].sort().map((key) => Buffer.from(key, 'latin1'));
+  }
+
+  countChangesFrom(revision: number): number {
+    return countRows(this.#changes, numberBytes(revision), null);
   }
 
   *changesFrom(revision: number): Generator<Change, void, undefined> {

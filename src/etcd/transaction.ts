@@ -4,11 +4,21 @@
  */
 import { assert, present } from '../shared/assert.ts';
 import { COMPARE_RESULT, COMPARE_TARGET, KeyValue } from './api/messages.ts';
-import type { Compare, DeleteRangeRequest, PutRequest, RequestOp, ResponseOp, TxnRequest, TxnResponse } from './api/messages.ts';
+import type {
+  Compare,
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  ResponseOp,
+  TxnRequest,
+  TxnResponse,
+} from './api/messages.ts';
 import type { Draft } from './api/schema.ts';
 import { Budget } from './budget.ts';
 import { KEY_NOT_FOUND, LEASE_NOT_FOUND, limitExceeded, NO_SPACE } from './errors.ts';
-import { rangeOf } from './key-range.ts';
+import { overlap, rangeOf } from './key-range.ts';
+import type { KeyRange } from './key-range.ts';
 import { findLease, keyCountOf } from './leases.ts';
 import { KEYS_PER_WRITE_MAX } from './limits.ts';
 import { readRange } from './range.ts';
@@ -19,6 +29,14 @@ import type { StoreView } from './store.ts';
 interface Path {
   readonly succeeded: boolean;
   readonly steps: readonly { readonly operation: RequestOp; readonly nested: Path | null }[];
+}
+
+/** What an earlier operation of the transaction will have changed. */
+interface Write {
+  readonly range: KeyRange;
+  readonly keys: number;
+  /** Null for a delete. */
+  readonly put: KeyValue | null;
 }
 
 /**
@@ -32,8 +50,13 @@ export function runTxn(store: StoreView, txn: TxnRequest, budget: Budget): Draft
   if (operations.every(({ requestRange }) => requestRange))
     return { ...follow(store, path, budget), header: { revision: store.revision } };
   assert(store instanceof Store, 'transactions that write go through the log');
-  for (const operation of operations) rehearse(store, operation, budget);
-  // The rehearsal has spent the budget. The changes of the transaction itself add at most its own size to each read.
+  const writes: Write[] = [];
+  for (const { requestRange, requestPut, requestDeleteRange } of operations) {
+    if (requestRange) rehearseRead(store, requestRange, writes, budget);
+    if (requestPut) writes.push(rehearsePut(store, requestPut, budget));
+    if (requestDeleteRange) writes.push(rehearseDelete(store, requestDeleteRange, budget));
+  }
+  // The rehearsal has spent the budget.
   return { ...follow(store, path, new Budget(Infinity, Infinity)), header: { revision: store.revision } };
 }
 
@@ -77,25 +100,40 @@ function differenceOf(kv: KeyValue, compare: Compare): number {
   return compare.target === COMPARE_TARGET.LEASE ? Number(kv.lease - compare.lease) : 0;
 }
 
-/** Throws what the operation could throw, and changes nothing. */
-function rehearse(store: Store, { requestRange, requestPut, requestDeleteRange }: RequestOp, budget: Budget): void {
-  if (requestRange) readRange(store, requestRange, budget);
-  if (requestPut) rehearsePut(store, requestPut, budget);
-  if (!requestDeleteRange) return;
-  const range = rangeOf(requestDeleteRange);
-  budget.visit(store.count(range));
-  if (requestDeleteRange.prevKv) for (const kv of store.scan(range)) budget.respond(kv);
+/**
+ * The rehearsals throw what an operation could throw, and change nothing. So a read doesn't see the writes before it, and has to
+ * pay for the most that they could add.
+ */
+function rehearseRead(store: Store, request: RangeRequest, writes: readonly Write[], budget: Budget): void {
+  const range = rangeOf(request);
+  const overlapping = writes.filter((write) => overlap(write.range, range));
+  // Other keys may move within the limit.
+  readRange(store, overlapping.length > 0 ? { ...request, limit: 0 } : request, budget);
+  for (const write of overlapping) if (write.put) budget.respond(write.put);
+  // A read of an earlier revision goes through all later changes.
+  for (const { keys } of request.revision > 0 ? writes : overlapping) budget.visit(keys);
 }
 
-function rehearsePut(store: Store, { key, lease, prevKv, ignoreValue, ignoreLease }: PutRequest, budget: Budget): void {
+function rehearseDelete(store: Store, request: DeleteRangeRequest, budget: Budget): Write {
+  const range = rangeOf(request);
+  const keys = store.count(range);
+  budget.visit(keys);
+  if (request.prevKv) for (const kv of store.scan(range)) budget.respond(kv);
+  return { range, keys, put: null };
+}
+
+function rehearsePut(store: Store, { key, lease, prevKv, ignoreValue, value, ignoreLease }: PutRequest, budget: Budget): Write {
   // Only a full store rejects puts, so that the alarm NOSPACE is raised exactly while they fail. One request can exceed the limit.
   if (!store.space.hasRoom(1)) throw NO_SPACE;
   const before = prevKv || ignoreValue || ignoreLease || lease ? store.get(key) : null;
   if ((ignoreValue || ignoreLease) && !before) throw KEY_NOT_FOUND;
   if (before && (prevKv || ignoreValue)) budget.respond(before);
-  if (lease === 0n || before?.lease === lease) return;
+  const kv = { ...KeyValue.empty, key, value: before && ignoreValue ? before.value : value };
+  const write = { range: rangeOf({ key }), keys: 1, put: kv };
+  if (lease === 0n || before?.lease === lease) return write;
   if (!findLease(store, lease)) throw LEASE_NOT_FOUND;
   if (keyCountOf(store, lease) >= KEYS_PER_WRITE_MAX) throw limitExceeded(`a lease can have at most ${KEYS_PER_WRITE_MAX} keys`);
+  return write;
 }
 
 function follow(store: StoreView, { succeeded, steps }: Path, budget: Budget): Draft<TxnResponse> {
@@ -115,8 +153,10 @@ function put(store: Store, { key, value, lease, prevKv, ignoreValue, ignoreLease
 }
 
 function deleteRange(store: Store, request: DeleteRangeRequest): Draft<ResponseOp> {
-  const deleted = [...store.scan(rangeOf(request))];
-  for (const kv of deleted) store.delete(kv);
-  const prevKvs = request.prevKv ? deleted : [];
+  const range = rangeOf(request);
+  const prevKvs = request.prevKv ? [...store.scan(range)] : [];
+  // The history gets a copy of each value, so the old ones must not all be held until the end.
+  const deleted = Array.from(store.scan(range), ({ key }) => key);
+  for (const key of deleted) store.delete(present(store.get(key), 'the key was just found'));
   return { responseDeleteRange: { header: { revision: store.revision }, deleted: deleted.length, prevKvs } };
 }

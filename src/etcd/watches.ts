@@ -16,10 +16,14 @@ import { REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX } from './limits.ts';
 import type { Change, StoreView } from './store.ts';
 
 export const WATCHES_MAX = 100_000;
+/** The keys and range ends of all watches. */
+export const WATCH_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A pass over the history ends with the revision in which it reaches one of these. */
 const PASS_CHANGES = 1000;
 const PASS_COMPARISONS = 50_000;
+/** A single revision can exceed that. Above this limit, the watches of ranges catch up one by one instead. */
+const SHARED_COMPARISONS_MAX = 10 * PASS_COMPARISONS;
 const PASS_BYTES = 1024 * 1024;
 /** Changes that one call of `advance` reads for the watches that are catching up. */
 const CATCH_UP_CHANGES = 4000;
@@ -65,6 +69,7 @@ export class Watches {
   readonly #behind = new Set<Watch>();
   readonly #awaitingProgress = new Set<WatchStream>();
   #size = 0;
+  #bytes = 0;
 
   get size(): number {
     return this.#size;
@@ -80,7 +85,11 @@ export class Watches {
   }
 
   /** Call `advance` afterwards. */
-  create(store: StoreView, stream: WatchStream, { key, rangeEnd, ...request }: WatchCreateRequest): void {
+  create(store: StoreView, stream: WatchStream, { key, rangeEnd, ...given }: WatchCreateRequest): void {
+    const request = {
+      ...given,
+      filters: [WATCH_FILTER.NOPUT, WATCH_FILTER.NODELETE].filter((each) => given.filters.includes(each)),
+    };
     const { revision } = store;
     const { watchId, startRevision } = request;
     const range = rangeOf({ key: key.length > 0 ? Buffer.from(key) : Buffer.alloc(1), rangeEnd: Buffer.from(rangeEnd) });
@@ -95,6 +104,7 @@ export class Watches {
     const watch = { stream, id, range, request, next, progressFrom: startRevision || revision, isQuiet: true };
     if (this.#size === 0) this.#revision = revision;
     this.#size += 1;
+    this.#bytes += bytesOf(range);
     stream.watches.set(id, watch);
     stream.output.send({ header: { revision }, watchId: id, created: true });
     if (next > this.#revision) this.#join(watch);
@@ -105,6 +115,8 @@ export class Watches {
     if (startRevision < 0) return COMPACTED.message;
     if (to && from.compare(to) >= 0) return 'mvcc: watcher range is empty';
     if (watchId !== 0n && stream.watches.has(watchId)) return 'mvcc: duplicate watch ID provided on the WatchStream';
+    if (this.#bytes + bytesOf({ from, to }) > WATCH_BYTES_MAX)
+      return `quorate: the keys of a member's watches can have at most ${WATCH_BYTES_MAX} bytes`;
     return this.#size < WATCHES_MAX ? null : `quorate: a member can have at most ${WATCHES_MAX} watches`;
   }
 
@@ -164,6 +176,8 @@ export class Watches {
       this.#revision = store.revision;
       return;
     }
+    if (store.countChangesFrom(first) * this.#ofRanges.size > SHARED_COMPARISONS_MAX)
+      for (const watch of [...this.#ofRanges]) this.#fallBehind(watch, first);
     const found = new Map<Watch, Event[]>();
     // Each change is compared with every range.
     const changesMax = Math.min(PASS_CHANGES, PASS_COMPARISONS / (1 + this.#ofRanges.size));
@@ -253,8 +267,14 @@ export class Watches {
   #remove(watch: Watch): void {
     this.#leave(watch);
     this.#behind.delete(watch);
-    if (watch.stream.watches.delete(watch.id)) this.#size -= 1;
+    if (!watch.stream.watches.delete(watch.id)) return;
+    this.#size -= 1;
+    this.#bytes -= bytesOf(watch.range);
   }
+}
+
+function bytesOf({ from, to }: Pick<KeyRange, 'from' | 'to'>): number {
+  return from.length + (to?.length ?? 0);
 }
 
 function wants({ next, range, request: { filters } }: Watch, { revision, type, key }: Change): boolean {

@@ -34,7 +34,9 @@ const LONG_NUMBER = /[:,[]\s*-?\d{16}/;
 const STRING_OR_LONG_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
 /** Unknown fields are ignored, as in etcd. @throws MalformedBytesError */
-export function fromJson<Message extends object>(type: MessageType<Message>, text: string): Message {
+export function fromJson<Message extends object>(type: MessageType<Message>, text: string, objectsMax = Infinity): Message {
+  if (Number.isFinite(objectsMax) && text.split(/[{[]/, objectsMax + 1).length > objectsMax)
+    throw new MalformedBytesError('the request has too many items');
   let json: unknown;
   try {
     json = JSON.parse(text);

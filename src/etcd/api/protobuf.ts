@@ -13,17 +13,25 @@ function wireTypeOf({ type }: Kind): number {
   return type === 'bytes' || type === 'string' || type === 'message' ? WITH_LENGTH : VARINT;
 }
 
-/** Fields of bytes are views of the input. @throws MalformedBytesError */
-export function decode<Message extends object>(type: MessageType<Message>, bytes: Buffer): Message {
-  return new Decoder(bytes).message(type, bytes.length, 0) as Message;
+/**
+ * Fields of bytes are views of the input.
+ *
+ * @param itemsMax for all repeated fields together: an item of two bytes takes hundreds in memory
+ * @throws MalformedBytesError
+ */
+export function decode<Message extends object>(type: MessageType<Message>, bytes: Buffer, itemsMax = Infinity): Message {
+  return new Decoder(bytes, itemsMax).message(type, bytes.length, 0) as Message;
 }
 
 class Decoder {
   readonly #bytes: Buffer;
   #at = 0;
 
-  constructor(bytes: Buffer) {
+  #itemsLeft: number;
+
+  constructor(bytes: Buffer, itemsMax: number) {
     this.#bytes = bytes;
+    this.#itemsLeft = itemsMax;
   }
 
   message(type: MessageType<object>, end: number, depth: number): object {
@@ -43,10 +51,13 @@ class Decoder {
   #readItems(message: Record<string, unknown>, field: NamedField, wireType: number, end: number, depth: number): void {
     if (message[field.name] === field.empty) message[field.name] = [];
     const items = message[field.name] as unknown[];
+    const add = (type: number, itemEnd: number): void => {
+      if ((this.#itemsLeft -= 1) < 0) throw new MalformedBytesError(`field ${field.protoName} has too many items`);
+      items.push(this.#value(field, type, itemEnd, depth));
+    };
     if (wireType === WITH_LENGTH && wireTypeOf(field.kind) === VARINT) {
-      for (const packedEnd = this.#endOfField(end); this.#at < packedEnd;)
-        items.push(this.#value(field, VARINT, packedEnd, depth));
-    } else items.push(this.#value(field, wireType, end, depth));
+      for (const packedEnd = this.#endOfField(end); this.#at < packedEnd;) add(VARINT, packedEnd);
+    } else add(wireType, end);
   }
 
   #value({ kind, protoName }: NamedField, wireType: number, end: number, depth: number): unknown {

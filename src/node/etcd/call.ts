@@ -51,6 +51,8 @@ export interface Client {
   readonly requiresLeader: boolean;
   /** The client has proved that it knows a password. */
   trust(): void;
+  /** A stream can outlive the password of its token. @throws EtcdError */
+  checkToken(): void;
 }
 
 export class Call<Response extends object = object> {
@@ -99,10 +101,11 @@ export class Call<Response extends object = object> {
   }
 
   get isBlocked(): boolean {
-    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.#isCrowded;
+    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.isCrowded;
   }
 
-  get #isCrowded(): boolean {
+  /** Whether all clients together have too much to read. */
+  get isCrowded(): boolean {
     return this.#load.unreadBytes >= this.#load.limits.unreadBytesMax;
   }
 
@@ -115,7 +118,7 @@ export class Call<Response extends object = object> {
   send(response: Draft<Response>, isRead = false): void {
     if (this.isClosed) return;
     const bytes = this.#transport.format(this.#method.response, response);
-    if (isRead && bytes.length > SMALL_RESPONSE_BYTES && this.#isCrowded) {
+    if (isRead && bytes.length > SMALL_RESPONSE_BYTES && this.isCrowded) {
       this.end(TOO_MANY_REQUESTS);
       return;
     }
@@ -138,7 +141,7 @@ export class Call<Response extends object = object> {
   /** Call regularly. */
   closeIfStalled(nowMs: number): void {
     const awaitsRequest = this.#handling === 0 && (!this.isStream || this.#hasPartialRequest);
-    const patienceMs = this.#unreadBytes > 0 && this.#isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
+    const patienceMs = this.#unreadBytes > 0 && this.isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
     const isWaiting = awaitsRequest || this.#unreadBytes > 0 || this.#isEnded;
     if (isWaiting && nowMs - this.#waitingSinceMs >= patienceMs)
       this.#transport.output.destroy(new Error('the client has stalled'));
@@ -220,6 +223,7 @@ export class Call<Response extends object = object> {
     this.#requests += 1;
     this.#handling += 1;
     try {
+      if (this.isStream) this.client.checkToken();
       await this.#method.handle(this.#transport.parse(this.#method.request, bytes), this);
     } catch (error) {
       this.#fail(error);

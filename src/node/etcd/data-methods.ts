@@ -4,6 +4,7 @@ import * as api from '../../etcd/api/messages.ts';
 import type { Draft } from '../../etcd/api/schema.ts';
 import { Budget } from '../../etcd/budget.ts';
 import { checkRange, checkTxn, operationsIn } from '../../etcd/checks.ts';
+import { TOO_MANY_REQUESTS } from '../../etcd/errors.ts';
 import { ALL_KEYS, rangeOf } from '../../etcd/key-range.ts';
 import { expiryMs, findLease, keysOf, leaseCount, leaseIds } from '../../etcd/leases.ts';
 import { KEYS_PER_READ_MAX } from '../../etcd/limits.ts';
@@ -27,7 +28,29 @@ export async function finishCompaction(backend: Backend, caller: Caller): Promis
   }
 }
 
+/** Whether the response can have more than two values. */
+function mayReturnMuch(operations: readonly api.RequestOp[]): boolean {
+  const countOf = ({ requestRange: read, requestPut: put, requestDeleteRange: deletion }: api.RequestOp): number => {
+    if (read) return rangeOf(read).isSingle ? 1 : read.limit > 0 ? read.limit : Infinity;
+    if (deletion?.prevKv) return rangeOf(deletion).isSingle ? 1 : Infinity;
+    return put?.prevKv ? 1 : 0;
+  };
+  return operations.reduce((count, operation) => count + countOf(operation), 0) > 2;
+}
+
 export function keyMethods(backend: Backend, access: Access): Method[] {
+  let lastTurn = Promise.resolve();
+  // The response to a write can't be rejected afterwards, so writes with large responses run one at a time.
+  const inTurn = (
+    call: Pick<Call, 'isCrowded'>,
+    operations: readonly api.RequestOp[],
+    run: () => Promise<void>,
+  ): Promise<void> => {
+    if (!mayReturnMuch(operations)) return run();
+    const turn = lastTurn.then(() => (call.isCrowded ? Promise.reject(TOO_MANY_REQUESTS) : run()));
+    lastTurn = turn.catch(() => undefined);
+    return turn;
+  };
   const write = async (call: Caller & Pick<Call, 'client'>, operation: Draft<api.RequestOp>) => {
     const txn = { ...api.TxnRequest.empty, success: [{ ...api.RequestOp.empty, ...operation } as api.RequestOp] };
     checkTxn(txn);
@@ -62,8 +85,10 @@ export function keyMethods(backend: Backend, access: Access): Method[] {
         response: api.DeleteRangeResponse,
       },
       async handle(requestDeleteRange, call) {
-        const { header, response } = await write(call, { requestDeleteRange });
-        call.send({ ...response?.responseDeleteRange, header });
+        await inTurn(call, [{ ...api.RequestOp.empty, requestDeleteRange }], async () => {
+          const { header, response } = await write(call, { requestDeleteRange });
+          call.send({ ...response?.responseDeleteRange, header });
+        });
       },
     }),
     method({
@@ -73,8 +98,10 @@ export function keyMethods(backend: Backend, access: Access): Method[] {
         access.checkTxn(call.client.user, txn);
         const operations = operationsIn(txn);
         if (operations.some(({ requestPut, requestDeleteRange }) => requestPut ?? requestDeleteRange)) {
-          const outcome = await backend.write(call, { txn });
-          call.send({ ...outcome.txn, header: backend.header(outcome.revision) });
+          await inTurn(call, operations, async () => {
+            const outcome = await backend.write(call, { txn });
+            call.send({ ...outcome.txn, header: backend.header(outcome.revision) });
+          });
           return;
         }
         const isSerializable = operations.length > 0 && operations.every(({ requestRange }) => requestRange?.serializable);

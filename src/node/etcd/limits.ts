@@ -3,7 +3,9 @@ import { REQUEST_BYTES_MAX } from '../../etcd/limits.ts';
 
 /** A message on the wire. JSON needs a third more for base64. Larger ones are rejected before they are read. */
 export const MESSAGE_BYTES_MAX = 2 * REQUEST_BYTES_MAX;
-/** The same for the calls that need no token. */
+/** Items of lists, or objects in JSON. It is well above what a valid transaction has. */
+export const MESSAGE_ITEMS_MAX = 8192;
+/** The size of a message for the calls that need no token. */
 export const ANONYMOUS_MESSAGE_BYTES_MAX = 4096;
 /** A connection is closed after this many calls if none of them had a valid token or password. */
 export const ANONYMOUS_CALLS_MAX = 64;

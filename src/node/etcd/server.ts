@@ -251,7 +251,13 @@ class EtcdServer implements RunningInterface {
           method,
           input,
           transport,
-          { user, isTls: connection.socket instanceof TLSSocket, requiresLeader, trust },
+          {
+            user,
+            isTls: connection.socket instanceof TLSSocket,
+            requiresLeader,
+            trust,
+            checkToken: () => void this.#identify(method, headers),
+          },
           this.#load,
         ),
       );

@@ -6,6 +6,7 @@ import { decode, encode } from '../../etcd/api/protobuf.ts';
 import type { MessageType } from '../../etcd/api/schema.ts';
 import { CODES, EtcdError, REQUEST_TOO_LARGE } from '../../etcd/errors.ts';
 import { MalformedBytesError } from '../../shared/bytes.ts';
+import { MESSAGE_ITEMS_MAX } from './limits.ts';
 
 export interface Transport {
   /** Where the client's bytes end up. */
@@ -41,7 +42,7 @@ export class GrpcTransport implements Transport {
 
   parse(type: MessageType<object>, bytes: Buffer): object {
     if (this.measure(bytes, Infinity) === null) throw new MalformedBytesError('the request is incomplete');
-    return decode(type, bytes.subarray(FRAME_HEAD_BYTES));
+    return decode(type, bytes.subarray(FRAME_HEAD_BYTES), MESSAGE_ITEMS_MAX);
   }
 
   format(type: MessageType<object>, message: object): Buffer {
@@ -108,7 +109,7 @@ export class JsonTransport implements Transport {
   }
 
   parse(type: MessageType<object>, bytes: Buffer): object {
-    return fromJson(type, bytes.toString().trim() || '{}');
+    return fromJson(type, bytes.toString().trim() || '{}', MESSAGE_ITEMS_MAX);
   }
 
   format(type: MessageType<object>, message: object): Buffer {

@@ -9,6 +9,8 @@ import type { RunningMember } from '../serving.ts';
 import type { StorageNode } from '../storage-node.ts';
 import { COMPACTION_FULLNESS, HISTORY_KEPT_MS, UPKEEP_INTERVAL_MS } from './limits.ts';
 
+/** If log time gains more than this on the leader's monotonic clock, the wall clocks were set forward. */
+const CLOCK_STEP_MS = 1000;
 const HALF_OF_LEADERSHIP = 2 ** 23;
 
 export class Upkeep {
@@ -18,6 +20,7 @@ export class Upkeep {
   #leadership = { term: -1, number: 0 };
   /** A revision that is at least HISTORY_KEPT_MS old, and the one that replaces it when it reaches that age. */
   #history = { old: 0, recent: 0, recentAtMs: -Infinity };
+  #clockOffsetMs = Infinity;
   #isProposing = false;
   #cancel: () => void = () => undefined;
 
@@ -44,6 +47,10 @@ export class Upkeep {
     const nowMs = ports.clock.monotonicMs();
     if (nowMs - this.#history.recentAtMs >= HISTORY_KEPT_MS)
       this.#history = { old: this.#history.recent, recent: store.revision, recentAtMs: nowMs };
+    const offsetMs = serving.replica.timeMs() - nowMs;
+    // The holders of leases have had no time to renew them, so they are extended as after an election.
+    if (offsetMs - this.#clockOffsetMs > CLOCK_STEP_MS) this.#leadership = { term: -1, number: 0 };
+    this.#clockOffsetMs = offsetMs;
     if (this.#isProposing || serving.replica.status.role !== 'leader') return;
     const operation = this.#expiry(serving, store) ?? this.#compaction(serving, store);
     if (!operation) return;

@@ -1,6 +1,6 @@
 /** The service Watch: connects the calls of clients to the watches of this member (src/etcd/watches.ts). */
 import { WatchRequest, WatchResponse } from '../../etcd/api/messages.ts';
-import { NO_LEADER, PERMISSION_DENIED } from '../../etcd/errors.ts';
+import { EtcdError, NO_LEADER, PERMISSION_DENIED } from '../../etcd/errors.ts';
 import { rangeOf } from '../../etcd/key-range.ts';
 import { Watches, WatchStream } from '../../etcd/watches.ts';
 import type { RunningMember } from '../serving.ts';
@@ -102,7 +102,15 @@ export class WatchService {
     const { store } = this.#backend;
     if (!store || nowMs - this.#notifiedAtMs < PROGRESS_INTERVAL_MS) return;
     this.#notifiedAtMs = nowMs;
-    for (const [{ client }, stream] of this.#streams) {
+    for (const [call, stream] of this.#streams) {
+      const { client } = call;
+      try {
+        client.checkToken();
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error;
+        call.end(error);
+        continue;
+      }
       this.watches.notifyProgress(stream);
       for (const { id, range } of stream.watches.values())
         if (!this.#access.allows(client.user, 'get', range)) this.watches.cancel(store, stream, id, { cancelReason: DENIED });

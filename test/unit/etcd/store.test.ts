@@ -30,6 +30,24 @@ describe('a transaction', () => {
     expect([errorMessage, revision]).toEqual(error ? [expect.stringContaining(error.message), 1] : ['', 2]);
   });
 
+  test('pays for what its reads return of its own puts', () => {
+    const put = { requestPut: { key: a, value: Buffer.alloc(1_000_000) } };
+    const success = [put, ...Array.from({ length: 100 }, () => ({ requestRange: all }))];
+    expect(new EtcdDriver().apply({ txn: { success } })).toMatchObject({
+      errorMessage: expect.stringMatching(/bytes/),
+      revision: 1,
+    });
+  });
+
+  test('pays for the keys that its reads scan after its own delete', () => {
+    const etcd = new EtcdDriver();
+    for (const key of ['a', 'aa']) etcd.put(key);
+    etcd.fill(1000);
+    const reads = Array.from({ length: 100 }, () => ({ requestRange: { ...all, limit: 1, maxModRevision: 3 } }));
+    const { errorMessage } = etcd.apply({ txn: { success: [{ requestDeleteRange: { key: a, rangeEnd: b } }, ...reads] } });
+    expect(errorMessage).toMatch(/more than 50000 keys/);
+  });
+
   test('that covers too many keys changes nothing', () => {
     const etcd = new EtcdDriver();
     etcd.fill(500);
@@ -136,6 +154,22 @@ describe('a watch', () => {
       watches.create(etcd.store, stream, { ...api.WatchCreateRequest.empty, ...all, ...request });
     return { watches, stream, responses, create };
   }
+
+  test('among many gets a large revision in its own turn', () => {
+    const etcd = new EtcdDriver();
+    etcd.fill(5000);
+    const { watches, responses, create } = watching(etcd);
+    for (let count = 0; count < 101; count += 1) create({});
+    etcd.apply({ txn: { success: [{ requestDeleteRange: all }] } });
+    expect(watches.advance(etcd.store)).toBe(true);
+    expect(responses.flatMap(({ events }) => (events ? [events.length] : []))).toEqual([5000]);
+  });
+
+  test('is rejected if the keys of all watches are too long', () => {
+    const { responses, create } = watching(new EtcdDriver());
+    for (let count = 0; count < 17; count += 1) create({ key: Buffer.alloc(1_000_000, 1) });
+    expect(responses.map(({ canceled }) => canceled).indexOf(true)).toBe(16);
+  });
 
   test('of a long history gets whole revisions in several turns, and progress only after them', () => {
     const etcd = new EtcdDriver();

@@ -36,6 +36,18 @@ test('a lease outlasts an outage that is longer than its TTL, and expires one TT
   expect(store().get(key)).toBeNull();
 });
 
+test('a lease keeps its TTL if all clocks are set forward', async () => {
+  const { group, write, store } = await groupOf(3);
+  await write({ grant: { id: 1n, ttl: 10 } });
+  await write({ txn: { success: [{ requestPut: { key, lease: 1n } }] } });
+  await group.time.advance(1000);
+  for (const member of group.members) member.clockErrorMs = 60_000;
+  await group.time.advance(8000);
+  expect(store().get(key)).not.toBeNull();
+  await group.time.advance(3000);
+  expect(store().get(key)).toBeNull();
+});
+
 test('old history is compacted only when memory is almost full, and recent history stays', async () => {
   const { group, write, store } = await groupOf(1);
   const put = async (): Promise<void> => write({ txn: { success: [{ requestPut: { key, value: Buffer.alloc(20_000) } }] } });
