@@ -51,7 +51,10 @@ export async function answerChunkCall(
 async function receive(store: ChunkStore, { chunk }: ChunkCall, request: IncomingMessage): Promise<void> {
   const source = new ByteSource(request.iterator({ destroyOnReturn: false }));
   try {
-    await store.write(chunk, parseBlocks(chunk, allBlocks(chunk), source));
+    const blocks = parseBlocks(chunk, allBlocks(chunk), source);
+    // The proof doesn't cover the body, so a replayed request must not replace an intact chunk.
+    if (await store.adopt(chunk)) while ((await blocks.next()).done !== true);
+    else await store.write(chunk, blocks);
   } finally {
     await source.close();
     request.resume();

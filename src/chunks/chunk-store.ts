@@ -90,10 +90,15 @@ export class ChunkStore {
     const incoming = `${this.#folder}/incoming/${(this.#writes += 1)}`;
     this.#writingBytes += bytes;
     try {
-      if (!(await this.hasRoom(0))) throw new ChunkError('disk-full', 'the free disk space is reserved for the log');
+      // A repair replaces a file, so it needs the space only for a moment.
+      const isRepair = (): Promise<boolean> => this.#calls.run(() => this.#disk.exists(pathOf(this.#folder, chunk)));
+      if (!(await this.hasRoom(0)) && !(await isRepair()))
+        throw new ChunkError('disk-full', 'the free disk space is reserved for the log');
       await this.#writeFile(incoming, blocks);
       await this.#install(incoming, chunk);
     } catch (error) {
+      // The subfolder may be what is missing.
+      this.#subfolders.delete(subfolderOf(this.#folder, chunk));
       await this.#calls.run(() => this.#disk.remove(incoming));
       const isFull = error instanceof DiskError && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
       throw isFull ? new ChunkError('disk-full', 'the disk is full', { cause: error }) : error;

@@ -5,7 +5,7 @@ import { Semaphore } from '../../shared/semaphore.ts';
 import { StreamingServer, trustConnection, writePieces } from '../../system/streaming-server.ts';
 import { RequestBody } from '../../wire/s3/body.ts';
 import { S3_ERROR_STATUS, S3Error } from '../../wire/s3/errors.ts';
-import { parseRequest } from '../../wire/s3/request.ts';
+import { parseRequest, withQueryHeaders } from '../../wire/s3/request.ts';
 import { xmlDocument } from '../../wire/s3/xml.ts';
 import type { InterfaceParts, RunningInterface } from '../interfaces.ts';
 import { ChunkCopies } from '../objects/chunk-copies.ts';
@@ -19,6 +19,8 @@ import { answerCall } from './routes.ts';
 
 /** Each holds up to about 1 MiB. Further requests wait, without reading their bodies. */
 export const S3_REQUESTS_MAX = 128;
+/** Anyone may have a presigned URL, and use it slowly. */
+const PRESIGNED_REQUESTS_MAX = 64;
 
 const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this server requires TLS; connect with https://' });
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
@@ -46,6 +48,7 @@ class S3Api {
   readonly #parts: InterfaceParts;
   readonly #copies: ChunkCopies;
   readonly #running = new Semaphore(S3_REQUESTS_MAX);
+  readonly #presigned = new Semaphore(PRESIGNED_REQUESTS_MAX);
 
   constructor(parts: InterfaceParts, copies: ChunkCopies) {
     this.#parts = parts;
@@ -57,9 +60,11 @@ class S3Api {
     activity.requests += 1;
     try {
       const call = this.#open(request, response);
-      await this.#running.run(async () => {
-        if (!response.destroyed) await this.#send(response, await answerCall(call));
-      });
+      const run = (): Promise<void> =>
+        this.#running.run(async () => {
+          if (!response.destroyed) await this.#send(response, await answerCall(call));
+        });
+      await (call.headers.has('authorization') ? run() : this.#presigned.run(run));
     } catch (error) {
       if (socket.destroyed) return;
       const { code, message } = this.#s3ErrorOf(error);
@@ -75,8 +80,9 @@ class S3Api {
 
   #open(request: IncomingMessage, response: ServerResponse): Call {
     const [{ node, findUser }, copies] = [this.#parts, this.#copies];
-    const head = parseRequest(request.method ?? '', request.url ?? '', request.rawHeaders);
-    const { user, chain, payloadHash } = authenticate(head, findUser, node.ports.clock.wallMs());
+    const signed = parseRequest(request.method ?? '', request.url ?? '', request.rawHeaders);
+    const { user, chain, payloadHash } = authenticate(signed, findUser, node.ports.clock.wallMs());
+    const head = withQueryHeaders(signed);
     trustConnection(request.socket);
     if (node.serving?.replica.protocol.isAsynchronous === true)
       throw new S3Error('ServiceUnavailable', 'the S3 API cannot be used with the protocol PrimaryReplica');

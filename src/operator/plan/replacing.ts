@@ -154,6 +154,8 @@ function replacementOf(
 export function planReleases(facts: Facts): Proposal {
   const { leader, configurationRecorded, cluster } = facts;
   if (leader === null || !configurationRecorded) return NOTHING;
+  // An old volume may have the only intact copy of a chunk (S26).
+  if ((leader.status.objects?.chunksLackingCopies ?? 0) > 0) return NOTHING;
   const steps = (cluster.status?.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
     const listed = leader.replication.committedConfiguration.members.find(({ name }) => name === kept.member);
     const isReplaced = listed?.role === 'voter' && listed.id !== kept.memberId && facts.caughtUp.has(listed.id);

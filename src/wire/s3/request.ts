@@ -34,6 +34,24 @@ export function parseRequest(method: string, url: string, rawHeaders: readonly s
   return { method, rawPath, bucket, key, parameters, query: new Map(parameters), headers };
 }
 
+const SIGNING_PARAMETER =
+  /^x-amz-(algorithm|credential|date|expires|signedheaders|signature|content-sha256|sdk-checksum-algorithm)$/;
+/** The SDK for JavaScript presigns uploads with the checksum of an empty body, whatever is sent later. */
+const EMPTY_CHECKSUM = 'x-amz-checksum-crc32=AAAAAA==';
+
+/** Presigning moves headers into the query, where both signature versions cover them. Call it after the signature is verified. */
+export function withQueryHeaders(request: S3Request): S3Request {
+  const moved = request.parameters
+    .map(([name, value]) => [name.toLowerCase(), Buffer.from(value).toString('latin1')] as const)
+    .filter(
+      ([name, value]) => name.startsWith('x-amz-') && !SIGNING_PARAMETER.test(name) && `${name}=${value}` !== EMPTY_CHECKSUM,
+    );
+  // Metadata is returned as headers.
+  if (moved.some(([name, value]) => !/^[\w.-]+$/.test(name) || /[^\t -~\x80-\xff]/.test(value)))
+    throw new S3Error('InvalidArgument', 'parameters that start with x-amz- must be valid as headers');
+  return moved.length === 0 ? request : { ...request, headers: new Map([...moved, ...request.headers]) };
+}
+
 /** The second part is empty if there is no separator. */
 export function splitAt(text: string, separator: string): readonly [string, string] {
   const at = text.indexOf(separator);

@@ -182,6 +182,21 @@ test('a presigned URL allows only its own request, also over TLS', async () => {
   expect((await responseOf(await fetch(url, { headers: { 'x-amz-copy-source': 'a/b' } }))).outcome).toBe('AccessDenied');
 });
 
+test('headers in the query of a presigned URL count', async () => {
+  const put = async (query: string, body = ''): Promise<string | number> => {
+    const { url } = await writer.signer.sign(`${writer.endpoint}/files/moved?${query}`, {
+      method: 'PUT',
+      aws: { signQuery: true },
+    });
+    return (await responseOf(await fetch(url, { method: 'PUT', body }))).outcome;
+  };
+  await put('x-amz-checksum-crc32=AAAAAA%3D%3D&x-amz-sdk-checksum-algorithm=CRC32', 'kept');
+  await put('x-amz-copy-source=files%2Fmoved&x-amz-metadata-directive=REPLACE');
+  expect(await put('x-amz-checksum-crc32=AAAAAQ%3D%3D', 'other')).toBe('BadDigest');
+  const { url } = await writer.signer.sign(`${writer.endpoint}/files/moved`, { aws: { signQuery: true } });
+  expect(await (await fetch(url)).text()).toBe('kept');
+});
+
 test('clients that disconnect, pipeline or send garbage harm no member', async () => {
   const { s3Port, chunkPort } = cluster.members[0]!;
   const { url } = await writer.signer.sign(`${writer.endpoint}/files/cut`, { method: 'PUT', aws: { signQuery: true } });

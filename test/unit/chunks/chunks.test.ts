@@ -78,6 +78,21 @@ test('concurrent writes never use the reserve of the log (S17)', async () => {
   expect(disk.usedBytes).toBeLessThanOrEqual(capacityBytes - reserveBytes);
 });
 
+test('a damaged chunk is repaired although only the reserve is free', async () => {
+  const { disk } = await stored();
+  const store = await open(disk, ID, Number.MAX_SAFE_INTEGER);
+  disk.flipBit(PATH, 50, 3);
+  await store.write(chunk, blocksOf(chunk));
+  expect(await store.damageOf(chunk)).toBeNull();
+});
+
+test('a lost subfolder is created again', async () => {
+  const { disk, store } = await stored();
+  await disk.remove(`chunks/cluster/${ID}/12`);
+  await store.write(chunk, blocksOf(chunk)).catch(() => store.write(chunk, blocksOf(chunk)));
+  expect(await store.damageOf(chunk)).toBeNull();
+});
+
 test('a member with a new ID keeps the chunks that it adopts, and drops the others', async () => {
   const { disk, store: former } = await stored();
   await former.write({ ...chunk, index: 1 }, blocksOf({ ...chunk, index: 1 }));
