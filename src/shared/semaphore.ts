@@ -21,12 +21,26 @@ export class Semaphore {
   }
 }
 
-/** Like `Promise.all` of `map`, with at most `runningMax` calls at once. */
-export function mapConcurrently<Item, Value>(
+/** Like `Promise.all` with `map`, but with at most `runningMax` calls at once. After a failure, it starts nothing new, and rejects once the rest has finished. */
+export async function mapConcurrently<Item, Value>(
   items: readonly Item[],
   runningMax: number,
-  task: (item: Item) => Promise<Value>,
-): Promise<Value[]> {
-  const semaphore = new Semaphore(runningMax);
-  return Promise.all(items.map((item) => semaphore.run(() => task(item))));
+  work: (item: Item) => Promise<Value>,
+): Promise<readonly Value[]> {
+  const values: Value[] = [];
+  const errors: unknown[] = [];
+  const entries = items.entries();
+  const worker = async (): Promise<void> => {
+    for (const [index, item] of entries) {
+      if (errors.length > 0) return;
+      try {
+        values[index] = await work(item);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(runningMax, items.length) }, worker));
+  if (errors.length > 0) throw errors[0];
+  return values;
 }

@@ -30,7 +30,7 @@ import type { Permission } from './rights.ts';
 import { adminToken } from '../../operator/observe/admin-token.ts';
 import { observeUserSecrets } from '../../operator/observe/users.ts';
 import { observeTls } from '../../operator/observe/tls.ts';
-import { mapConcurrently } from '../../operator/shards/concurrently.ts';
+import { mapShards } from '../../operator/shards/concurrently.ts';
 import { byShard } from '../../operator/shards/views.ts';
 
 export interface ObservedCluster {
@@ -53,7 +53,7 @@ export async function queryShards(access: Access, cluster: string): Promise<Read
   const { signal } = new AbortController();
   const shards = [...byShard(cluster, await access.pods(cluster))];
   return new Map(
-    await mapConcurrently(shards, async ([shard, pods]) => [shard, await queryMembers(access.proxy, pods, signal)] as const),
+    await mapShards(shards, async ([shard, pods]) => [shard, await queryMembers(access.proxy, pods, signal)] as const),
   );
 }
 

@@ -20,7 +20,7 @@ import { disruptionBudgetName } from '../render/disruption-budget.ts';
 import { memberOfClaim, ownerReference, shardNumber } from '../render/names.ts';
 import { shardIdPrefix, storageShard } from '../render/shards.ts';
 import type { ReconcileContext } from '../world.ts';
-import { mapConcurrently } from './concurrently.ts';
+import { mapShards } from './concurrently.ts';
 import type { Survey } from './survey.ts';
 import { parentIdOf } from './views.ts';
 import type { PlannedEvent } from '../plan/proposal.ts';
@@ -41,7 +41,7 @@ export async function executeSharding(
 ): Promise<string | null> {
   const { cluster, plan } = surveyed;
   const { namespace, name } = cluster.metadata;
-  const failures = await mapConcurrently(plan.steps, async (step) => {
+  const failures = await mapShards(plan.steps, async (step) => {
     const fields = { namespace, name, step: step.type, shard: step.shard };
     try {
       await carryOut(world, surveyed, step, objectsOf, signal);

@@ -21,7 +21,7 @@ import { withObservedAt } from '../status/derive.ts';
 import { statusPatch } from '../status/difference.ts';
 import { shardedStatus } from '../status/sharding.ts';
 import type { ReconcileContext } from '../world.ts';
-import { mapConcurrently, SHARDS_AT_ONCE } from './concurrently.ts';
+import { mapShards, SHARDS_AT_ONCE } from './concurrently.ts';
 import { executeSharding } from './execute-sharding.ts';
 import { objectsByShard, survey } from './survey.ts';
 import type { ShardedObjects, Survey, SurveyedShard } from './survey.ts';
@@ -113,7 +113,7 @@ async function act(world: ReconcileContext, cached: Survey, signal: AbortSignal)
   };
   const planned = await survey(world, cluster, views, listed, reused, signal);
   const surveyed = withLeaderSpread(world, planned);
-  const executed = await mapConcurrently(
+  const executed = await mapShards(
     surveyed.shards.filter((shard) => acting.has(numberOf(shard))),
     async (shard) => [numberOf(shard), await executePlan(world, shard, signal)] as const,
   );
@@ -168,9 +168,7 @@ async function report(world: ReconcileContext, { surveyed, executed, failure }: 
     ({ number, observation, status }) => !executed.has(number) && statusPatch(observation.cluster.status ?? {}, status) !== null,
   );
   const written = [...further.filter(({ number }) => executed.has(number)), ...someOf(world, changed, STATUS_WRITES_MAX)];
-  await mapConcurrently(written, ({ observation, result, status }) =>
-    writeStatus(world, observation.cluster, result, status, signal),
-  );
+  await mapShards(written, ({ observation, result, status }) => writeStatus(world, observation.cluster, result, status, signal));
   const next = shardedStatus({ cluster, shards, removing: views.removing.length, plan, failure }, nowMs);
   await writeStatus(world, cluster, present(shards[0], 'shard 0 always exists').result, next, signal);
   const isBusy = (plan.activity !== null && failure === null) || changed.length > STATUS_WRITES_MAX;

@@ -12,7 +12,7 @@ import { planSharding } from '../plan/sharding.ts';
 import type { PlannedShard, ShardingPlan } from '../plan/sharding.ts';
 import { memberOfClaim, shardNumber, statefulSetName } from '../render/names.ts';
 import type { ReconcileContext } from '../world.ts';
-import { mapConcurrently } from './concurrently.ts';
+import { mapShards } from './concurrently.ts';
 import { byShard } from './views.ts';
 import type { ShardViews } from './views.ts';
 
@@ -48,7 +48,7 @@ export async function survey(
   const objectsOf = objectsByShard(listed);
   const firstObjects = await objectsOf(views.first);
   const first = { ...(await observe(world, firstObjects, views.first, signal)), objects: firstObjects };
-  const others = await mapConcurrently(views.others, async (view) => {
+  const others = await mapShards(views.others, async (view) => {
     const known = reused.get(shardNumber(view));
     if (known !== undefined) return known;
     const objects = await objectsOf(view);

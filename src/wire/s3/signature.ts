@@ -118,7 +118,7 @@ function canonicalRequest({ method, parameters, headers }: S3Request, claim: Cla
   return [method, path, query, lines.join(''), claim.signedHeaders.join(';'), claim.payloadHash].join('\n');
 }
 
-/** In a signed `aws-chunked` body, each signature covers the one before it. */
+/** Verifies the signatures in an `aws-chunked` body. Each is computed from its piece of the body and the previous signature. */
 export class SignatureChain {
   readonly #claim: Claim;
   readonly #key: Buffer;
