@@ -127,13 +127,6 @@ async function scanSegment({ disk, owner, levels }: RecoveryParts, file: string)
   }
 }
 
-/** Reads a segment regardless of its owner. Fails with the reason if its header is invalid. */
-export function scanBytes(file: string, bytes: Buffer, levels: RecoveryParts['levels']): Result<Scan, string> {
-  const reading = readSegmentHeader(bytes, levels);
-  if (reading.type === 'header') return succeed(scanBatches(file, bytes, reading.header));
-  return refuse(reading.type === 'damaged' ? reading.message : `unsupported segment format ${reading.featureLevel}`);
-}
-
 function describeForeign(theirs: SegmentOwner, ours: SegmentOwner): string | null {
   if (theirs.clusterId !== ours.clusterId)
     return `the segment belongs to cluster ${theirs.clusterId}, but this member belongs to ${ours.clusterId}`;

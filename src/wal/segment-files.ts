@@ -17,6 +17,8 @@ import type { SegmentOwner } from './segment.ts';
  * So larger writes make every later sync more expensive, while smaller ones need too many turns of a busy event loop.
  */
 const ZEROS = Buffer.alloc(256 * 1024);
+/** The zeros are synced in parts of this size, because a sync of the log has to wait for a whole part. */
+const ZEROS_PER_SYNC_BYTES = 4 * 1024 * 1024;
 
 export interface SegmentPlan {
   readonly sequence: number;
@@ -136,6 +138,7 @@ export class SegmentFiles {
     const file = await this.#disk.open(path, { create: true });
     try {
       for (let at = 0; at < this.#segmentBytes; at += ZEROS.length) {
+        if (at > 0 && at % ZEROS_PER_SYNC_BYTES === 0) await file.datasync();
         await file.write(at, [ZEROS.subarray(0, Math.min(ZEROS.length, this.#segmentBytes - at))]);
       }
       // For speed, not for safety: otherwise, the next commit's sync would also have to write these zeros.

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { FEATURE_LEVEL_MAX } from '../../../src/shared/build.ts';
 import { present } from '../../../src/shared/assert.ts';
-import { scrubSegment } from '../../../src/wal/scrub.ts';
+import { SCRUB_PIECE_BYTES, scrubSegment } from '../../../src/wal/scrub.ts';
 import type { ColdSegment } from '../../../src/wal/types.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { findBatches } from './batch-places.ts';
@@ -71,6 +71,17 @@ describe('S11: scrubbing a full segment', () => {
         `batch ${batch} of ${segment.lastBatch} is damaged, at byte ${offset}`,
       );
     }
+  });
+
+  test('accepts batches that span several pieces, and finds damage in them', async () => {
+    const disk = new SimulatedDisk(HOP);
+    const member = await TestMember.open(disk);
+    for (let index = 1; index <= 3; index += 1) await member.persist({ entries: [entry(index, 1, 3 * SCRUB_PIECE_BYTES)] });
+    const segment = present(member.log.coldSegments.at(-1), 'a full segment');
+    await member.log.close();
+    expect(await scrubSegment(disk, segment, LEVELS, AT_ONCE)).toBeNull();
+    disk.flipBit(segment.path, 2 * SCRUB_PIECE_BYTES + 1, 0);
+    expect(await scrubSegment(disk, segment, LEVELS, AT_ONCE)).toMatch(/^batch \d+ of \d+ is damaged/);
   });
 
   test('finds additional bytes after the last batch', async () => {
