@@ -55,6 +55,22 @@ export class RecordTree {
     return copy;
   }
 
+  /**
+   * Empties the tree, and returns a function that hands out its pages in order, then null. Each call takes constant time, and nothing
+   * refers to a page once it has been handed out.
+   */
+  takePages(): () => Page | null {
+    const nodes = [this.#root];
+    [this.#root, this.#size, this.#branches, this.#page] = [EMPTY_PAGE, 0, [], null];
+    return () => {
+      for (let node = nodes.pop(); node; node = nodes.pop()) {
+        if (node.isPage) return node;
+        nodes.push(...node.children.toReversed());
+      }
+      return null;
+    };
+  }
+
   find(order: number, key: Buffer = NO_KEY): RecordLocation | null {
     return this.#seek(order, key) ? { page: present(this.#page, INSIDE), at: this.#at } : null;
   }

@@ -72,9 +72,8 @@ function* databaseChunks(database: Database, chunks: Chunks): Generator<Buffer, 
       if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
-  const pages = takePages(database);
-  while (pages.length > 0) {
-    const records = addFirstRecords(pages, chunks);
+  const nextPage = database.records.takePages();
+  for (let records = addFirstRecords(nextPage(), chunks); records; records = addFirstRecords(nextPage(), chunks)) {
     for (let record = records.pop(); record; record = records.pop()) {
       chunks.add(record.bytes);
       if (record.outside instanceof LargeValue) chunks.addWithLength(valueBytes(record.outside));
@@ -86,16 +85,14 @@ function* databaseChunks(database: Database, chunks: Chunks): Generator<Buffer, 
   }
 }
 
-/** Empties the database. Returns its pages, the last one first. */
-function takePages(database: Database): Page[] {
-  const pages = Array.from(database.records.pagesFrom(0), ({ page }) => page);
-  database.records = new RecordTree();
-  return pages.reverse();
+interface RemainingRecord {
+  readonly bytes: Buffer;
+  readonly outside: ExternalValue | null;
 }
 
-/** Takes the next page, and adds its records up to the first value that is stored outside. Returns the others, the last one first. */
-function addFirstRecords(pages: Page[], chunks: Chunks): { readonly bytes: Buffer; readonly outside: ExternalValue | null }[] {
-  const page = present(pages.pop(), 'the caller has counted the pages');
+/** Adds the page's records up to the first value that is stored outside. Returns the others, the last one first; null without a page. */
+function addFirstRecords(page: Page | null, chunks: Chunks): RemainingRecord[] | null {
+  if (!page) return null;
   let at = 0;
   for (; at < page.count && !page.externalAt(at); at += 1) chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
   return Array.from({ length: page.count - at }, (_, fromEnd) => {
