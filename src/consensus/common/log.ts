@@ -26,7 +26,7 @@ export interface Log {
  * Entries in one message of a leader's window. It fills the window in one step, so with small entries, a limit in bytes alone would
  * let it encode a backlog of hundreds of thousands while its clients wait.
  */
-export const ENTRIES_PER_APPEND_MAX = 64;
+export const ENTRIES_PER_APPEND_MAX = 16;
 
 /** Approximate size of an entry without its payload, on the network. */
 const ENTRY_OVERHEAD_BYTES = 32;

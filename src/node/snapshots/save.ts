@@ -5,6 +5,7 @@
  */
 import { BUILD_VERSION } from '../../shared/build.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { freeMemory } from '../../shared/free-memory.ts';
 import { refuse, succeed } from '../../shared/result.ts';
 import type { Result } from '../../shared/result.ts';
 import { DiskError } from '../../wal/disk.ts';
@@ -25,7 +26,7 @@ export interface SnapshotCopy {
   readonly index: number;
   /** Of the state in memory from which the snapshot was taken; null if this process didn't take it. */
   readonly stateHash: string | null;
-  /** The complete file. */
+  /** The complete file. A piece is only valid until the next one is requested. */
   readonly bytes: AsyncIterable<Uint8Array>;
   /** Must be called after the bytes have been read, or if they won't be read. */
   readonly end: () => void;
@@ -96,7 +97,9 @@ export class SnapshotSaver {
     yield encodeOrigin({ clusterId, generation, takenFrom: name, version: BUILD_VERSION, takenAtMs: clock.wallMs() });
     for (let offset = 0; offset < fileBytes; offset += READ_BYTES) {
       if (!this.#sources.has(source)) throw new DiskError('ENOSPC', 'the backup was cancelled, because the disk is full');
-      yield await source.read(offset, Math.min(READ_BYTES, fileBytes - offset));
+      const piece = await source.read(offset, Math.min(READ_BYTES, fileBytes - offset));
+      yield piece;
+      freeMemory(piece);
     }
   }
 

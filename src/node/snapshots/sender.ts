@@ -4,6 +4,7 @@
  * transfer of the same file, where that one stopped. A transfer without progress is aborted; the core requests a new one.
  */
 import type { Clock } from '../../shared/clock.ts';
+import { freeMemory } from '../../shared/free-memory.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { SnapshotToSend } from '../../consensus/core.ts';
 import type { SnapshotReceipt } from '../../wire/peer/frame.ts';
@@ -165,6 +166,8 @@ export class SnapshotSender {
           return;
         }
         transfer.sentBytes += bytes.length;
+        // The frame has a copy. As garbage, the chunks would cause a full collection every second.
+        freeMemory(bytes);
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;

@@ -5,6 +5,7 @@
  */
 import { timingSafeEqual } from 'node:crypto';
 import type { Server } from 'node:http';
+import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { TLSSocket } from 'node:tls';
 import express from 'express';
@@ -241,7 +242,11 @@ async function sendSnapshot(response: Response, outcome: SnapshotOutcome): Promi
   response.setTimeout(SNAPSHOT_STALL_MS, () => response.destroy());
   response.type('application/octet-stream').set(outcome.headers ?? {});
   try {
-    await pipeline(outcome.bytes, response);
+    // The next piece is requested only once the socket no longer needs this one, whose memory may then be freed.
+    const socket = new Writable({ highWaterMark: 0, write: (piece: Uint8Array, _, written) => response.write(piece, written) });
+    response.once('close', () => socket.destroy());
+    await pipeline(outcome.bytes, socket);
+    response.end();
   } catch {
     // The client disconnected or stalled.
     response.destroy();
