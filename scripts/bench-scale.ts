@@ -1,6 +1,6 @@
 /**
  * `make bench-scale`: loads KEYS small keys into one member, and measures how long a backup, a new member and a restart take. A client
- * writes all the time, and the longest wait for a reply is reported.
+ * writes all the time. The report has the member's longest pause, and the client's longest wait, which includes the disk's sync.
  */
 import { execFile, fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -52,7 +52,12 @@ async function load(): Promise<void> {
   client.close();
 }
 
-/** Prints how long `act` takes, and how long the writer had to wait for replies meanwhile. */
+/** The longest time since the last call between two runs of a 10 ms timer in the first member. No pause was longer than this. */
+async function longestPauseMs(): Promise<number> {
+  return 1000 * (await cluster.metric(first, 'nodejs_eventloop_lag_max_seconds'));
+}
+
+/** Prints how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
 async function measure(name: string, writer: ChildProcess, act: () => Promise<void>): Promise<void> {
   const startedAtMs = performance.now();
   await act();
@@ -61,10 +66,11 @@ async function measure(name: string, writer: ChildProcess, act: () => Promise<vo
   await setTimeout(AFTERMATH_MS);
   writer.send('report');
   const [waitsMs] = (await once(writer, 'message')) as [number[]];
+  const pause = `longest pause ${(await longestPauseMs()).toFixed(0)} ms`;
   waitsMs.sort((left, right) => left - right);
   const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
   console.log(
-    `${name}: ${seconds.toFixed(1)} s; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
+    `${name}: ${seconds.toFixed(1)} s; ${pause}; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
   );
 }
 
@@ -92,6 +98,7 @@ try {
   console.log(`memory of the process: ${memoryMb(first).toFixed(0)} MB`);
   const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
   await once(writer, 'message');
+  await longestPauseMs();
   await measure('writes only', writer, () => setTimeout(10_000));
   await measure('backup', writer, downloadBackup);
   await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
