@@ -9,11 +9,16 @@ import { io } from 'socket.io-client';
 import { connection, Jobs, report, sendJobs } from './application.mjs';
 
 const PORTS = process.env.PORTS.split(',').map(Number);
-const connect = (port) => new Redis({ ...connection, port }).on('error', () => undefined);
 const adapters = {
   'messages, pub/sub adapter': (port) => createAdapter(connect(port), connect(port), { key: 'pubsub' }),
   'messages, streams adapter': (port) => createStreamsAdapter(connect(port)),
 };
+
+/** Starts on the member at `port`. If that one is killed, the client reconnects through the Service, as it would on Kubernetes. */
+function connect(port) {
+  const client = new Redis({ ...connection, port }).on('error', () => undefined);
+  return client.once('close', () => (client.options.port = connection.port));
+}
 
 async function start(port, adapter) {
   const http = createServer();
