@@ -178,10 +178,10 @@ long: install node ## run the long tests that only need CPU time: simulations, c
 
 # These tests mostly wait, so three run at once on two cores.
 .PHONY: processes
-processes: install node chromium redis go python s3-servers release-tools ## run the long tests that start processes, the scenarios and the commands of the docs
+processes: install node chromium redis go python s3-servers release-tools ## run the long tests that start processes, the scenarios and the commands of the docs: EXCEPT=PATTERN
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH=$(E2E_PATH) $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
-	  --testPathPatterns '\.long\.test\.ts$$' test/scenarios/ test/pages/ $(call report,processes)
+	  --testPathPatterns '\.long\.test\.ts$$' test/scenarios/ test/pages/ $(if $(EXCEPT),--testPathIgnorePatterns '$(EXCEPT)') $(call report,processes)
 
 .PHONY: release-tools
 release-tools: go

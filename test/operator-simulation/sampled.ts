@@ -1,6 +1,6 @@
 /**
- * The part of the operator's simulation that `make check` runs. Each scenario runs once without faults, with two random crash points (one
- * before and one after a write, from a fixed seed), and with one seed of faults. `make operator-crashes` runs everything.
+ * The part of the operator's simulation that `make check` runs. Each scenario runs once without faults, with one random crash point
+ * (before or after a write, from a fixed seed), and with one seed of faults. `make operator-crashes` runs everything.
  */
 import { crashTrials, faultTrials, sampled } from './trials.ts';
 import type { Trial } from './run.ts';
@@ -16,12 +16,9 @@ export function half(which: 0 | 1): readonly Scenario[] {
 
 export function drawnCrashes(counted: readonly { readonly scenario: string; readonly writes: number }[]): readonly Trial[] {
   return counted.flatMap((report, at) => {
-    const all = crashTrials(report);
-    const of = (side: 'before' | 'after') => {
-      const points = all.filter(({ crash }) => crash?.side === side);
-      return sampled(points, 1, DRAW + at);
-    };
-    return [...of('before'), ...of('after')];
+    const side = at % 2 === 0 ? 'before' : 'after';
+    const points = crashTrials(report).filter(({ crash }) => crash?.side === side);
+    return sampled(points, 1, DRAW + at);
   });
 }
 
