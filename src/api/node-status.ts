@@ -112,6 +112,8 @@ const objects = z.object({
   chunks: count,
   /** Of one copy. */
   chunkBytes: count,
+  /** Their part of `dataBytes`: names, and the content of small objects. */
+  memoryBytes: count.optional(),
   /** Chunks that this member does not hold. */
   missingChunks: count,
   /** Chunks that no majority of the voters holds. */
@@ -124,6 +126,18 @@ const objects = z.object({
   garbageBlobs: count,
   /** Whether the disk of this member has no room for chunks. */
   isFull: z.boolean(),
+});
+
+/** The data of the etcd API, as far as the member has applied the log. */
+const etcd = z.object({
+  keys: index,
+  revision: index,
+  compactedRevision: index,
+  leases: index,
+  /** Its part of `dataBytes`, including the history. */
+  memoryBytes: index,
+  /** Only those on this member. */
+  watches: index,
 });
 
 const nodeStatus = z.object({
@@ -181,6 +195,8 @@ const nodeStatus = z.object({
   interfaces: list(printableText).optional(),
   /** Absent in a cluster without the S3 API. */
   objects: objects.optional(),
+  /** Absent if this member doesn't serve the etcd API, or has no open data. */
+  etcd: etcd.optional(),
   /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),
   /** Commands with keys in several slots since the process started. They fail once there are several shards. */

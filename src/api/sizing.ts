@@ -47,6 +47,11 @@ export function volumeBytesMin(dataBytesMax: number): number {
   return dataBytesMax * VOLUME_BYTES_PER_DATA_BYTE + VOLUME_BYTES_FIXED;
 }
 
+/** The free space of a volume that objects may use. They leave enough for the log and the snapshots. */
+export function objectFreeBytes(diskFreeBytes: number, dataBytesMax: number): number {
+  return Math.max(0, diskFreeBytes - volumeBytesMin(dataBytesMax));
+}
+
 function bytesOf(quantity: string): number {
   const bytes = quantityToInteger(quantity);
   assert(bytes !== null, 'a parsed spec contains only valid quantities');

@@ -25,6 +25,7 @@ import type { AdminOutcome, HttpBackend, SnapshotOutcome } from '../wire/http/se
 import { Durations } from '../shared/durations.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import { describeNode } from './describe.ts';
+import { describeEtcd } from './etcd/etcd-metrics.ts';
 import { configuredInterfaces } from './interfaces.ts';
 import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
@@ -109,6 +110,7 @@ export class NodeHttpBackend implements HttpBackend {
       ...(interfaces.length === 0 ? {} : { interfaces }),
       crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
       objects: describeObjects(node, this.#parts.objectActivity),
+      etcd: describeEtcd(node),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };

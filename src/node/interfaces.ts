@@ -7,6 +7,7 @@ import { startEtcdServer } from './etcd/server.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
 import type { ObjectActivity } from './objects/object-metrics.ts';
+import type { RequestMetrics } from './request-metrics.ts';
 import { startS3 } from './s3/s3-server.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { User } from './users/user.ts';
@@ -19,6 +20,7 @@ export interface InterfaceParts {
   readonly addresses: ResolveAddress;
   readonly tls: MemberTls | undefined;
   readonly objectActivity: ObjectActivity;
+  readonly requests: Readonly<Record<InterfaceName, RequestMetrics>>;
   /** A user with its current passwords, as for AUTH. @throws SecretError */
   readonly findUser: (name: string) => User | undefined;
 }

@@ -1,5 +1,6 @@
 /** The Prometheus metrics of a node; docs/reference/metrics.md lists them. Gauges are computed on each scrape. */
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { countSlots, SLOTS } from '../shared/slots.ts';
@@ -7,6 +8,7 @@ import type { CommandTotals } from './clients/command-statistics.ts';
 import { describeObjects } from './objects/copies-report.ts';
 import { objectReadings } from './objects/object-metrics.ts';
 import type { ObjectActivity } from './objects/object-metrics.ts';
+import { REQUEST_METRIC_NAMES, RequestMetrics } from './request-metrics.ts';
 import type { RunningMember } from './serving.ts';
 import type { StorageNode } from './storage-node.ts';
 import { etcdReadings } from './etcd/etcd-metrics.ts';
@@ -102,6 +104,11 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
     help: 'Size of the volume in bytes; NaN while unknown.',
     read: ({ diskWatch }) => diskWatch.totalBytes ?? NaN,
   },
+  quorate_chunk_free_bytes: {
+    help: 'Free bytes of the volume that objects may use; NaN while unknown, and without the S3 API.',
+    read: ({ diskWatch: { freeBytes } }, { config }) =>
+      freeBytes === null || config.s3Port === undefined ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax),
+  },
   quorate_scrub_passes: {
     help: 'Completed scrubs of the disk since the last restart.',
     read: ({ scrubber }) => scrubber.passes,
@@ -152,6 +159,7 @@ export const METRIC_NAMES: readonly string[] = [
   ...Object.keys(tlsReadings),
   ...Object.keys(commandCounters),
   ...Object.keys(objectReadings),
+  ...REQUEST_METRIC_NAMES,
   'quorate_confirm_seconds_sum',
   'quorate_confirm_seconds_count',
   'quorate_write_gap_seconds_total',
@@ -161,6 +169,7 @@ export const METRIC_NAMES: readonly string[] = [
 
 export class NodeMetrics {
   readonly #registry = new Registry();
+  readonly requests = { s3: new RequestMetrics('s3', this.#registry), etcd: new RequestMetrics('etcd', this.#registry) };
   readonly #gauges = new Map<string, Gauge>();
   readonly #clients: Gauge;
   readonly #confirmSeconds: Gauge;

@@ -110,11 +110,12 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       .join('');
   registry.hidesPasswordHashes = config.s3Port !== undefined;
   const objectActivity = new ObjectActivity();
+  const metrics = new NodeMetrics();
   const http = new NodeHttpServer(
     new NodeHttpBackend({
       node,
       tls,
-      metrics: new NodeMetrics(),
+      metrics,
       adminToken: secretReader(config.adminTokenFile, log),
       clients: () => clients.count,
       users,
@@ -136,6 +137,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     addresses,
     tls,
     objectActivity,
+    requests: metrics.requests,
     findUser: (name) => findUser({ environment: { registry, passwords } }, name),
   });
   const clientPort = clients.port;

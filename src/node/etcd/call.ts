@@ -39,7 +39,6 @@ export interface Load {
   /** Size of the requests that are being received or handled. */
   requestBytes: number;
   unreadBytes: number;
-  failedCalls: number;
   /** Called with an error that is our own bug. */
   readonly onBug: (error: unknown) => void;
 }
@@ -53,6 +52,8 @@ export interface Client {
   trust(): void;
   /** A stream can outlive the password of its token. @throws EtcdError */
   checkToken(): void;
+  /** Called once: with null after a success, and with `cancelled` if the call was closed before it ended. */
+  onEnded(outcome: EtcdError | 'cancelled' | null): void;
 }
 
 export class Call<Response extends object = object> {
@@ -132,7 +133,7 @@ export class Call<Response extends object = object> {
   end(error: EtcdError | null): void {
     if (this.isClosed) return;
     if (this.#unreadBytes === 0) this.#waitingSinceMs = this.#load.clock.monotonicMs();
-    if (error) this.#load.failedCalls += 1;
+    this.client.onEnded(error);
     this.#dropInput();
     this.#transport.end(error);
     this.#input.resume();
@@ -162,6 +163,7 @@ export class Call<Response extends object = object> {
   }
 
   #onClosed(): void {
+    if (!this.#isEnded) this.client.onEnded('cancelled');
     this.#dropInput();
     this.#addUnread(-this.#unreadBytes);
     this.#load.calls.delete(this);

@@ -1,14 +1,26 @@
-/** The metrics of the etcd API. They are NaN on members that don't serve it. */
+/** What a member reports about the etcd API. The metrics are NaN on members that don't serve it. */
+import type { NodeStatus } from '../../api/node-status.ts';
 import { leaseCount } from '../../etcd/leases.ts';
 import { StoreView } from '../../etcd/store.ts';
 import type { RunningMember } from '../serving.ts';
 import type { StorageNode } from '../storage-node.ts';
 
 export interface EtcdActivity {
-  readonly calls: number;
-  readonly failedCalls: number;
   readonly watches: number;
   readonly slowWatches: number;
+}
+
+export function describeEtcd({ serving, etcdActivity }: StorageNode): NodeStatus['etcd'] {
+  if (!serving || !etcdActivity) return undefined;
+  const store = new StoreView(serving.replica.state.spaces.view('etcd'));
+  return {
+    keys: store.keyCount,
+    revision: store.revision,
+    compactedRevision: store.compactRevision,
+    leases: leaseCount(store),
+    memoryBytes: store.space.bytes,
+    watches: etcdActivity().watches,
+  };
 }
 
 function reading(help: string, read: (store: StoreView, activity: EtcdActivity) => number) {
@@ -28,6 +40,4 @@ export const etcdReadings = {
   quorate_etcd_bytes: reading('Part of quorate_data_bytes that belongs to the etcd API.', (store) => store.space.bytes),
   quorate_etcd_watches: reading('Watches on this member.', (_store, { watches }) => watches),
   quorate_etcd_slow_watches: reading('Watches that are catching up.', (_store, { slowWatches }) => slowWatches),
-  quorate_etcd_calls_total: reading('Calls of the etcd API.', (_store, { calls }) => calls),
-  quorate_etcd_failed_calls_total: reading('Calls that ended with an error.', (_store, { failedCalls }) => failedCalls),
 };

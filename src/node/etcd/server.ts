@@ -17,7 +17,7 @@ import { readSecret } from '../secrets.ts';
 import { Access } from './access.ts';
 import { Backend } from './backend.ts';
 import { Call, errorFor } from './call.ts';
-import type { Load, Method } from './call.ts';
+import type { Client, Load, Method } from './call.ts';
 import { clusterMethods, COMPATIBLE_ETCD_VERSION } from './cluster-methods.ts';
 import { keyMethods, leaseMethods } from './data-methods.ts';
 import type { EtcdActivity } from './etcd-metrics.ts';
@@ -35,6 +35,7 @@ const HTTP2_OPTIONS = {
   maxSessionMemory: 256,
 };
 const CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
+const CODE_NAMES = new Map<number, string>(Object.entries(CODES).map(([name, code]) => [code, name]));
 const CHECK_MS = 500;
 const TCP_KEEP_ALIVE_MS = 60_000;
 const TLS_REQUIRED = 'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nthis port requires TLS\n';
@@ -88,7 +89,6 @@ class EtcdServer implements RunningInterface {
   );
   readonly #stops: (() => void)[] = [];
   #cancelCheck: () => void = () => undefined;
-  #calls = 0;
   #isClosing = false;
 
   constructor(parts: InterfaceParts) {
@@ -103,7 +103,7 @@ class EtcdServer implements RunningInterface {
     this.#strangers = new UnauthenticatedClients(clock, limits.clientsMax);
     const onBug = (error: unknown): void =>
       log.error({ event: 'etcd-failed', error: errorMessage(error) }, 'the etcd API failed');
-    this.#load = { clock, limits, calls: new Set(), requestBytes: 0, unreadBytes: 0, failedCalls: 0, onBug };
+    this.#load = { clock, limits, calls: new Set(), requestBytes: 0, unreadBytes: 0, onBug };
     const methods = [keyMethods, leaseMethods, clusterMethods].flatMap((methodsOf) => methodsOf(backend, access));
     for (const each of [...methods, this.#watch.method]) {
       this.#methods.set(`grpc /etcdserverpb.${each.grpcPath}`, each);
@@ -128,7 +128,7 @@ class EtcdServer implements RunningInterface {
 
   #activity(): EtcdActivity {
     const { watches } = this.#watch;
-    return { calls: this.#calls, failedCalls: this.#load.failedCalls, watches: watches.size, slowWatches: watches.slowCount };
+    return { watches: watches.size, slowWatches: watches.slowCount };
   }
 
   async close(drainMsMax: number): Promise<void> {
@@ -236,7 +236,7 @@ class EtcdServer implements RunningInterface {
       connection.anonymousCalls = null;
       this.#strangers.left(connection);
     };
-    this.#calls += 1;
+    const onEnded = this.#measure(method);
     try {
       if (!method) throw new EtcdError(CODES.unimplemented, `quorate: ${verb} ${path.slice(0, 128)} is not supported`);
       const user = this.#identify(method, headers);
@@ -256,16 +256,31 @@ class EtcdServer implements RunningInterface {
             isTls: connection.socket instanceof TLSSocket,
             requiresLeader,
             trust,
+            onEnded,
             checkToken: () => void this.#identify(method, headers),
           },
           this.#load,
         ),
       );
     } catch (error) {
-      this.#load.failedCalls += 1;
-      transport.end(errorFor(error, this.#load));
+      const failure = errorFor(error, this.#load);
+      onEnded(failure);
+      transport.end(failure);
       input.resume();
     }
+  }
+
+  #measure(method: Method | undefined): Client['onEnded'] {
+    const { clock } = this.#load;
+    const startedMs = clock.monotonicMs();
+    return (outcome) => {
+      const code = outcome instanceof EtcdError ? (CODE_NAMES.get(outcome.code) ?? 'unknown') : (outcome ?? 'ok');
+      this.#parts.requests.etcd.record(
+        method?.grpcPath ?? 'other',
+        code,
+        method?.stream ? null : clock.monotonicMs() - startedMs,
+      );
+    };
   }
 
   /** Clients without a password must not use up the memory, or the limits that all calls share (rule S19). */

@@ -17,6 +17,7 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
     uploads: view.table('uploads').size,
     chunks: sumOver(view, 'chunks'),
     chunkBytes: sumOver(view, 'bytes'),
+    memoryBytes: view.bytes,
     missingChunks: sumOver(view, 'chunks', ({ holders }) => !holders.includes(own)),
     chunksLackingCopies: lackingCopies(view, voterIds),
     chunksWithoutCopies: sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id))),

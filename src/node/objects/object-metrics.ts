@@ -3,8 +3,6 @@ import type { NodeObjects } from '../../api/node-status.ts';
 
 /** What this process has done since its start. */
 export class ObjectActivity {
-  requests = 0;
-  failedRequests = 0;
   receivedBytes = 0;
   sentBytes = 0;
   damagedBlobs = 0;
@@ -21,6 +19,12 @@ interface Reading {
 }
 
 export const objectReadings: Readonly<Record<string, Reading>> = {
+  quorate_buckets: { help: 'Buckets of the S3 API.', read: ({ buckets }) => buckets },
+  quorate_multipart_uploads: { help: 'Multipart uploads in progress.', read: ({ uploads }) => uploads },
+  quorate_object_memory_bytes: {
+    help: 'Part of quorate_data_bytes that belongs to the S3 API.',
+    read: ({ memoryBytes = NaN }) => memoryBytes,
+  },
   quorate_objects: { help: 'Objects in all buckets.', read: ({ objects }) => objects },
   quorate_chunks: { help: 'Chunks of objects and multipart uploads.', read: ({ chunks }) => chunks },
   quorate_chunk_bytes: { help: 'Size of one copy of all chunks.', read: ({ chunkBytes }) => chunkBytes },
@@ -29,6 +33,7 @@ export const objectReadings: Readonly<Record<string, Reading>> = {
     help: 'Chunks that no majority of the voters holds (S26).',
     read: ({ chunksLackingCopies }) => chunksLackingCopies,
   },
+  quorate_chunks_lost: { help: 'Chunks without an intact copy.', read: ({ chunksWithoutCopies }) => chunksWithoutCopies },
   quorate_chunks_full: { help: '1 while the disk has no room for chunks, else 0.', read: ({ isFull }) => Number(isFull) },
   quorate_garbage_blobs: { help: 'Blobs that not all members have deleted yet.', read: ({ garbageBlobs }) => garbageBlobs },
   quorate_chunks_copied_total: {
@@ -38,11 +43,6 @@ export const objectReadings: Readonly<Record<string, Reading>> = {
   quorate_chunks_deleted_total: { help: 'Chunks deleted as garbage.', read: (_, all) => all.deletedChunks },
   quorate_chunk_damages_total: { help: 'Blobs with a damaged or lost file on this member.', read: (_, all) => all.damagedBlobs },
   quorate_chunk_scrub_passes_total: { help: 'Completed checks of all chunks of this member.', read: (_, all) => all.scrubPasses },
-  quorate_s3_requests_total: { help: 'Requests to the S3 API.', read: (_, all) => all.requests },
-  quorate_s3_failed_requests_total: {
-    help: 'Requests that failed with the status 500, 503 or 507.',
-    read: (_, all) => all.failedRequests,
-  },
   quorate_s3_received_bytes_total: { help: 'Bytes of the bodies of requests.', read: (_, all) => all.receivedBytes },
   quorate_s3_sent_bytes_total: { help: 'Bytes of objects sent to clients.', read: (_, all) => all.sentBytes },
 };

@@ -56,14 +56,23 @@ const MAY_BE_EMPTY =
 const UNSUPPORTED_HEADERS =
   /^x-amz-(server-side-encryption|copy-source-server-side|object-lock-|grant-|(source-)?expected-bucket-owner|write-offset|if-match-)/;
 
-export function answerCall(call: Call): Promise<Answer> {
-  const { method, bucket, key, parameters } = call;
+function routeOf({ method, bucket, key, parameters }: Call) {
   const target = key === '' ? (bucket === '' ? 'service' : 'bucket') : 'object';
   const operations = parameters.filter(([name, value]) => OPERATION.test(name) || (value === '' && !MAY_BE_EMPTY.test(name)));
   const name = [method, target, ...operations.map(([parameter]) => parameter)].join(' ');
-  const route = ROUTES.get(name);
+  return { name, target, operations, route: ROUTES.get(name) };
+}
+
+/** For metrics. Null if the operation is not supported. */
+export function operationOf(call: Call): string | null {
+  const { name, route } = routeOf(call);
+  return route ? name : null;
+}
+
+export function answerCall(call: Call): Promise<Answer> {
+  const { name, target, operations, route } = routeOf(call);
   if (!route && operations.length === 0 && name !== 'POST bucket')
-    throw new S3Error('MethodNotAllowed', `${method} is not allowed here`);
+    throw new S3Error('MethodNotAllowed', `${call.method} is not allowed here`);
   if (!route) throw new S3Error('NotImplemented', `this operation is not supported: ${name}`);
   if (target !== 'service') checkName(call);
   const [access, handler] = route;

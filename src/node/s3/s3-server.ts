@@ -15,7 +15,7 @@ import { authenticate } from './access.ts';
 import { xmlAnswer } from './call.ts';
 import type { Answer, Call } from './call.ts';
 import { COPY_SOURCE } from './object-writes.ts';
-import { answerCall } from './routes.ts';
+import { answerCall, operationOf } from './routes.ts';
 
 /** Each holds up to about 1 MiB. Further requests wait, without reading their bodies. */
 export const S3_REQUESTS_MAX = 128;
@@ -56,23 +56,27 @@ class S3Api {
   }
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [{ activity }, { socket }] = [this.#copies, request];
-    activity.requests += 1;
+    const [{ clock }, { socket }] = [this.#copies, request];
+    const startedMs = clock.monotonicMs();
+    let [operation, outcome] = ['other', 'cancelled'];
     try {
       const call = this.#open(request, response);
+      operation = operationOf(call) ?? operation;
       const run = (): Promise<void> =>
         this.#running.run(async () => {
           if (!response.destroyed) await this.#send(response, await answerCall(call));
         });
       await (call.headers.has('authorization') ? run() : this.#presigned.run(run));
+      if (response.writableEnded) outcome = String(response.statusCode);
     } catch (error) {
       if (socket.destroyed) return;
       const { code, message } = this.#s3ErrorOf(error);
-      if (S3_ERROR_STATUS[code] >= 500 && code !== 'NotImplemented') activity.failedRequests += 1;
+      outcome = String(S3_ERROR_STATUS[code]);
       // The client notices that the body is shorter than announced.
       if (response.headersSent) response.destroy();
       else await this.#send(response, { ...xmlAnswer('Error', { Code: code, Message: message }), status: S3_ERROR_STATUS[code] });
     } finally {
+      this.#parts.requests.s3.record(operation, outcome, clock.monotonicMs() - startedMs);
       // Most clients only read the response after they have sent the whole body.
       request.resume();
     }
