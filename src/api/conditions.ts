@@ -67,6 +67,7 @@ export const CONDITION_REASONS = {
     'MembersHalted',
     'Full',
     'ChunksLackCopies',
+    'ChunksLost',
     'ClockSkew',
     'CertificateInvalid',
     'StateDiverged',

@@ -39,6 +39,9 @@ export const EVENT_REASONS = [
   'MoveSlots',
   'CancelMove',
   'CrossSlotCommands',
+  // Objects.
+  'ChunksLackCopies',
+  'ChunksLost',
   // Autoscaling.
   'Autoscaled',
   'AutoscaleLimited',

@@ -72,3 +72,38 @@ export const endpointsField = field(
     .optional(),
   'Addresses of the APIs in spec.interfaces. Each appears once a ready member serves it.',
 );
+
+const count = (description: string) => field(z.int().min(0), description, { format: 'int64' });
+const diskBytes = (description: string) => field(z.int().min(0).optional(), description, { format: 'int64' });
+
+const s3Status = z.object({
+  buckets: count('Number of buckets.'),
+  objects: count('Number of objects in all buckets.'),
+  uploads: count('Number of multipart uploads in progress.'),
+  contentBytes: count('Size of the content of objects and uploads on the volume of each member.'),
+  memoryBytes: count('Memory for names, and for objects of up to 1 KiB. It counts towards spec.limits.dataBytesMax.'),
+  chunksLackingCopies: count('Number of chunks that are not on a majority of the voters, including the lost ones.'),
+  chunksLost: count('Number of chunks of which no member has an intact copy.'),
+  freeBytes: diskBytes('Room for more objects on the fullest volume, after the reserve for the log.'),
+  volumeUsedBytes: diskBytes('Used space on that volume, including the log and the snapshots.'),
+  volumeBytes: diskBytes('Size of that volume.'),
+});
+
+const etcdStatus = z.object({
+  keys: count('Number of keys.'),
+  revision: count('Current revision.'),
+  compactedRevision: count('Oldest revision that clients can read or watch; 0 before the first compaction.'),
+  leases: count('Number of leases.'),
+  watches: count('Number of watches on all members that answered.'),
+  memoryBytes: count('Memory for keys, values and their history. It counts towards spec.limits.dataBytesMax.'),
+});
+
+export const interfacesStatusField = field(
+  z
+    .object({
+      s3: field(s3Status.optional(), 'The data of the S3 API.'),
+      etcd: field(etcdStatus.optional(), 'The data of the etcd API.'),
+    })
+    .optional(),
+  'What the APIs in spec.interfaces stored at observedAt; absent while no leader is confirmed. While clients write, the numbers are refreshed about once a minute.',
+);

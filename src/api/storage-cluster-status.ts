@@ -7,7 +7,7 @@ import type { MemberId } from '../shared/ids.ts';
 import { CONDITION_STATUSES, PHASES } from './conditions.ts';
 import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } from './conditions.ts';
 import { clusterId, memberId } from './identity.ts';
-import { endpointsField } from './interfaces.ts';
+import { endpointsField, interfacesStatusField } from './interfaces.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 import { archiveStatusSchema, restoreStatusSchema } from './archive-fields.ts';
@@ -239,6 +239,7 @@ export const storageClusterStatusSchema = field(
     restore: field(restoreStatusSchema.optional(), 'Progress of spec.restoreFrom.'),
     binding: bindingField,
     endpoints: endpointsField,
+    interfaces: interfacesStatusField,
     users: userStatusesField,
     retainedVolumes: field(
       z.array(retainedVolumeSchema).max(MEMBERS_MAX).optional(),

@@ -53,6 +53,7 @@ export const CLUSTER_WIDE_STATUS = {
   backup: true,
   restore: true,
   binding: true,
+  interfaces: true,
   users: true,
   sharding: true,
   crossSlotWarning: true,

@@ -12,6 +12,7 @@ import { isExclusive } from './plan/step.ts';
 import type { Step } from './plan/step.ts';
 import { deriveStatus } from './status/derive.ts';
 import { statusPatch } from './status/difference.ts';
+import { chunkWarnings } from './status/interfaces.ts';
 import type { Outcome } from './status/outcome.ts';
 import type { ReconcileContext } from './world.ts';
 
@@ -89,6 +90,7 @@ export async function writeStatus(
   };
   const patch = statusPatch(before, next);
   if (patch === null || !(await patchStatus(world, { ...statusHolderOf(cluster), resourceVersion }, patch, signal))) return;
+  for (const warning of chunkWarnings(status?.interfaces, next.interfaces)) world.events.event(eventSubject(cluster), warning);
   const note = next.crossSlotWarning;
   if (note !== undefined && status?.crossSlotWarning === undefined)
     world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'CrossSlotCommands', action: 'Reconcile', note });

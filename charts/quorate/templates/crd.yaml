@@ -2062,6 +2062,115 @@ spec:
                       description: URL of the etcd API inside Kubernetes.
                       type: string
                       maxLength: 320
+                interfaces:
+                  description: >-
+                    What the APIs in spec.interfaces stored at observedAt; absent while no leader is confirmed. While clients
+                    write, the numbers are refreshed about once a minute.
+                  type: object
+                  properties:
+                    s3:
+                      description: The data of the S3 API.
+                      type: object
+                      properties:
+                        buckets:
+                          description: Number of buckets.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        objects:
+                          description: Number of objects in all buckets.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        uploads:
+                          description: Number of multipart uploads in progress.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        contentBytes:
+                          description: Size of the content of objects and uploads on the volume of each member.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        memoryBytes:
+                          description: Memory for names, and for objects of up to 1 KiB. It counts towards spec.limits.dataBytesMax.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        chunksLackingCopies:
+                          description: Number of chunks that are not on a majority of the voters, including the lost ones.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        chunksLost:
+                          description: Number of chunks of which no member has an intact copy.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        freeBytes:
+                          description: Room for more objects on the fullest volume, after the reserve for the log.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        volumeUsedBytes:
+                          description: Used space on that volume, including the log and the snapshots.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        volumeBytes:
+                          description: Size of that volume.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                      required:
+                        - buckets
+                        - objects
+                        - uploads
+                        - contentBytes
+                        - memoryBytes
+                        - chunksLackingCopies
+                        - chunksLost
+                    etcd:
+                      description: The data of the etcd API.
+                      type: object
+                      properties:
+                        keys:
+                          description: Number of keys.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        revision:
+                          description: Current revision.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        compactedRevision:
+                          description: Oldest revision that clients can read or watch; 0 before the first compaction.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        leases:
+                          description: Number of leases.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        watches:
+                          description: Number of watches on all members that answered.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                        memoryBytes:
+                          description: Memory for keys, values and their history. It counts towards spec.limits.dataBytesMax.
+                          type: integer
+                          minimum: 0
+                          format: int64
+                      required:
+                        - keys
+                        - revision
+                        - compactedRevision
+                        - leases
+                        - watches
+                        - memoryBytes
                 users:
                   description: The users, including the default user.
                   type: array

@@ -55,6 +55,8 @@ export interface ClusterView {
   readonly backup?: StorageClusterStatus['backup'];
   readonly tls?: StorageClusterStatus['tls'];
   readonly users?: StorageClusterStatus['users'];
+  readonly endpoints?: StorageClusterStatus['endpoints'];
+  readonly interfaces?: StorageClusterStatus['interfaces'];
   /** Present with several shards. Then `leader`, `term` and `members` are those of shard 0. */
   readonly sharding?: StorageClusterStatus['sharding'];
   readonly crossSlotWarning?: string | undefined;
@@ -83,7 +85,8 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     namespace,
     name,
     protocol: status.protocol ?? null,
-    ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users }),
+    ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users, interfaces: status.interfaces }),
+    endpoints: status.endpoints,
     ...(status.sharding && { sharding: isStale ? { shards: status.sharding.shards } : status.sharding }),
     ...(!isStale && { crossSlotWarning: status.crossSlotWarning }),
     clusterId: status.clusterId ?? null,

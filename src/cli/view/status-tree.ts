@@ -2,6 +2,7 @@
 import type { ConditionStatus, MemberRole, StorageClusterPhase } from '../../api/storage-cluster.ts';
 import { assertNever } from '../../shared/assert.ts';
 import type { BlockView, ClusterView, ConditionView, MemberView } from './cluster-view.ts';
+import { etcdBranch, s3Branch } from './interface-branches.ts';
 import { columns, tree } from './layout.ts';
 import type { Branch, Cell } from './layout.ts';
 import type { Meaning, Paint } from './paint.ts';
@@ -24,6 +25,8 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
         paint,
       ),
     },
+    ...(view.endpoints?.s3 ? [s3Branch(view.endpoints.s3, view.interfaces?.s3, paint)] : []),
+    ...(view.endpoints?.etcd ? [etcdBranch(view.endpoints.etcd, view.interfaces?.etcd, paint)] : []),
     ...(view.tls ? [tlsBranch(view.tls)] : []),
     ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
     ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),

@@ -4,6 +4,7 @@
  */
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
+import { objectFreeBytes } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
   dataBytesMaxOf,
@@ -52,12 +53,13 @@ export function planAutoscale(
 
 function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
   const size = bytesOf(spec.storage.size);
-  const full = reports.find(
-    ({ diskFreeBytes: free, diskTotalBytes: total }) =>
-      free !== null && total !== null && Math.abs(total - size) <= size * SIZE_TOLERANCE && total - free > total * FILL_MAX,
-  );
+  const full = reports.find(({ diskFreeBytes: free, diskTotalBytes: total, dataBytesMax, objects }) => {
+    if (free === null || total === null || Math.abs(total - size) > size * SIZE_TOLERANCE) return false;
+    // Uploads fail once only the reserve for the log is free, so it counts as used.
+    return total - (objects ? objectFreeBytes(free, dataBytesMax) : free) > total * FILL_MAX;
+  });
   if (full === undefined || spec.autoscale?.storageSizeMax === undefined) return null;
-  const observed = `The volume of ${full.name} is more than ${percent(FILL_MAX)} full`;
+  const observed = `The volume of ${full.name} is more than ${percent(FILL_MAX)} full${full.objects ? ', counting the reserve for the log' : ''}`;
   if (sizeMax <= size)
     return {
       type: 'limited',
@@ -86,17 +88,24 @@ function planData(
   const observed = `The data of a shard exceeds ${percent(FILL_MAX)} of its limit`;
 
   const { memory: given } = spec.podTemplate.spec.resources.limits;
-  const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
+  const most = (read: (report: NodeStatus) => number): number => Math.max(0, ...(reports[0] ?? []).map(read));
+  const chunkBytes = most(({ objects }) => objects?.chunkBytes ?? 0);
+  const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
   const wanted = Math.max(bytesOf(given) * GROWTH_MIN, fullest / FILL_WANTED / DATA_MEMORY_FRACTION);
-  const memory = quantityOf(Math.min(wanted, fitsVolume, bytesOf(memoryMax)));
+  const memory = quantityOf(Math.max(0, Math.min(wanted, fitsVolume, bytesOf(memoryMax))));
   if (!isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
-    const sizeMin = volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION);
+    const sizeMin = volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION) + chunkBytes;
     const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;
     const volumes = storageSize === undefined ? '' : `, and the volumes from ${spec.storage.size} to ${storageSize}`;
     const because = `${observed}, so the memory grows from ${given} to ${memory}${volumes}.`;
     return { type: 'grow', decisions: storageSize === undefined ? { memory } : { memory, storageSize }, because };
   }
 
+  if (most(({ objects, etcd }) => (objects?.memoryBytes ?? 0) + (etcd?.memoryBytes ?? 0)) > limit * FILL_MAX)
+    return {
+      type: 'limited',
+      because: `${observed}, but no shard is added: the data of spec.interfaces stays in shard 0. Raise spec.autoscale.memoryMax.`,
+    };
   const needed = Math.ceil(total / (limit * FILL_WANTED));
   // The shards have room together, so rebalancing helps, unless a single slot is too large.
   if (needed <= spec.shards) return null;

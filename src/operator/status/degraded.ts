@@ -5,6 +5,7 @@ import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import { desiredMembers, isReadyMember, isSilent, votersWithoutClaim } from './conditions.ts';
 import type { Finding, Snapshot } from './conditions.ts';
+import { lackingText, lostText } from './interfaces.ts';
 import { listOf } from './text.ts';
 import { certificateProblem } from './tls.ts';
 import { archiveFailure } from './archive.ts';
@@ -33,13 +34,11 @@ export function degraded({ facts, outcome, gates, archive }: Snapshot, quorum: F
   }
   const halted = said((member) => haltOf(member, () => true));
   if (halted !== '') return worst('MembersHalted', halted);
+  const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
+  if (chunksWithoutCopies > 0) return worst('ChunksLost', lostText(chunksWithoutCopies));
   const full = said((member) => fullOf(member));
   if (full !== '') return worst('Full', full);
-  const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
-  if (chunksLackingCopies > 0) {
-    const lost = chunksWithoutCopies === 0 ? '' : ` No member has an intact copy of ${chunksWithoutCopies} of them.`;
-    return worst('ChunksLackCopies', `${chunksLackingCopies} chunks of objects are not on a majority of the voters.${lost}`);
-  }
+  if (chunksLackingCopies > 0) return worst('ChunksLackCopies', lackingText(chunksLackingCopies));
   const certificate = certificateProblem(facts.observation);
   if (certificate !== null) return worst('CertificateInvalid', certificate);
   const skewed = said((member) => skewOf(member));

@@ -17,7 +17,7 @@ import type { Gate } from '../plan/proposal.ts';
 import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
-import { endpointsOf } from './interfaces.ts';
+import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
 import { truncate, timestampOf } from './text.ts';
@@ -50,6 +50,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     members: memberStatuses(facts),
     ...usersStatus,
     ...endpointsOf(observation),
+    ...interfacesStatusOf(observation),
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
@@ -63,7 +64,10 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {
-  const unchanged = { ...next, observedAt: previous.observedAt };
+  const { observedAt, interfaces } = previous;
+  const isRecent = nowMs - Date.parse(observedAt ?? '') < INTERFACES_REFRESH_MS;
+  const keepsNumbers = interfaces !== undefined && isRecent && differsOnlyInNumbers(interfaces, next.interfaces);
+  const unchanged = { ...next, observedAt, ...(keepsNumbers && { interfaces }) };
   return isFresh(previous, unchanged, nowMs) ? unchanged : { ...next, observedAt: timestampOf(nowMs) };
 }
 

@@ -32,6 +32,7 @@ const OBSERVED_FIELDS = [
   'users',
   'version',
   'backup',
+  'interfaces',
   'slots',
 ] as const;
 

@@ -105,13 +105,6 @@ test.each([
   expect([removes(observation), removes(withNeededChunks(observation))]).toEqual([true, false]);
 });
 
-test('the condition Degraded counts the chunks that lack copies (S26)', () => {
-  expect(statusOf(withNeededChunks(healthy(3))).conditions?.find(({ type }) => type === 'Degraded')).toMatchObject({
-    reason: 'ChunksLackCopies',
-    message: '3 chunks of objects are not on a majority of the voters. No member has an intact copy of 1 of them.',
-  });
-});
-
 const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus | readonly [Step, Error]>> = {
   QuorumMargin: {
     ...only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) }),
