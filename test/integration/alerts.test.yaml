@@ -42,6 +42,11 @@ tests:
       - { series: 'quorate_operator_leader', values: 1x60 }
       - { series: 'quorate_discarded_commands{pod="orders-0"}', values: 3x60 }
       - { series: 'quorate_raft_leaderships_won{pod="orders-0"}', values: 1x30 2x30 }
+      - { series: 'quorate_chunk_free_bytes{pod="orders-0"}', values: 20x60 }
+      - { series: 'quorate_disk_total_bytes{pod="orders-0"}', values: 100x60 }
+      - { series: 'quorate_s3_requests_total{pod="orders-0",operation="GET object",code="404"}', values: 0+100x60 }
+      - { series: 'quorate_s3_requests_total{pod="orders-0",operation="PUT object",code="503"}', values: 0+1x60 }
+      - { series: 'quorate_etcd_requests_total{pod="orders-0",operation="KV/Range",code="outOfRange"}', values: 0+100x60 }
     promql_expr_test:
       - { eval_time: 50m, expr: ALERTS, exp_samples: [] }
   - name: no quorum, a full member, a slow disk, and no operator
@@ -142,3 +147,70 @@ tests:
             exp_annotations:
               summary: The certificate of orders-0 expires in 5m 0s
               runbook_url: http://localhost:8642/runbooks#quoratecertificateexpiring
+  - name: lost chunks, failing requests, and no room for objects on a volume that is half empty
+    interval: 1m
+    input_series:
+      - { series: 'quorate_raft_is_leader{pod="files-0"}', values: 1x60 }
+      - { series: 'quorate_raft_is_leader{pod="files-1"}', values: 0x60 }
+      - { series: 'quorate_chunks_lost{pod="files-0"}', values: 1x60 }
+      - { series: 'quorate_chunks_lost{pod="files-1"}', values: 1x60 }
+      - { series: 'quorate_chunks_lacking_copies{pod="files-0"}', values: 3x60 }
+      - { series: 'quorate_chunk_damages_total{pod="files-0"}', values: 0x20 1x40 }
+      - { series: 'quorate_chunks_full{pod="files-0"}', values: 1x60 }
+      - { series: 'quorate_chunk_free_bytes{pod="files-0"}', values: 0x60 }
+      - { series: 'quorate_disk_free_bytes{pod="files-0"}', values: 50x60 }
+      - { series: 'quorate_disk_total_bytes{pod="files-0"}', values: 100x60 }
+      - { series: 'quorate_s3_requests_total{pod="files-0",operation="GET object",code="200"}', values: 0+90x60 }
+      - { series: 'quorate_s3_requests_total{pod="files-0",operation="PUT object",code="503"}', values: 0+10x60 }
+      - { series: 'quorate_etcd_requests_total{pod="files-0",operation="KV/Range",code="ok"}', values: 0+90x60 }
+      - { series: 'quorate_etcd_requests_total{pod="files-0",operation="KV/Put",code="unavailable"}', values: 0+10x60 }
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: QuorateChunksLost
+        exp_alerts:
+          - exp_labels: { severity: critical, pod: files-0 }
+            exp_annotations:
+              summary: files-0 reports chunks without an intact copy, so some objects cannot be read
+              runbook_url: http://localhost:8642/runbooks#quoratechunkslost
+      - eval_time: 30m
+        alertname: QuorateChunksLackCopies
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: files-0 reports chunks that are not on a majority of the members
+              runbook_url: http://localhost:8642/runbooks#quoratechunkslackcopies
+      - eval_time: 30m
+        alertname: QuorateChunksDamaged
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: files-0 found damaged or missing chunks on its volume
+              runbook_url: http://localhost:8642/runbooks#quoratechunksdamaged
+      - eval_time: 30m
+        alertname: QuorateS3Errors
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: More than 5% of the S3 requests to files-0 fail
+              runbook_url: http://localhost:8642/runbooks#quorates3errors
+      - eval_time: 30m
+        alertname: QuorateEtcdErrors
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: More than 5% of the etcd requests to files-0 fail
+              runbook_url: http://localhost:8642/runbooks#quorateetcderrors
+      - eval_time: 30m
+        alertname: QuorateFull
+        exp_alerts:
+          - exp_labels: { severity: critical, pod: files-0 }
+            exp_annotations:
+              summary: files-0 rejects writes that add data, because its memory or disk is full
+              runbook_url: http://localhost:8642/runbooks#quoratefull
+      - eval_time: 30m
+        alertname: QuorateAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: files-0 will soon reject writes, because its memory or disk is almost full
+              runbook_url: http://localhost:8642/runbooks#quoratealmostfull

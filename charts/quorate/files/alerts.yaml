@@ -17,14 +17,16 @@ groups:
           summary: '{{ $labels.pod }} has no leader and rejects all commands'
           runbook_url: http://localhost:8642/runbooks#quoratenoleader
       - alert: QuorateFull
-        expr: quorate_full == 1
+        expr: quorate_full == 1 or quorate_chunks_full == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.pod }} rejects writes that add data, because its memory or disk is full'
           runbook_url: http://localhost:8642/runbooks#quoratefull
       - alert: QuorateAlmostFull
-        expr: quorate_data_bytes > 0.85 * quorate_data_bytes_max or quorate_disk_free_bytes < 0.15 * quorate_disk_total_bytes
+        expr: >-
+          quorate_data_bytes > 0.85 * quorate_data_bytes_max or quorate_disk_free_bytes < 0.15 * quorate_disk_total_bytes
+          or quorate_chunk_free_bytes < 0.15 * quorate_disk_total_bytes
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -56,6 +58,44 @@ groups:
         annotations:
           summary: 'The archive of {{ $labels.namespace }}/{{ $labels.cluster }} has a new gap'
           runbook_url: http://localhost:8642/runbooks#quoratearchivegap
+      - alert: QuorateChunksLost
+        expr: quorate_chunks_lost > 0 and quorate_raft_is_leader == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.pod }} reports chunks without an intact copy, so some objects cannot be read'
+          runbook_url: http://localhost:8642/runbooks#quoratechunkslost
+      - alert: QuorateChunksLackCopies
+        expr: quorate_chunks_lacking_copies > quorate_chunks_lost and quorate_raft_is_leader == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.pod }} reports chunks that are not on a majority of the members'
+          runbook_url: http://localhost:8642/runbooks#quoratechunkslackcopies
+      - alert: QuorateChunksDamaged
+        expr: increase(quorate_chunk_damages_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.pod }} found damaged or missing chunks on its volume'
+          runbook_url: http://localhost:8642/runbooks#quoratechunksdamaged
+      - alert: QuorateS3Errors
+        expr: >-
+          sum without (operation, code) (rate(quorate_s3_requests_total{code=~"500|503"}[5m]))
+          > 0.05 * sum without (operation, code) (rate(quorate_s3_requests_total[5m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: More than 5% of the S3 requests to {{ $labels.pod }} fail
+          runbook_url: http://localhost:8642/runbooks#quorates3errors
+      - alert: QuorateEtcdErrors
+        expr: >-
+          sum without (operation, code) (rate(quorate_etcd_requests_total{code=~"internal|unavailable|resourceExhausted"}[5m]))
+          > 0.05 * sum without (operation, code) (rate(quorate_etcd_requests_total[5m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: More than 5% of the etcd requests to {{ $labels.pod }} fail
+          runbook_url: http://localhost:8642/runbooks#quorateetcderrors
       - alert: QuorateSlowDisk
         expr: rate(quorate_wal_sync_seconds_sum[5m]) / rate(quorate_wal_sync_seconds_count[5m]) > 0.1
         for: 10m

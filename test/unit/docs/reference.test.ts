@@ -245,7 +245,8 @@ describe('docs/reference/configuration.md, admin calls', () => {
 });
 
 test.each(['alerts.yaml', 'dashboard.json'])('%s of the chart uses existing metrics', (file) => {
-  const namesIn = (text: string): readonly string[] => text.match(/\bquorate_(?!io)[a-z_]+/g) ?? [];
+  const namesIn = (text: string): readonly string[] =>
+    text.replaceAll('_bucket{', '{').match(/\bquorate_(?!io)[a-z0-9_]+/g) ?? [];
   const named = namesIn(readFileSync(new URL(`../../../charts/quorate/files/${file}`, import.meta.url), 'utf8'));
   const known = new Set(namesIn(pageOf('metrics.md')));
   expect(named.length).toBeGreaterThan(3);
