@@ -47,8 +47,8 @@ export class EtcdClient {
   headers: Record<string, string> = {};
 
   /** @param ca if given, the client uses TLS */
-  constructor(port: number, ca?: string) {
-    this.session = connect(`${ca ? 'https' : 'http'}://127.0.0.1:${port}`, ca ? { ca } : {}).on('error', () => undefined);
+  constructor(port: number, ca?: string, host = '127.0.0.1') {
+    this.session = connect(`${ca ? 'https' : 'http'}://${host}:${port}`, ca ? { ca } : {}).on('error', () => undefined);
   }
 
   open<Request extends object, Response extends object>(

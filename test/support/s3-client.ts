@@ -22,9 +22,9 @@ export class S3Client {
   readonly signer: AwsClient;
   readonly endpoint: string;
 
-  constructor({ s3Port }: Pick<LocalMember, 's3Port'>, keys = S3_KEYS) {
+  constructor({ s3Port }: Pick<LocalMember, 's3Port'>, keys = S3_KEYS, host = '127.0.0.1') {
     this.signer = new AwsClient({ ...keys, service: 's3', region: 'us-east-1', retries: 0 });
-    this.endpoint = `http://127.0.0.1:${s3Port}`;
+    this.endpoint = `http://${host}:${s3Port}`;
   }
 
   /** @param line the method and the path, such as `GET /bucket/key` */

@@ -86,16 +86,20 @@ export async function slowCommands(access: Access, stored: StoredStorageCluster)
   return { commands: commands.slice(0, CONSOLE_LIMITS.rowsMax), problems };
 }
 
-/** Returns a function that runs `use` on an authenticated connection to a member. @throws MissingPermissionError */
-async function connectorOf(access: Access, stored: StoredStorageCluster) {
-  // The permission is required even if the cluster has no password.
+/** Null if the cluster has no password. The permission to read it is required even then. @throws MissingPermissionError */
+export async function permittedPassword(access: Access, stored: StoredStorageCluster): Promise<string | null> {
   const name = secretName(stored.metadata.name, 'client');
   await access.api.find(SECRETS, { namespace: access.namespace, name }).catch((error: unknown) => {
     throw error instanceof MissingPermissionError
       ? new MissingPermissionError({ ...error.right, resource: `secrets/${name}` }, error)
       : error;
   });
-  const password = await passwordOf(access, stored);
+  return passwordOf(access, stored);
+}
+
+/** Returns a function that runs `use` on an authenticated connection to a member. @throws MissingPermissionError */
+async function connectorOf(access: Access, stored: StoredStorageCluster) {
+  const password = await permittedPassword(access, stored);
   return async <Value>(pod: Pod, use: (ask: Ask) => Promise<Value>): Promise<Value> =>
     withinLimits(await openMemberPort(access.server, stored, pod, 'client'), access.clock, async (ask) => {
       if (password !== null) await ask('AUTH', password);
@@ -104,16 +108,22 @@ async function connectorOf(access: Access, stored: StoredStorageCluster) {
     });
 }
 
-/** Closes the stream when `use` ends, or when the member takes too long or sends too much. */
-export async function withinLimits<Value>(stream: Duplex, clock: Clock, use: (ask: Ask) => Promise<Value>): Promise<Value> {
+/** Destroys the stream if the member takes too long or sends too much. The returned function cancels the deadline. */
+export function limitStream(stream: Duplex, clock: Clock): () => void {
   const { answerBytesMax, memberMs } = CONSOLE_LIMITS;
-  const connection = new RespConnection(stream);
   const cancel = clock.schedule(memberMs, () => stream.destroy(new Error(`timed out after ${memberMs / 1000} s`)));
   let bytes = 0;
   stream.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
     if (bytes > answerBytesMax) stream.destroy(new Error(`the replies exceed ${bytesText(answerBytesMax)}`));
   });
+  return cancel;
+}
+
+/** Closes the stream when `use` ends, or when it exceeds the limits. */
+export async function withinLimits<Value>(stream: Duplex, clock: Clock, use: (ask: Ask) => Promise<Value>): Promise<Value> {
+  const connection = new RespConnection(stream);
+  const cancel = limitStream(stream, clock);
   try {
     return await use(async (...words) => valueOf(await connection.ask(words)));
   } finally {

@@ -18,6 +18,7 @@ import { membersOf } from '../plugin/members-command.ts';
 import { clusterView } from '../view/cluster-view.ts';
 import { summary } from '../view/explain-text.ts';
 import { HttpError } from './http-error.ts';
+import { listEtcdKeys, listObjects } from './interface-data.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
 import { findKeys, slowCommands } from './member-data.ts';
 import type { Views } from './views.ts';
@@ -34,6 +35,12 @@ const parametersSchema = z.object({
     .string()
     .regex(/^\d{1,20}$/)
     .default('0'),
+  bucket: z
+    .string()
+    .regex(/^[a-z0-9][-.a-z0-9]{2,62}$/, 'must be the name of a bucket')
+    .optional(),
+  prefix: z.string().max(1024).default(''),
+  after: z.string().optional(),
 });
 
 type ClusterQuery = (access: Access, stored: StoredStorageCluster, parameters: z.output<typeof parametersSchema>) => unknown;
@@ -44,6 +51,8 @@ const CLUSTER_QUERIES = new Map<string, ClusterQuery>([
   ['plan', plan],
   ['slow', slowCommands],
   ['keys', findKeys],
+  ['objects', listObjects],
+  ['etcd', listEtcdKeys],
   ['backups', backups],
 ]);
 

@@ -18,6 +18,24 @@ export interface KeyRow {
   readonly bytes: number;
 }
 
+/** A bucket, a folder or an object. */
+export interface ObjectRow {
+  readonly name: string;
+  readonly bytes?: number;
+  /** RFC 3339. */
+  readonly modifiedAt?: string | undefined;
+  /** The search that lists its content. */
+  readonly opens?: Readonly<Record<'bucket' | 'prefix', string>>;
+}
+
+export interface EtcdKeyRow {
+  readonly name: string;
+  readonly version: number;
+  /** Of its last change. */
+  readonly revision: number;
+  readonly lease: string | null;
+}
+
 export interface SlowRow {
   readonly member: string;
   readonly atMs: number;
@@ -47,6 +65,8 @@ export interface Views {
   readonly slow: { readonly commands: readonly SlowRow[]; readonly problems: readonly string[] };
   /** `cursor` is null at the end of the search. */
   readonly keys: { readonly keys: readonly KeyRow[]; readonly cursor: string | null };
+  readonly objects: { readonly rows: readonly ObjectRow[]; readonly cursor: string | null };
+  readonly etcd: { readonly rows: readonly EtcdKeyRow[]; readonly cursor: string | null };
   readonly backups: {
     readonly archive: StorageClusterStatus['backup'];
     readonly backups: Result<readonly BackupRow[], string>;

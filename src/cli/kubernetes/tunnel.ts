@@ -4,6 +4,7 @@
  */
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
+import type { InterfaceName } from '../../api/interfaces.ts';
 import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { PODS } from '../../kubernetes/resources.ts';
 import { CommandError, EXIT_UNREACHABLE } from '../command.ts';
@@ -33,11 +34,11 @@ export async function openMemberPort(
   server: ApiServer,
   cluster: StoredStorageCluster,
   pod: Pod,
-  port: 'client' | 'http',
+  port: 'client' | 'http' | InterfaceName,
   clientUsesTls = false,
 ): Promise<Duplex> {
   const [spec, status] = [parseSpec(cluster.spec), parseStatus(cluster.status)];
-  const setting = port === 'client' ? 'clients' : 'http';
+  const setting = port === 'http' ? 'http' : 'clients';
   const [wanted, loaded] = [spec.ok ? spec.value.tls[setting] : undefined, status.ok ? status.value.tls?.[setting] : undefined];
   const stream = await openTunnel(server, cluster.metadata.namespace ?? '', pod, PORTS[port]);
   const needsTls = loaded === 'Require' || (loaded === 'AcceptBoth' && wanted === 'Require');

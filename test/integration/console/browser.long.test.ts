@@ -19,6 +19,8 @@ import { present } from '../../../src/shared/assert.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';
 import type { OperatedDevcluster } from '../../support/operated-devcluster.ts';
+import { EtcdClient } from '../../support/etcd-client.ts';
+import { S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles, writeTlsFiles } from '../../support/tls.ts';
 
@@ -203,6 +205,60 @@ test('the backups and schedules of this cluster are listed, and no others', asyn
   await screenshot('backups');
 });
 
+test('a cluster with the S3 API and the etcd API has pages that list its objects and keys', async () => {
+  expect(await page.getByRole('link', { name: 'S3 API' }).count()).toBe(0);
+  const files = { namespace: 'shop', name: 'files' };
+  const interfaces = { s3: { enabled: true }, etcd: { enabled: true } };
+  await create(STORAGE_CLUSTERS, 'files', { spec: { version: '0.1.0', replicas: 1, interfaces } });
+  await open(`${plugin.line}/clusters/shop/files`);
+  await see('Ready', page.locator('h1'));
+  const { data } = await world.api.get(SECRETS, { ...files, name: 'files-binding' });
+  const host = (await world.api.get(PODS, { ...files, name: 'files-shard-0-0' })).status!.podIP!;
+  const s3 = new S3Client(
+    { s3Port: 9000 },
+    { accessKeyId: 'default', secretAccessKey: atob(data!['AWS_SECRET_ACCESS_KEY']!) },
+    host,
+  );
+  const etcd = await new EtcdClient(2379, undefined, host).logIn('default', atob(data!['password']!));
+  cleanups.push(() => etcd.session.destroy());
+  const photos = Array.from({ length: 101 }, (_, number) => `2026 + ä/${100 + number}.jpg`);
+  await s3.ask('PUT /photos');
+  await s3.ask(`PUT /photos/${encodeURIComponent('<b>&.txt')}`, Buffer.alloc(300_000));
+  await Promise.all(photos.map((name) => s3.ask(`PUT /photos/${encodeURIComponent(name)}`, 'x')));
+  const nodes = photos.map((_, number) => `/nodes/${100 + number}`);
+  await Promise.all([...nodes, '/nodes0', MARKUP].map((key) => etcd.put(key, 'secret value')));
+  // Any change of the status refreshes its numbers.
+  await world.api.mergePatch(STORAGE_CLUSTERS, files, { spec: { paused: true } });
+  const listed = async (): Promise<string[]> => {
+    await see('Page 1,');
+    const names = await page.locator('td.data').allTextContents();
+    if (await page.getByRole('button', { name: 'Next' }).isDisabled()) return names;
+    await press('Next');
+    await see('Page 2,');
+    return [...names, ...(await page.locator('td.data').allTextContents())];
+  };
+
+  await follow('S3 API');
+  await see('Objects102');
+  await press('photos');
+  await see('293Ki', card('Objects in photos'));
+  expect(await listed()).toEqual(['2026 + ä/', '<b>&.txt']);
+  await screenshot('s3');
+  await press('2026');
+  await see('100.jpg');
+  expect(await listed()).toEqual(photos);
+
+  await follow('etcd API');
+  await see('Keys103');
+  await see('/nodes/100');
+  await screenshot('etcd');
+  expect(await listed()).toEqual([...nodes, '/nodes0', MARKUP]);
+  await page.getByLabel('Prefix').fill('/nodes/');
+  await press('Search');
+  expect(await listed()).toEqual(nodes);
+  expect(await page.content()).not.toContain('secret value');
+});
+
 test("the advisor's charts follow the sliders", async () => {
   await follow('Advisor');
   const line = () => page.locator('polyline').first().getAttribute('points');
@@ -262,7 +318,7 @@ test("the shared console shows what the user's roles allow, although it runs as 
   await press('Sign in');
   await see('system:serviceaccount:shop:ada');
   await see('No permission');
-  for (const query of ['clusters', 'cluster', 'members', 'plan', 'slow', 'keys', 'backups'])
+  for (const query of ['clusters', 'cluster', 'members', 'plan', 'slow', 'keys', 'objects', 'etcd', 'backups'])
     expect([query, await statusOf(query)]).toEqual([query, 403]);
 
   await grant('clusters', 'quorate.io', ['storageclusters']);
@@ -281,6 +337,7 @@ test("the shared console shows what the user's roles allow, although it runs as 
   await grant('password', '', ['secrets'], ['orders-client']);
   await create(STORAGE_CLUSTERS, 'open', { spec: { version: '0.1.0', paused: true, auth: { enabled: false } } });
   expect([await statusOf('keys'), await statusOf('keys', 'open'), await statusOf('slow', 'open')]).toEqual([200, 403, 403]);
+  expect([await statusOf('objects', 'files'), await statusOf('etcd', 'files')]).toEqual([403, 403]);
   await follow('Slow commands');
   await page.locator('td.data').first().waitFor();
 

@@ -1,5 +1,6 @@
 import type { ClusterView } from '../../view/cluster-view.ts';
 import { Backups } from './backups.tsx';
+import { EtcdApi, S3Api } from './interfaces.tsx';
 import { Keys, SlowCommands } from './member-data.tsx';
 import { Overview } from './overview.tsx';
 import { Badge, Empty, Form, Loaded, Notes, Table, Time } from './parts.tsx';
@@ -61,12 +62,16 @@ const TABS = [
   { path: 'gaps', title: 'Write gaps', Content: WriteGaps },
   { path: 'slow', title: 'Slow commands', Content: SlowCommands },
   { path: 'keys', title: 'Keys', Content: Keys },
+  { path: 's3', title: 'S3 API', Content: S3Api },
+  { path: 'etcd', title: 'etcd API', Content: EtcdApi },
   { path: 'backups', title: 'Backups', Content: Backups },
 ] as const;
 
 export function ClusterPage({ place, tab }: { readonly place: Place; readonly tab: string }) {
   const query = useQuery('cluster', place, REFRESH_MS.fast);
-  const current = TABS.find(({ path }) => path === tab) ?? TABS[0];
+  const endpoints = query.last?.value.endpoints;
+  const tabs = TABS.filter(({ path }) => (path !== 's3' && path !== 'etcd') || endpoints?.[path] !== undefined);
+  const current = tabs.find(({ path }) => path === tab) ?? TABS[0];
   const list = `#/clusters/${place.namespace}`;
   return (
     <>
@@ -75,7 +80,7 @@ export function ClusterPage({ place, tab }: { readonly place: Place; readonly ta
         {query.last && <Badge text={query.isStale ? 'Stale' : query.last.value.phase} />}
       </h1>
       <nav class="tabs" aria-label="Cluster">
-        {TABS.map(({ path, title }) => (
+        {tabs.map(({ path, title }) => (
           <a href={`${list}/${place.cluster}/${path}`} aria-current={path === current.path}>
             {title}
           </a>

@@ -3,6 +3,7 @@ import { bytesText } from '../../view/bytes.ts';
 import { latencyText } from '../../view/charts.ts';
 import { duration } from '../../view/time.ts';
 import type { KeyRow, SlowRow } from '../views.ts';
+import { Pages } from './pages.tsx';
 import { Badge, Card, Empty, Form, Loaded, Notes, Table, Time } from './parts.tsx';
 import type { Column } from './parts.tsx';
 import { REFRESH_MS, useQuery } from './use-query.ts';
@@ -67,49 +68,17 @@ export function Keys({ place }: { readonly place: Place }) {
         </label>
         <button>Search</button>
       </Form>
-      <KeyPages key={count} search={{ ...place, ...search }} />
-    </Card>
-  );
-}
-
-function KeyPages({ search }: Pick<PageProps, 'search'>) {
-  const [cursors, setCursors] = useState<readonly string[]>([]);
-  return <KeyPage key={cursors.length} search={search} cursors={cursors} setCursors={setCursors} />;
-}
-
-interface PageProps {
-  readonly search: Readonly<Record<string, string>>;
-  /** Where each page after the first began, up to this one. */
-  readonly cursors: readonly string[];
-  readonly setCursors: (cursors: readonly string[]) => void;
-}
-
-function KeyPage({ search, cursors, setCursors }: PageProps) {
-  const query = useQuery('keys', { ...search, cursor: cursors.at(-1) ?? '0' }, null);
-  return (
-    <Loaded query={query}>
-      {({ keys, cursor }) => (
-        <>
+      <Pages key={count} name="keys" cursorName="cursor" search={{ ...place, ...search }}>
+        {({ keys, cursor }, isFirst) => (
           <Table rows={keys} columns={KEY_COLUMNS}>
             {cursor === null ? (
-              <Empty title={cursors.length === 0 ? 'No keys match' : 'No more keys match'} />
+              <Empty title={isFirst ? 'No keys match' : 'No more keys match'} />
             ) : (
               <Empty title="No match on this page" text="The search is not finished. Continue with Next." />
             )}
           </Table>
-          <footer>
-            <p class="grow">
-              Page {cursors.length + 1}, read <Time at={query.last?.atMs} />
-            </p>
-            <button class="quiet" disabled={cursors.length === 0} onClick={() => setCursors(cursors.slice(0, -1))}>
-              Previous
-            </button>
-            <button class="quiet" disabled={cursor === null} onClick={() => setCursors([...cursors, cursor ?? '0'])}>
-              Next
-            </button>
-          </footer>
-        </>
-      )}
-    </Loaded>
+        )}
+      </Pages>
+    </Card>
   );
 }
