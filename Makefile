@@ -302,13 +302,13 @@ e2e-load-second-build: ## rebuild and load the image of version 0.2.0, which tes
 	CLUSTER=$(CLUSTER) test/e2e/kind/images.sh second
 
 # Helm installs the CRD before the first test, so the tests of its validation rules check the CRD that users get.
-e2e-run: install node redis go python ## run the e2e tests on the cluster of `make e2e-up`, or on the one in KUBECONFIG
+e2e-run: install node redis go python ## run the e2e tests on the cluster of `make e2e-up`, or on the one in KUBECONFIG: E2E_TIER=e2e-features, FILES=interfaces
 	$(if $(KUBECONFIG),$(if $(E2E_IMAGE_LOAD),test/e2e/kind/images.sh both))
 	KUBECONFIG=$(E2E_KUBECONFIG) PATH=$(E2E_PATH) helm upgrade --install quorate charts/quorate --namespace quorate-system --create-namespace --wait --timeout 3m >/dev/null
 	@# If an image was reloaded under the same name, the operator uses it only after a restart.
 	KUBECONFIG=$(E2E_KUBECONFIG) PATH=$(E2E_PATH) kubectl --namespace quorate-system rollout restart deployment/quorate >/dev/null
 	KUBECONFIG=$(E2E_KUBECONFIG) PATH=$(E2E_PATH) kubectl --namespace quorate-system rollout status deployment/quorate --timeout=3m >/dev/null
-	KUBECONFIG=$(E2E_KUBECONFIG) PATH=$(E2E_PATH) $(JEST) --selectProjects $(E2E_TIER) --runInBand $(call report,$(E2E_TIER))
+	KUBECONFIG=$(E2E_KUBECONFIG) PATH=$(E2E_PATH) $(JEST) --selectProjects $(E2E_TIER) $(if $(FILES),--testPathPatterns '$(FILES)') --runInBand $(call report,$(E2E_TIER))
 	$(if $(KUBECONFIG),,$(golden_coverage))
 
 # Fails if the cluster's audit log has calls of the operator, kubectl, the plugin or Helm that test/golden doesn't cover.

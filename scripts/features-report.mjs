@@ -33,8 +33,8 @@ writeFileSync(
   'docs/maintainers/reports/e2e-features.md',
   `# Features on a real cluster
 
-Written by \`make e2e-features\`: ${tests.length} tests of single features on a kind cluster with three workers, ${failed === 0 ? 'all passed' : `${failed} failed`}. During each
-test, clients read and write, and two checks must pass: no acknowledged value is lost, and the recorded history is linearizable. The whole cluster
+Written by \`make e2e-features\`: ${tests.length} tests of single features on a kind cluster with three workers, ${failed === 0 ? 'all passed' : `${failed} failed`}. During most
+tests, clients read and write, and two checks must pass: no acknowledged value is lost, and the recorded history is linearizable. The whole cluster
 runs on one machine, so the durations mean little.
 ${files.map(({ file, tests: of }) => `\n## ${file}\n\n${about(file)}\n\n| test | outcome | s |\n|---|---|---|\n${of.map(row).join('\n')}\n`).join('')}`,
 );

@@ -13,6 +13,11 @@ spec:
       labels:
         app: writers
     spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: writers } } }
       initContainers:
         - name: juicefs
           image: juicedata/mount:ce-v1.4.2
