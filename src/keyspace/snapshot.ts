@@ -18,7 +18,6 @@ import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX
 import { SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
 import { partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
-import { RecordTree } from './record-tree.ts';
 import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
 import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
