@@ -1141,6 +1141,14 @@ spec:
                       type: string
                       maxLength: 253
                       pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                    damagedObjects:
+                      description: >-
+                        What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that
+                        object.
+                      type: string
+                      enum:
+                        - Fail
+                        - Skip
                   required:
                     - storage
                     - cluster
@@ -1515,14 +1523,6 @@ spec:
                   message: >-
                     interfaces.s3 cannot be used with the protocol PrimaryReplica: a failover could bring back objects whose
                     content was deleted
-                  reason: FieldValueForbidden
-                  fieldPath: .interfaces.s3
-                - rule: >-
-                    !(has(self.interfaces) && has(self.interfaces.s3) && has(self.interfaces.s3.enabled) &&
-                    self.interfaces.s3.enabled) || !has(self.backup)
-                  message: >-
-                    interfaces.s3 cannot be used with backup: an archive would have the names of objects but not their content;
-                    copy the buckets with an S3 client instead
                   reason: FieldValueForbidden
                   fieldPath: .interfaces.s3
                 - rule: >-
@@ -1989,8 +1989,8 @@ spec:
                       format: date-time
                     gaps:
                       description: >-
-                        Periods that you cannot restore to, because their log is missing from the archive. If there are more than
-                        8, the oldest are shown as one.
+                        Periods that you cannot restore to, because the archive lacks their log or content of their objects. If
+                        there are more than 8, the oldest are shown as one.
                       type: array
                       maxItems: 8
                       items:

@@ -23,6 +23,9 @@ export const ADMIN_PATHS = {
   /** `GET`: a copy of the state as a file (`quorate snapshot save`), with everything that was acknowledged before the call. */
   snapshot: '/admin/snapshot',
   log: '/admin/log',
+  chunk: '/admin/chunk',
+  keepGarbage: '/admin/keep-garbage',
+  restoreChunk: '/admin/restore-chunk',
   restoreData: '/admin/restore-data',
   restore: '/admin/restore',
   /** These three are described in shards.ts. */
@@ -133,6 +136,8 @@ export const recoverRequest = z.object({
   acceptsDamage: z.boolean(),
   /** Required for a halted member. It has no connection to the others, so the caller must ask them for the leader first. */
   quorumIsLost: z.boolean().optional(),
+  /** Other members that are still running. The member copies the chunks of objects from them that it lacks. */
+  survivors: z.array(peer).max(16).optional(),
 });
 export type RecoverRequest = DeepReadonly<z.output<typeof recoverRequest>>;
 
@@ -147,10 +152,36 @@ export const logPage = z.object({
   lastIndex: z.int(),
   /** Only from a leader that a quorum has confirmed: no write that was acknowledged by this log time has a higher index. */
   confirmed: z.object({ index: z.int(), timeMs: z.int() }).nullable(),
+  /** Set once the cluster has had a bucket. From then on, entries may refer to chunks. */
+  hasObjects: z.boolean().optional(),
   /** Null if this member no longer has them. Payloads are in base64, and empty unless the entry is a command. */
   entries: z.array(z.object({ timeMs: z.int(), stateHash: z.string(), payload: z.string() })).nullable(),
 });
 export type LogPage = DeepReadonly<z.output<typeof logPage>>;
+
+/** The ID becomes the name of a folder. */
+const chunkFolder = clusterId().refine((id) => !/^\.+$/.test(id), 'must not be only dots');
+const blob = z.string().regex(/^[0-9a-f]{32}$/);
+const CHUNK_BYTES_MAX = 4 * 1024 * 1024;
+/** With its checksums. */
+export const CHUNK_BODY_BYTES_MAX = CHUNK_BYTES_MAX + 1024;
+
+/** Sent to any member: returns its file of a chunk of an object, if that is intact. */
+export const chunkRequest = z.object({
+  clusterId: chunkFolder,
+  blob,
+  index: z.coerce.number().int().min(0),
+  size: z.coerce.number().int().min(1).max(CHUNK_BYTES_MAX),
+});
+export type ChunkRequest = DeepReadonly<z.output<typeof chunkRequest>>;
+
+/** Sent to any member: for an hour, all members keep the chunks of objects that were deleted at this log time or later. */
+export const keepGarbageRequest = z.object({ sinceMs: z.int().min(0) });
+export type KeepGarbageRequest = DeepReadonly<z.output<typeof keepGarbageRequest>>;
+
+/** Sent to an empty member, as the query of the URL. The body is the file of the chunk. `clusterId` is that of the new cluster. */
+export const restoreChunkRequest = chunkRequest.extend({ memberId: memberId() });
+export type RestoreChunkRequest = DeepReadonly<z.output<typeof restoreChunkRequest>>;
 
 export const RESTORE_CHUNK_BYTES = 128 * 1024;
 

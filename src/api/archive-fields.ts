@@ -5,6 +5,7 @@ import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
 export const GAPS_MAX = 8;
+export const DAMAGED_OBJECTS = ['Fail', 'Skip'] as const;
 export const RECOVERY_WINDOW = /^[1-9][0-9]{0,3}[hd]$/;
 
 export const objectName = () =>
@@ -95,6 +96,10 @@ export const restoreFromSchema = field(
       'Time to restore to, such as 2026-03-01T14:30:00Z. Without time and backup, everything in the archive is restored.',
     ),
     backup: field(objectName().optional(), 'Name or ID of a backup to restore, without the writes after it.'),
+    damagedObjects: field(
+      z.enum(DAMAGED_OBJECTS).optional(),
+      'What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that object.',
+    ),
   }),
   'An archive to restore.',
   {
@@ -124,7 +129,7 @@ export const recoverableSchema = z.object({
       )
       .max(GAPS_MAX)
       .optional(),
-    `Periods that you cannot restore to, because their log is missing from the archive. If there are more than ${GAPS_MAX}, the oldest are shown as one.`,
+    `Periods that you cannot restore to, because the archive lacks their log or content of their objects. If there are more than ${GAPS_MAX}, the oldest are shown as one.`,
     { listType: 'atomic' },
   ),
 });

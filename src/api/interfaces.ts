@@ -49,13 +49,6 @@ export const interfaceRules: readonly ValidationRule[] = [
     fieldPath: '.interfaces.s3',
   },
   {
-    rule: `!${isEnabled('s3')} || !has(self.backup)`,
-    message:
-      'interfaces.s3 cannot be used with backup: an archive would have the names of objects but not their content; copy the buckets with an S3 client instead',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.interfaces.s3',
-  },
-  {
     rule: `!${isEnabled('s3', 'oldSelf')} || ${isEnabled('s3')}`,
     message: 'interfaces.s3 cannot be disabled: the members would stop repairing the content of objects',
     reason: 'FieldValueForbidden',

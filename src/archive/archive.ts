@@ -5,9 +5,15 @@
  *     snapshots/<time>-<random>.<part>    a saved snapshot, in parts
  *     backups/<time>-<random>             its manifest
  *     log/<time>-<after>-<last>           entries of the log
+ *     log/….objects                       entries that may refer to chunks
+ *     chunks/…                            the content of objects (archived-chunks.ts)
+ *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
+ *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
  *     ….damaged                           marks an object that failed verification
  */
 import { ByteReader, ByteWriter } from '../shared/bytes.ts';
+import { mapConcurrently } from '../shared/semaphore.ts';
+import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
 import { ArchiveDamagedError, KeyMissingError } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { expiredIn, folderOf, manifestSchema } from './timeline.ts';
@@ -16,8 +22,11 @@ import type { Manifest, Span, Timeline } from './timeline.ts';
 const PART_BYTES = 4 * 1024 * 1024;
 /** Parts without a manifest may belong to a backup that another archiver is still writing. */
 const ORPHAN_AGE_MS = 24 * 3_600_000;
+const REMOVALS_RUNNING_MAX = 8;
 const DAMAGED = '.damaged';
-const OBJECT_NAME = /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.damaged)?$/;
+const OBJECTS = '.objects';
+const OBJECT_NAME =
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
 
 export interface ArchivedEntry {
   readonly timeMs: number;
@@ -36,21 +45,28 @@ export interface LockedBackup {
 
 export type SnapshotName = Pick<Manifest, 'id' | 'clusterId' | 'generation'>;
 
-export const segmentName = (folder: string, { throughMs, after, last }: Span): string =>
-  `${folder}/log/${throughMs}-${after}-${last}`;
+export const segmentName = (folder: string, { throughMs, after, last, hasObjects }: Span): string =>
+  `${folder}/log/${throughMs}-${after}-${last}${hasObjects === true ? OBJECTS : ''}`;
+const completeName = (folder: string, { throughMs, after, last }: Span): string =>
+  `${folder}/complete/${throughMs}-${after}-${last}`;
+const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused/${backup.id}`;
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
 export const partName = (backup: SnapshotName, part: number): string => `${folderOf(backup)}/snapshots/${backup.id}.${part}`;
 const partNames = (backup: Manifest): readonly string[] =>
   Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
 
 export class Archive {
+  readonly chunks: ArchivedChunks;
   readonly #store: ObjectStore;
   readonly #names = new Set<string>();
   readonly #manifests = new Map<string, Manifest>();
+  /** By folder: the backups that it had when its unused chunks were last deleted. */
+  readonly #sweptBackups = new Map<string, readonly string[]>();
   #timelines: readonly Timeline[] | null = null;
 
   constructor(store: ObjectStore) {
     this.#store = store;
+    this.chunks = new ArchivedChunks(store);
   }
 
   get location(): string {
@@ -73,9 +89,11 @@ export class Archive {
    * @param skip receives the backups whose keys are missing. Without it, they are an error, so that `prune` never deletes them
    */
   async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
-    const known = [...this.#names];
+    const [known, knownChunks] = [[...this.#names], this.chunks.names()];
     const prefix = clusterId === undefined ? '' : `${clusterId}/`;
-    const listed = new Set((await this.#store.list()).filter((name) => name.startsWith(prefix) && OBJECT_NAME.test(name)));
+    const all = (await this.#store.list()).filter((name) => name.startsWith(prefix));
+    this.chunks.update(knownChunks, new Set(all));
+    const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
     for (const name of listed) {
       if (!name.includes('/backups/') || name.endsWith(DAMAGED)) continue;
       await this.#readManifest(name).catch((error: unknown) => {
@@ -135,6 +153,20 @@ export class Archive {
     if (!(await this.#readManifest(name))) throw new ArchiveDamagedError(name, 'it cannot be read back');
   }
 
+  /** Records that the archive has all chunks from a backup, which ends at `span.after`, through `span.last`. */
+  async markComplete(folder: string, span: Span): Promise<void> {
+    const { complete = [] } = this.timeline(folder);
+    if (complete.some(({ after, last }) => after <= span.last && span.last <= last)) return;
+    await this.#put(completeName(folder, span), Buffer.alloc(0));
+    for (const earlier of complete) if (earlier.after === span.after) await this.#remove(completeName(folder, earlier));
+  }
+
+  /** @param chunks names of chunks that were archived before the backup began, and that it doesn't need */
+  async writeUnused(backup: SnapshotName, chunks: readonly string[]): Promise<void> {
+    const { length } = folderOf(backup);
+    if (chunks.length > 0) await this.#put(unusedName(backup), Buffer.from(chunks.map((name) => name.slice(length)).join('\n')));
+  }
+
   /** From now on, the segment or manifest counts as missing. It is kept as evidence until it expires. */
   async markDamaged(name: string, reason: string): Promise<void> {
     await this.#put(name + DAMAGED, Buffer.from(reason));
@@ -148,16 +180,59 @@ export class Archive {
       const namesOf = ({ backups, segments }: Pick<Timeline, 'backups' | 'segments'>): readonly string[] => [
         ...backups.map(manifestName),
         ...backups.flatMap(partNames),
+        ...backups.map(unusedName).filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(timeline.folder, span)),
       ];
       for (const name of namesOf(timeline)) needed.add(name);
       for (const name of namesOf(expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder)))
         await this.#remove(name);
+      const { folder, backups, complete = [] } = this.timeline(timeline.folder);
+      for (const span of complete) {
+        if (backups.some(({ index }) => index <= span.last)) needed.add(completeName(folder, span));
+        else await this.#remove(completeName(folder, span));
+      }
+      await this.#removeUnusedChunks(folder, backups);
     }
     if (!isBackedUp) return;
+    const inUse = new Set(
+      this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
+    );
+    await this.#removeChunks(this.chunks.names().filter((name) => !inUse.has(parseChunkName(name)?.folder ?? currentFolder)));
     const isOrphan = (name: string): boolean =>
       !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
     for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /**
+   * A blob never returns once it is deleted, so the list of the oldest backup would be enough. But a hostile member chooses the index and
+   * the content of a backup, so all of them must agree.
+   */
+  async #removeUnusedChunks(folder: string, backups: readonly Manifest[]): Promise<void> {
+    const ids = new Set(backups.map(({ id }) => id));
+    // A further backup only makes the result smaller.
+    if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
+    let unused: readonly string[] | null = null;
+    for (const backup of backups) {
+      const listed = await this.#readUnused(backup);
+      unused = (unused ?? this.chunks.names(`${folder}/`)).filter((name) => listed.has(name.slice(folder.length)));
+      if (unused.length === 0) break;
+    }
+    await this.#removeChunks(unused ?? []);
+    this.#sweptBackups.set(folder, [...ids]);
+  }
+
+  /** If the list is damaged, its chunks stay until the backup expires. */
+  async #readUnused(backup: Manifest): Promise<ReadonlySet<string>> {
+    try {
+      return new Set(this.#names.has(unusedName(backup)) ? (await this.read(unusedName(backup))).toString().split('\n') : []);
+    } catch (error) {
+      if (error instanceof ArchiveDamagedError) return new Set();
+      throw error;
+    }
+  }
+
+  async #removeChunks(names: readonly string[]): Promise<void> {
+    await mapConcurrently(names, REMOVALS_RUNNING_MAX, (name) => this.chunks.remove(name));
   }
 
   /** Returns false if it is damaged. Then only this backup is lost. */
@@ -186,13 +261,15 @@ export class Archive {
   }
 
   #findTimelines(): readonly Timeline[] {
-    const timelines = new Map<string, { folder: string; backups: Manifest[]; segments: Span[] }>();
+    const timelines = new Map<string, { folder: string; backups: Manifest[]; segments: Span[]; complete: Span[] }>();
     for (const name of this.#names) {
       if (name.endsWith(DAMAGED) || this.#names.has(name + DAMAGED)) continue;
       const [, folder = '', kind, time, after, last] = OBJECT_NAME.exec(name) ?? [];
-      const timeline = timelines.get(folder) ?? { folder, backups: [], segments: [] };
+      const timeline = timelines.get(folder) ?? { folder, backups: [], segments: [], complete: [] };
       timelines.set(folder, timeline);
-      if (kind === 'log') timeline.segments.push({ after: Number(after), last: Number(last), throughMs: Number(time) });
+      const span = { after: Number(after), last: Number(last), throughMs: Number(time) };
+      if (kind === 'log') timeline.segments.push(name.endsWith(OBJECTS) ? { ...span, hasObjects: true } : span);
+      if (kind === 'complete') timeline.complete.push(span);
       const manifest = this.#manifests.get(name);
       if (manifest && partNames(manifest).every((part) => this.#names.has(part))) timeline.backups.push(manifest);
     }

@@ -1,7 +1,8 @@
-/** Archives one cluster with two loops, so that a long backup or verification never interrupts the copying of the log. */
+/** Archives one cluster with separate loops, so that a long backup or a large object never interrupts the copying of the log. */
 import type { ArchiverReport, BackupRequest } from '../api/archiver-calls.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { pause } from '../shared/timing.ts';
+import { ChunkScrubber } from './chunk-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { ShipperParts } from './log-shipper.ts';
 import { folderOf, timeText } from './timeline.ts';
@@ -16,7 +17,7 @@ const LAG_MS_MAX = 15 * 60_000;
 /** How often the storage is listed, to notice missing objects and delete expired ones. */
 export const PRUNE_INTERVAL_MS = 10 * 60_000;
 /** A failed backup has cost the leader a snapshot, so it is retried less often. */
-const RETRY_MS_MAX = { ship: 2000, verify: 60_000 } as const;
+const RETRY_MS_MAX = { ship: 2000, verify: 60_000, scrub: 60_000 } as const;
 
 type Task = keyof typeof RETRY_MS_MAX;
 
@@ -28,6 +29,7 @@ export class Archiver {
   readonly #parts: ArchiverParts;
   readonly #shipper: LogShipper;
   readonly #verifier: Verifier;
+  readonly #scrubber: ChunkScrubber;
   readonly #failures = new Map<Task | 'prune', { readonly sinceMs: number; readonly reason: string }>();
   #wanted: readonly BackupRequest[] = [];
   #prunedAtMs = -Infinity;
@@ -36,15 +38,19 @@ export class Archiver {
     this.#parts = parts;
     this.#shipper = new LogShipper(parts);
     this.#verifier = new Verifier(parts, this.#shipper);
+    this.#scrubber = new ChunkScrubber(parts, this.#verifier);
   }
 
-  /** Runs until `signal` is aborted, then uploads the rest of the log. */
+  /** Runs until `signal` is aborted, then uploads the rest of the log and its chunks. */
   async run(signal: AbortSignal): Promise<void> {
     const shipping = this.#repeat('ship', () => this.#shipper.ship(), signal);
     await Promise.all([
       shipping.then(() => this.#attempt('ship', () => this.#shipper.ship(true))),
       this.#repeat('verify', () => this.#verify(), signal),
+      this.#repeat('scrub', () => this.#scrubber.step(), signal),
     ]);
+    const { leader } = this.#shipper;
+    if (leader?.hasObjects === true) await this.#attempt('verify', () => this.#verifier.catchUp(folderOf(leader)));
   }
 
   report(wanted: readonly BackupRequest[] | null): ArchiverReport {

@@ -40,6 +40,7 @@ export class LogShipper {
   #unsent: ArchivedEntry[] = [];
   #unsentBytes = 0;
   #throughMs = 0;
+  #hasObjects = false;
   #isClusterBehind = false;
   #sentAtMs = -Infinity;
   #last: Promise<unknown> = Promise.resolve();
@@ -91,9 +92,10 @@ export class LogShipper {
     }
     this.#leader = leader;
     this.#checkHistory(leader);
-    const entries = leader.entries ?? (await this.#askOthers(leader));
-    if (entries === null) await this.#skipTo(leader.lastIndex);
-    for (const entry of entries ?? []) {
+    const page = leader.entries ? leader : await this.#askOthers(leader);
+    if (!page) await this.#skipTo(leader.lastIndex);
+    for (const entry of page?.entries ?? []) {
+      this.#hasObjects ||= page?.hasObjects === true;
       const payload = Buffer.from(entry.payload, 'base64');
       this.#unsent.push({ ...entry, payload });
       this.#unsentBytes += payload.length + ENTRY_OVERHEAD_BYTES;
@@ -134,10 +136,10 @@ export class LogShipper {
   }
 
   /** A leader that has just restarted has fewer entries in memory than the others. */
-  async #askOthers(leader: Leader): Promise<LogPage['entries']> {
+  async #askOthers(leader: Leader): Promise<LogPage | undefined> {
     const answers = await Promise.allSettled(this.#parts.members.map((member) => member.log(this.#index)));
     const pages = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-    return pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0)?.entries ?? null;
+    return pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
   }
 
   async #enterTimeline(leader: Leader): Promise<void> {
@@ -167,10 +169,12 @@ export class LogShipper {
   async #upload(): Promise<void> {
     const { archive, clock } = this.#parts;
     const folder = folderOf(present(this.#leader, 'entries come from a leader'));
-    await archive.writeSegment(folder, { after: this.#after, last: this.#index, throughMs: this.#throughMs }, this.#unsent);
+    const span = { after: this.#after, last: this.#index, throughMs: this.#throughMs, hasObjects: this.#hasObjects };
+    await archive.writeSegment(folder, span, this.#unsent);
     this.#after = this.#index;
     this.#unsent = [];
     this.#unsentBytes = 0;
+    this.#hasObjects = false;
     this.#sentAtMs = clock.monotonicMs();
   }
 }

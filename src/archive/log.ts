@@ -1,5 +1,12 @@
 import type { StructuredLog } from '../shared/structured-log.ts';
 
 export type ArchiveLog = StructuredLog<
-  'archive-damaged' | 'archiving-failed' | 'backup-verified' | 'log-gap' | 'restore-failed' | 'restored'
+  | 'archive-damaged'
+  | 'archiving-failed'
+  | 'backup-verified'
+  | 'chunk-lost'
+  | 'log-gap'
+  | 'object-skipped'
+  | 'restore-failed'
+  | 'restored'
 >;

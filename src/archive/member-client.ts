@@ -4,13 +4,17 @@ import type { IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../api/admin-calls.ts';
-import type { LogPage } from '../api/admin-calls.ts';
+import type { LogPage, RestoreChunkRequest } from '../api/admin-calls.ts';
+import { allBlocks, storedBytes } from '../chunks/blocks.ts';
+import type { Chunk } from '../chunks/blocks.ts';
+import { verifyChunk } from '../chunks/whole-chunk.ts';
 import type { Address, ResolveAddress } from '../shared/address-book.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { expectingHost } from '../tls/connect.ts';
 
 /** How long a member may be silent. After a failover, the others keep the entries only for a while. */
 const LOG_CALL_MS = 3000;
+const CHUNK_CALL_MS = 15_000;
 const TRANSFER_CALL_MS = 120_000;
 
 /** The functions are called for each request, so that the token and the CA can be rotated. */
@@ -19,6 +23,15 @@ export interface MemberAccess {
   /** The certificates to trust; null for plain HTTP. */
   readonly authorities: (() => string) | null;
   readonly addresses: ResolveAddress;
+}
+
+class Refusal extends Error {
+  readonly code: string | undefined;
+
+  constructor(code: string | undefined, message: string) {
+    super(message);
+    this.code = code;
+  }
 }
 
 export class MemberClient {
@@ -43,6 +56,33 @@ export class MemberClient {
     };
   }
 
+  /** Returns the verified file of the chunk; null if the member has no intact one. */
+  async chunk(clusterId: string, chunk: Chunk): Promise<Buffer | null> {
+    const answer = await this.#call(ADMIN_PATHS.chunk, { clusterId, ...chunk }, CHUNK_CALL_MS).catch((error: unknown) => {
+      if (error instanceof Error && error.cause instanceof Refusal && error.cause.code === 'no-chunk') return null;
+      throw error;
+    });
+    if (answer === null) return null;
+    const bytes = Buffer.allocUnsafe(storedBytes(chunk, allBlocks(chunk)));
+    if (Number(answer.headers['content-length']) !== bytes.length) {
+      answer.destroy();
+      throw new Error(`${this.#address.host}: the chunk has the wrong length`);
+    }
+    let offset = 0;
+    for await (const piece of answer as AsyncIterable<Buffer>) offset += piece.copy(bytes, offset);
+    await verifyChunk(chunk, bytes);
+    return bytes;
+  }
+
+  async keepGarbage(sinceMs: number): Promise<void> {
+    await this.post(ADMIN_PATHS.keepGarbage, { sinceMs }, LOG_CALL_MS);
+  }
+
+  async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<void> {
+    const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
+    await this.post(`${ADMIN_PATHS.restoreChunk}?${query.join('&')}`, bytes);
+  }
+
   async post(path: string, body: object, timeoutMs = TRANSFER_CALL_MS): Promise<unknown> {
     return json(await this.#call(path, body, timeoutMs));
   }
@@ -59,10 +99,11 @@ export class MemberClient {
           : plainRequest(options);
         request.on('response', resolve).on('error', reject);
         request.on('timeout', () => request.destroy(new Error(`no answer for ${timeout / 1000} s`)));
-        request.end(body ? JSON.stringify(body) : undefined);
+        request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body));
       });
       if (answer.statusCode === 200) return answer;
-      throw new Error(adminRefusal.safeParse(await json(answer)).data?.message ?? `HTTP status ${answer.statusCode ?? 0}`);
+      const refusal = adminRefusal.safeParse(await json(answer)).data;
+      throw new Refusal(refusal?.code, refusal?.message ?? `HTTP status ${answer.statusCode ?? 0}`);
     } catch (cause) {
       throw new Error(`${host}: ${errorMessage(cause)}`, { cause });
     }

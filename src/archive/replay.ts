@@ -1,16 +1,20 @@
 /** Data that is rebuilt from the archive alone. Verification and restores use this same code. */
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { decodeBatch } from '../keyspace/batch-codec.ts';
 import { StateMachineRestorer } from '../keyspace/restorer.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
+import { blobStoredBy } from '../objects/machine.ts';
+import type { Blob } from '../objects/records.ts';
 import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';
+import type { SpaceView } from '../shared/space.ts';
 import { readSavedSnapshot } from '../wal/saved-snapshot.ts';
 import { manifestName, partName, segmentName } from './archive.ts';
 import type { Archive } from './archive.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
-import type { Manifest, Span } from './timeline.ts';
+import type { Manifest, Span, Timeline } from './timeline.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
@@ -25,6 +29,8 @@ export class Replay {
   throughMs: number;
   /** Size of the entries that were applied to the backup. */
   logBytes = 0;
+  /** The blobs that the last segment has stored, including those that it has deleted again. */
+  newBlobs: Blob[] = [];
   readonly #archive: Archive;
 
   private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
@@ -60,9 +66,13 @@ export class Replay {
     });
   }
 
+  get objects(): SpaceView {
+    return this.state.spaces.view('objects');
+  }
+
   /** The segments that continue the state, up to the first gap. Apply each before you take the next. */
-  *segments(): Generator<Span, void, undefined> {
-    for (const span of this.#archive.timeline(folderOf(this.backup)).segments) {
+  *segments({ segments }: Timeline): Generator<Span, void, undefined> {
+    for (const span of segments) {
       if (span.after > this.index) return;
       if (endsLater(span, { last: this.index, throughMs: this.throughMs })) yield span;
     }
@@ -76,10 +86,11 @@ export class Replay {
     return reportingDamage(segmentName(folder, span), async () => {
       const entries = await this.#archive.readSegment(folder, span);
       let pausedAtBytes = this.logBytes;
+      this.newBlobs = [];
       for (const { timeMs, stateHash, payload } of entries.slice(this.index - span.after)) {
         if (timeMs > untilMs) return false;
         this.index += 1;
-        if (payload.length > 0) this.state.apply(this.index, payload);
+        if (payload.length > 0) this.#applyEntry(payload);
         checkFeatureLevel(this.state);
         compareHash(this.state, this.index, stateHash);
         this.logBytes += payload.length;
@@ -90,6 +101,15 @@ export class Replay {
       this.throughMs = span.throughMs;
       return true;
     });
+  }
+
+  #applyEntry(payload: Buffer): void {
+    const batch = decodeBatch(payload);
+    this.state.apply(this.index, payload, false, [], batch);
+    for (const operation of batch.operations) {
+      const blob = operation.type === 'space' && operation.space === 'objects' && blobStoredBy(this.objects, operation.payload);
+      if (blob) this.newBlobs.push(blob);
+    }
   }
 }
 

@@ -2,12 +2,18 @@
 import { createHash } from 'node:crypto';
 import { ADMIN_PATHS, RESTORE_CHUNK_BYTES } from '../api/admin-calls.ts';
 import type { RestoreRequest } from '../api/admin-calls.ts';
+import { chunksOf, nameOf } from '../chunks/blocks.ts';
 import { encodeBatch } from '../keyspace/batch-codec.ts';
+import { applyOffline, removalOperations } from '../keyspace/spaces/offline.ts';
+import { blobPages, blobText, ownersOf } from '../objects/contents.ts';
+import type { BlobOwner } from '../objects/contents.ts';
+import { mapConcurrently } from '../shared/semaphore.ts';
 import type { Archive, LockedBackup } from './archive.ts';
+import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
 import type { MemberClient } from './member-client.ts';
 import { Replay } from './replay.ts';
 import { ArchiveDamagedError } from './store.ts';
-import { endsWithGap, folderOf, generationIn, periodsOf, runsOf, timeText } from './timeline.ts';
+import { endsWithGap, folderOf, generationIn, periodsOf, restorablePart, runsOf, timeText } from './timeline.ts';
 import type { Manifest, Timeline } from './timeline.ts';
 
 /** Without a time and a backup: everything. */
@@ -24,7 +30,7 @@ export async function restore(archive: Archive, target: RestoreTarget): Promise<
   const chosen = chooseBackup(archive, target, locked);
   const replay = await firstIntact(archive, chosen, target.backup === undefined ? substitutesFor(archive, chosen) : []);
   if (target.backup === undefined) {
-    await applyLog(replay, target.timeMs ?? Infinity);
+    await applyLog(replay, restorablePart(archive.timeline(folderOf(chosen))), target.timeMs ?? Infinity);
     replay.throughMs = target.timeMs ?? replay.throughMs;
   }
   if (replay.state.shard?.isSharded)
@@ -42,7 +48,7 @@ export async function restore(archive: Archive, target: RestoreTarget): Promise<
 /** Earlier backups from which the log leads to this one, newest first. */
 function substitutesFor(archive: Archive, backup: Manifest): readonly Manifest[] {
   const timeline = archive.timeline(folderOf(backup));
-  const { after = backup.index } = runsOf(timeline).find(({ last }) => last >= backup.index) ?? {};
+  const { after = backup.index } = runsOf(restorablePart(timeline)).find(({ last }) => last >= backup.index) ?? {};
   const earlier = timeline.backups.slice(0, timeline.backups.indexOf(backup));
   return earlier.filter(({ index }) => index >= after).reverse();
 }
@@ -57,8 +63,8 @@ async function firstIntact(archive: Archive, backup: Manifest, [next, ...others]
 }
 
 /** Reads on to the first later entry, because a clock that was ahead makes the state look complete too early. */
-async function applyLog(replay: Replay, untilMs: number): Promise<void> {
-  for (const span of replay.segments()) {
+async function applyLog(replay: Replay, timeline: Timeline, untilMs: number): Promise<void> {
+  for (const span of replay.segments(timeline)) {
     const { index, throughMs } = replay;
     const looksComplete = Math.min(throughMs, span.throughMs) >= untilMs;
     if (looksComplete && span.last === index) continue;
@@ -119,12 +125,48 @@ function contentsText({ timelines, location }: Archive): string {
   return periods.length === 0 ? `${location} has no verified backup` : `the archive covers ${periods.join(', ')}`;
 }
 
-/** Makes an empty member the only member of a new cluster with this data. */
-export async function sendToMember(
-  { state, index }: Replay,
-  member: MemberClient,
-  cluster: Pick<RestoreRequest, 'memberId' | 'clusterId' | 'protocol'>,
-): Promise<void> {
+type NewCluster = Pick<RestoreRequest, 'memberId' | 'clusterId' | 'protocol'>;
+
+export interface ChunkTransfer {
+  readonly archive: Archive;
+  readonly member: MemberClient;
+  readonly cluster: NewCluster;
+  readonly skipsDamaged: boolean;
+  /** The chunks that the member already has. A retry continues with the others. */
+  readonly sent: Set<string>;
+}
+
+/** Sends the content of all objects. Returns the damaged objects, which it has removed from the state. */
+export async function sendChunks(replay: Replay, transfer: ChunkTransfer): Promise<readonly BlobOwner[]> {
+  const { archive, member, cluster, skipsDamaged, sent } = transfer;
+  const [{ memberId, clusterId }, { state, objects }] = [cluster, replay];
+  if (objects.table('blobs').size === 0) return [];
+  // A member with too little memory should say so before the long transfer.
+  await member.post(ADMIN_PATHS.restoreData, { memberId, dataBytes: state.dataBytes, offset: 0, bytes: '' });
+  const damaged = new Set<string>();
+  for (const blobs of blobPages(objects)) {
+    const chunks = blobs.flatMap(chunksOf).filter((chunk) => !sent.has(nameOf(chunk)));
+    await mapConcurrently(chunks, CHUNKS_IN_TRANSIT_MAX, async (chunk) => {
+      try {
+        await member.restoreChunk({ memberId, clusterId, ...chunk }, await archive.chunks.read(folderOf(replay.backup), chunk));
+        sent.add(nameOf(chunk));
+      } catch (cause) {
+        if (!(cause instanceof ArchiveDamagedError)) throw cause;
+        damaged.add(chunk.blob);
+        if (skipsDamaged) return;
+        const advice = 'to restore the other objects, set damagedObjects (--damaged-objects) to Skip';
+        throw new Error(`cannot restore ${blobText(objects, chunk.blob)}: ${cause.message}; ${advice}`, { cause });
+      }
+    });
+  }
+  if (damaged.size === 0) return [];
+  const skipped = ownersOf(objects, (id) => damaged.has(id));
+  applyOffline(state, ++replay.index, removalOperations(skipped));
+  return skipped;
+}
+
+/** Makes an empty member the only member of a new cluster with this data. Call `sendChunks` first. */
+export async function sendToMember({ state, index }: Replay, member: MemberClient, cluster: NewCluster): Promise<void> {
   const digest = createHash('sha256');
   let offset = 0;
   for (const chunk of state.chunks()) {

@@ -1,5 +1,6 @@
 /** Restores an archive into the first member of a new cluster, and retries until that succeeds. */
 import type { ArchiverReport } from '../api/archiver-calls.ts';
+import { ownerText } from '../objects/contents.ts';
 import type { Clock } from '../shared/clock.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { pause } from '../shared/timing.ts';
@@ -7,7 +8,7 @@ import type { Archive } from './archive.ts';
 import { FAILING_AFTER_MS } from './archiver.ts';
 import type { ArchiveLog } from './log.ts';
 import type { MemberClient } from './member-client.ts';
-import { restore, sendToMember } from './restore.ts';
+import { restore, sendChunks, sendToMember } from './restore.ts';
 import type { RestoreTarget } from './restore.ts';
 import { timeText } from './timeline.ts';
 
@@ -18,14 +19,17 @@ export interface RestorerParts {
   readonly target: RestoreTarget;
   readonly member: MemberClient;
   readonly cluster: Parameters<typeof sendToMember>[2];
+  /** Leave out objects whose content is missing or damaged, instead of failing. */
+  readonly skipsDamaged: boolean;
   readonly clock: Clock;
   readonly log: ArchiveLog;
 }
 
 export class Restorer {
   readonly #parts: RestorerParts;
-  #failure: { readonly sinceMs: number; readonly reason: string } | null = null;
+  #failure: { readonly sinceMs: number; readonly reason: string; readonly sentChunks: number } | null = null;
   #restoredTime: string | undefined;
+  readonly #sent = new Set<string>();
 
   constructor(parts: RestorerParts) {
     this.#parts = parts;
@@ -34,6 +38,8 @@ export class Restorer {
   report(): ArchiverReport {
     // The name of a new member may not resolve yet.
     const graceMs = this.#restoredTime === undefined ? 0 : 4 * FAILING_AFTER_MS;
+    // The retry of a large restore can take hours.
+    if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
     const problem =
       this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure.reason : null;
     return { task: 'restore', problem, restoredTime: this.#restoredTime };
@@ -50,6 +56,8 @@ export class Restorer {
     try {
       const replay = await restore(archive, target);
       this.#restoredTime = timeText(replay.throughMs);
+      for (const skipped of await sendChunks(replay, { ...this.#parts, sent: this.#sent }))
+        log.warn({ event: 'object-skipped', object: ownerText(skipped) }, 'skipped an object whose content is damaged');
       await sendToMember(replay, member, cluster);
       this.#failure = null;
       log.info(
@@ -58,7 +66,11 @@ export class Restorer {
       );
       return true;
     } catch (error) {
-      this.#failure = { sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(), reason: errorMessage(error) };
+      this.#failure = {
+        sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
+        reason: errorMessage(error),
+        sentChunks: this.#sent.size,
+      };
       log.error({ event: 'restore-failed', reason: this.#failure.reason }, 'failed to restore; retrying');
       return false;
     }

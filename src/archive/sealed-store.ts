@@ -26,19 +26,23 @@ const OBJECT_BYTES_MAX = 256 * 1024 * 1024;
 export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): ObjectStore {
   return {
     location: store.location,
+    keyId: () => keys().map(idOf)[0]?.toString('hex'),
     list: () => store.list(),
     remove: (name) => store.remove(name),
-    async put(name, bytes) {
+    async put(name, bytes, isCompressible = true) {
       const [key] = keys();
-      const compressed = await promisify(gzip)(bytes, { level: constants.Z_BEST_SPEED, chunkSize: 1024 * 1024 });
+      const level = isCompressible ? constants.Z_BEST_SPEED : constants.Z_NO_COMPRESSION;
+      const compressed = await promisify(gzip)(bytes, { level, chunkSize: 1024 * 1024 });
       await store.put(name, key ? encrypt(name, compressed, key) : Buffer.concat([PLAIN, compressed]));
     },
     async get(name) {
       const sealed = await store.get(name);
       if (sealed === null) return null;
-      return promisify(gunzip)(unseal(name, sealed, keys()), { maxOutputLength: OBJECT_BYTES_MAX }).catch((cause: unknown) => {
-        throw new ArchiveDamagedError(name, 'its checksum does not match', { cause });
-      });
+      return promisify(gunzip)(unseal(name, sealed, keys()), { maxOutputLength: OBJECT_BYTES_MAX, chunkSize: 256 * 1024 }).catch(
+        (cause: unknown) => {
+          throw new ArchiveDamagedError(name, 'its checksum does not match', { cause });
+        },
+      );
     },
   };
 }

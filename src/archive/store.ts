@@ -8,7 +8,10 @@ import { openNodeDisk } from '../wal/node-disk.ts';
 export interface ObjectStore {
   /** For messages. */
   readonly location: string;
-  put(name: string, bytes: Buffer): Promise<void>;
+  /** Identifies the key that encrypts new objects; undefined without encryption. */
+  keyId?(): string | undefined;
+  /** @param isCompressible false saves the attempt to compress the bytes */
+  put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
   /** Null if the object doesn't exist. */
   get(name: string): Promise<Buffer | null>;
   /** All names, in no order. */

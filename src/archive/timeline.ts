@@ -30,6 +30,8 @@ export interface Span {
   readonly after: number;
   readonly last: number;
   readonly throughMs: number;
+  /** The entries of this segment may refer to chunks, which are archived after it. */
+  readonly hasObjects?: boolean;
 }
 
 export interface Timeline {
@@ -38,6 +40,8 @@ export interface Timeline {
   readonly backups: readonly Manifest[];
   /** Ordered by `after`. */
   readonly segments: readonly Span[];
+  /** The archive has all chunks of every state from `after` to `last`. */
+  readonly complete?: readonly Span[];
 }
 
 export interface Period {
@@ -64,7 +68,7 @@ export function endsLater(span: Span, than: Omit<Span, 'after'>): boolean {
 }
 
 /** Joins segments into the longest spans without a missing entry. */
-export function runsOf({ segments }: Timeline): readonly Span[] {
+export function runsOf({ segments }: Pick<Timeline, 'segments'>): readonly Span[] {
   const runs: Span[] = [];
   for (const segment of segments) {
     const run = runs.at(-1);
@@ -74,6 +78,16 @@ export function runsOf({ segments }: Timeline): readonly Span[] {
   return runs;
 }
 
+/** Without the segments whose chunks may not be archived yet. A backup is only written after its chunks. */
+export function restorablePart(timeline: Timeline): Timeline {
+  const { backups, segments, complete = [] } = timeline;
+  if (!segments.some(({ hasObjects }) => hasObjects)) return timeline;
+  const spans = [...complete, ...backups.map(({ index }) => ({ after: index, last: index, throughMs: 0 }))];
+  const runs = runsOf({ segments: spans.sort((left, right) => left.after - right.after) });
+  const isComplete = (index: number): boolean => runs.some(({ after, last }) => after <= index && index <= last);
+  return { ...timeline, segments: segments.filter(({ hasObjects, last }) => hasObjects !== true || isComplete(last)) };
+}
+
 /** Whether the archive has log after the newest backup that cannot be applied, because entries before it are missing. */
 export function endsWithGap(timeline: Timeline): boolean {
   return (runsOf(timeline).at(-1)?.after ?? 0) > (timeline.backups.at(-1)?.index ?? 0);
@@ -81,7 +95,7 @@ export function endsWithGap(timeline: Timeline): boolean {
 
 /** The periods that can be restored, oldest first. */
 export function periodsOf(timeline: Timeline): readonly Period[] {
-  const runs = runsOf(timeline);
+  const runs = runsOf(restorablePart(timeline));
   const periods: Period[] = [];
   let reachedIndex = -1;
   for (const { index, timeMs } of timeline.backups) {

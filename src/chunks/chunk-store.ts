@@ -69,6 +69,13 @@ export class ChunkStore {
     return new ChunkStore(options, folder, inherited);
   }
 
+  /** Reads the files of all member IDs in a data folder, and changes nothing. Don't write to it. @throws DiskError */
+  static async inspect(disk: Disk, clusterId: string): Promise<ChunkStore> {
+    const parent = `chunks/${clusterId}`;
+    const [first = parent, ...others] = (await disk.list(parent)).map((name) => `${parent}/${name}`);
+    return new ChunkStore({ disk, clusterId, memberId: '', reserveBytes: 0 }, first, others);
+  }
+
   get hasInherited(): boolean {
     return this.#inherited.length > 0;
   }
@@ -156,6 +163,12 @@ export class ChunkStore {
     } finally {
       await file?.close();
     }
+  }
+
+  /** The file may be damaged. @throws DiskError */
+  async hasFile(chunk: Chunk): Promise<boolean> {
+    const path = await this.#locate(chunk);
+    return this.#calls.run(() => this.#disk.exists(path));
   }
 
   /** Reads the whole chunk. Returns what is wrong with it, or null. @throws DiskError */

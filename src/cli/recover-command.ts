@@ -4,6 +4,8 @@ import type { FolderReport } from '../recovery/folder-report.ts';
 import type { ChoiceOptions, ChoiceRefusal, RecoveryChoice } from '../recovery/judge.ts';
 import type { Recovered } from '../recovery/recover.ts';
 import { exclusionsText, folderText, generationText, verdictText } from '../recovery/report-text.ts';
+import { LOST_OBJECTS_FILE } from '../recovery/surviving-chunks.ts';
+import type { RecoveredObjects } from '../recovery/surviving-chunks.ts';
 import type { Result } from '../shared/result.ts';
 import { UsageError } from './command.ts';
 import type { CommandContext } from './command.ts';
@@ -128,15 +130,28 @@ async function ask({ stdin, stdout }: CommandContext, clusterId: string): Promis
   }
 }
 
-function recoveredText({ name, memberId, generation, last, keys, asideFolder }: Recovered, next: string): string {
+function recoveredText({ name, memberId, generation, last, keys, s3, asideFolder }: Recovered, next: string): string {
   const kept = asideFolder === null ? '' : ` Its old data is kept in ${asideFolder}.`;
   return [
     '',
     `Recovered: ${name} is now member ${memberId}, the only member of generation ${generationText(generation)}.`,
     `It has ${keys} keys, and every write up to index ${last.index} (term ${last.term}).${kept}`,
+    ...(s3 ? objectLines(s3) : []),
     next,
     '',
   ].join('\n');
+}
+
+function objectLines({ objects, copiedChunks, lost, lostNames }: RecoveredObjects): readonly string[] {
+  const summary = `It has ${objects} S3 objects, and copied ${copiedChunks} of their chunks from other members.`;
+  if (lost === 0) return [`${summary} No content is missing.`];
+  return [
+    summary,
+    `Lost: no remaining member has all the content of ${lost} objects. ${LOST_OBJECTS_FILE} in the data folder lists them.`,
+    ...lostNames.map((name) => `  ${name}`),
+    ...(lost > lostNames.length ? [`  and ${lost - lostNames.length} more`] : []),
+    'Delete them or upload them again. Until then, the cluster is degraded, and backups fail.',
+  ];
 }
 
 interface RecoverJson {

@@ -6,6 +6,7 @@ import { inspectFolder } from '../recovery/inspect-folder.ts';
 import type { Inspection } from '../recovery/inspect-folder.ts';
 import { chooseFolder } from '../recovery/judge.ts';
 import { recoverFrom } from '../recovery/recover.ts';
+import { folderSource } from '../recovery/surviving-chunks.ts';
 import { present } from '../shared/assert.ts';
 import { findLockHolder, lockFolder } from '../wal/folder-lock.ts';
 import { openNodeDisk, openReadOnlyDisk } from '../wal/node-disk.ts';
@@ -35,7 +36,9 @@ export function remainingFolders(named: readonly string[]): RemainingMembers {
         if (JSON.stringify(again.map((each) => each?.report)) !== shown)
           throw new Error('the data folders have changed since the report; nothing was recovered; run the command again');
         const content = present(own.content, 'the best folder has content');
-        const parts = { disk: openNodeDisk(path), clock: systemClock, random: systemRandom, verdict, content };
+        const { clusterId } = verdict.best.folder;
+        const sources = await Promise.all(others.map(({ report }) => folderSource(openReadOnlyDisk(report.path), clusterId)));
+        const parts = { disk: openNodeDisk(path), clock: systemClock, random: systemRandom, verdict, content, sources };
         const recovered = await recoverFrom(parts);
         if (!recovered.ok) throw new Error(`${recovered.reason}; nothing was changed`);
         return recovered.value;

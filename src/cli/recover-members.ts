@@ -61,9 +61,12 @@ export async function remainingMembers(access: Access, cluster: string, shard: n
     },
     recover: async ({ best, dropped }, { acceptsDamage }) => {
       // The other members may have come back while the user was deciding.
-      await query();
+      const answers = await query();
       const { path, clusterId } = best.folder;
-      const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true };
+      const survivors = [...answers].flatMap(([member, node]) =>
+        node.kind === 'answered' && member !== path ? [{ id: node.status.memberId, name: member }] : [],
+      );
+      const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
       const answer = await access.proxy.recover(path, request, token);
       if (answer.ok) {
         await labelClaim(access, path, answer.value.generation.number);

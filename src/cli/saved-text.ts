@@ -1,4 +1,5 @@
 /** Describes a saved snapshot, as text or JSON. */
+import { objectsWithChunks } from '../keyspace/spaces/offline.ts';
 import type { ReadSnapshot } from '../recovery/saved-file.ts';
 import { generationText } from '../recovery/report-text.ts';
 
@@ -8,10 +9,11 @@ export function savedText(path: string, { origin, header, fileBytes, state }: Re
   const takenAt = new Date(takenAtMs).toISOString();
   const { keys, dataBytes, stateHash } = state;
   const { featureLevel } = header;
+  const omittedObjects = objectsWithChunks(state).length;
   if (asJson) {
     const members = configuration.members;
     const summary = { file: path, fileBytes, clusterId, generation, takenFrom, takenAt, version, index, term, featureLevel };
-    return `${JSON.stringify({ ...summary, keys, dataBytes, stateHash, members }, null, 2)}\n`;
+    return `${JSON.stringify({ ...summary, keys, dataBytes, stateHash, members, ...(omittedObjects > 0 && { omittedObjects }) }, null, 2)}\n`;
   }
   const members = configuration.members.map(({ name, id }) => `${name}=${id}`).join(', ');
   const rows = [
@@ -20,6 +22,7 @@ export function savedText(path: string, { origin, header, fileBytes, state }: Re
     ['taken', `at ${takenAt} from ${takenFrom} (version ${version})`],
     ['log', `everything through index ${index} of term ${term}, feature level ${featureLevel}`],
     ['data', `${keys} keys, ${dataBytes} bytes, state hash ${stateHash}`],
+    ...(omittedObjects > 0 ? [['omitted', `the content of ${omittedObjects} S3 objects`]] : []),
     ['members', members],
   ];
   return rows.map(([name = '', value = '']) => `${name.padEnd(8)} ${value}\n`).join('');

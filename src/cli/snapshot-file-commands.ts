@@ -13,6 +13,7 @@ import { lockFolder } from '../wal/folder-lock.ts';
 import { openNodeDisk, openReadOnlyDisk } from '../wal/node-disk.ts';
 import type { CommandContext } from './command.ts';
 import { savedText } from './saved-text.ts';
+import { requireNoObjects, WITHOUT_OBJECTS } from './without-objects.ts';
 
 const FILE_SUMMARY = 'file that `quorate snapshot save` created';
 const MEMBER_NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -37,6 +38,7 @@ export function addSnapshotRestoreCommand(snapshot: CommandUnknownOpts, { stdout
     .requiredOption('--data <FOLDER>', 'data folder of the first member: empty or missing')
     .requiredOption('--name <NAME>', 'name of the first member; on Kubernetes the name of its pod', memberName)
     .option('--cluster-id <ID>', 'ID of the new cluster (default: a random one)', clusterIdOf)
+    .addOption(WITHOUT_OBJECTS)
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -48,8 +50,9 @@ Reuse the ID of the saved cluster only if none of its members will return: old m
 permanently when they connect to the new ones. docs/guides/recover.md describes every step, by hand
 and on Kubernetes.`,
     )
-    .action(async (file, { data, name, clusterId = null, json }) => {
+    .action(async (file, { data, name, clusterId = null, withoutObjects, json }) => {
       const snapshot = await readSnapshotFile(resolve(file));
+      if (!withoutObjects) requireNoObjects(snapshot.state);
       const folder = resolve(data);
       const restored = await restore(snapshot, folder, name, clusterId);
       stdout.write(json === true ? `${JSON.stringify(restored, null, 2)}\n` : restoredText(folder, name, snapshot, restored));

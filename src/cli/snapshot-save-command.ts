@@ -21,6 +21,7 @@ import type { CommandContext } from './command.ts';
 import { savedText } from './saved-text.ts';
 import { expectingHost } from '../tls/connect.ts';
 import { certificateFile } from './option-values.ts';
+import { requireNoObjects, WITHOUT_OBJECTS } from './without-objects.ts';
 
 /** Longest pause while receiving. */
 const ANSWER_TIMEOUT_MS = 30_000;
@@ -36,6 +37,7 @@ export function addSnapshotSaveCommand(snapshot: CommandUnknownOpts, context: Co
     .requiredOption('--token-file <FILE>', 'file with the admin token of the cluster')
     .requiredOption('--out <FILE>', 'file to create')
     .option('--cacert <FILE>', 'connect with TLS, and trust these certificate authorities', certificateFile)
+    .addOption(WITHOUT_OBJECTS)
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
@@ -51,7 +53,7 @@ data has been received, verified and synced to disk. Until then, the data is in 
         ...(ca !== undefined && { tls: { ca, ...expectingHost(address.host) } }),
       }));
       const token = readToken(options.tokenFile);
-      return saveSnapshot(addresses, token, outputFile(options.out), options.json === true, context);
+      return saveSnapshot(addresses, token, outputFile(options.out), options, context);
     });
 }
 
@@ -63,17 +65,22 @@ export function outputFile(path: string): string {
   return out;
 }
 
+interface SaveOptions {
+  readonly json?: boolean;
+  readonly withoutObjects: boolean;
+}
+
 /** @param out from `outputFile` */
 export async function saveSnapshot(
   addresses: readonly Address[],
   token: string,
   out: string,
-  isJson: boolean,
+  { json = false, withoutObjects }: SaveOptions,
   context: CommandContext,
 ): Promise<void> {
   const answer = await askLeader(addresses, token);
-  const saved = await save(openNodeDisk(dirname(out)), basename(out), answer, context);
-  context.stdout.write(savedText(out, saved, isJson));
+  const saved = await save(openNodeDisk(dirname(out)), basename(out), answer, withoutObjects, context);
+  context.stdout.write(savedText(out, saved, json));
 }
 
 export interface Address {
@@ -153,7 +160,13 @@ async function refusalOf(response: IncomingMessage): Promise<string> {
 }
 
 /** Receives, verifies and syncs the data, then gives the file its name. Removes the data after a failure. */
-async function save(disk: Disk, name: string, response: IncomingMessage, { stderr }: CommandContext): Promise<ReadSnapshot> {
+async function save(
+  disk: Disk,
+  name: string,
+  response: IncomingMessage,
+  withoutObjects: boolean,
+  { stderr }: CommandContext,
+): Promise<ReadSnapshot> {
   const part = name + PART_SUFFIX;
   await disk.remove(part);
   const file = await disk.open(part, { create: true });
@@ -161,6 +174,7 @@ async function save(disk: Disk, name: string, response: IncomingMessage, { stder
     await receive(file, response, (bytes) => stderr.write(`received ${Math.round(bytes / 1024 / 1024)} MiB\n`));
     const saved = await readSaved(file);
     if (!saved.ok) throw new Error(`received an invalid snapshot: ${saved.reason}`);
+    if (!withoutObjects) requireNoObjects(saved.value.state);
     await file.datasync();
     await publish(disk, '', part, name);
     return saved.value;

@@ -14,6 +14,7 @@ import { Store } from './store.ts';
 import { runTxn } from './transaction.ts';
 
 const Expiry = message({ leadership: integer(1) });
+const Skip = message({ revisions: integer(1) });
 
 /** Exactly one field is set. The numbers are part of the log's format. */
 export const Operation = message({
@@ -24,6 +25,8 @@ export const Operation = message({
   renew: optional(5, () => LeaseId),
   revoke: optional(6, () => LeaseId),
   expire: optional(7, () => Expiry),
+  /** See restart.ts. */
+  skip: optional(15, () => Skip),
 });
 export type Operation = MessageOf<typeof Operation>;
 
@@ -81,8 +84,14 @@ function run(store: Store, operation: Operation): Draft<Outcome> {
   }
   if (operation.revoke) revoke(store, operation.revoke.id);
   else if (operation.expire) expire(store, Math.max(0, operation.expire.leadership));
+  else if (operation.skip) skip(store, Math.max(1, operation.skip.revisions));
   else throw new EtcdError(CODES.unimplemented, 'quorate: this version does not support the operation');
   return {};
+}
+
+function skip(store: Store, revisions: number): void {
+  store.setNumber('revision', store.revision + revisions);
+  store.beginCompaction(store.revision);
 }
 
 function compact(store: Store, revision: number): void {

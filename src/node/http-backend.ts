@@ -5,6 +5,9 @@ import { SNAPSHOT_HEADERS } from '../api/admin-calls.ts';
 import type {
   ChangeConfigurationRequest,
   BootstrapRequest,
+  ChunkRequest,
+  KeepGarbageRequest,
+  RestoreChunkRequest,
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
@@ -31,10 +34,12 @@ import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from './limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import { describeObjects, removalRefusal } from './objects/copies-report.ts';
 import type { ObjectActivity } from './objects/object-metrics.ts';
+import { ObjectsError, ObjectSpace } from './objects/object-space.ts';
 import type { ShardPart } from './shards/shard-part.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import type { UsersWatch } from './users/users-watch.ts';
+import { ChunkCalls } from './archiving/chunk-calls.ts';
 import { acceptsRestore, NOT_EMPTY, RestoreUpload } from './archiving/restore-upload.ts';
 
 export interface HttpBackendParts {
@@ -87,10 +92,12 @@ export class NodeHttpBackend implements HttpBackend {
   /** Each takes a round trip to a majority, but no disk write. */
   readonly #confirmations = new Durations();
   readonly #upload = new RestoreUpload();
+  readonly #chunks: ChunkCalls;
   #rendered: { readonly atMs: number; readonly metrics: RenderedMetrics } | null = null;
 
   constructor(parts: HttpBackendParts) {
     this.#parts = parts;
+    this.#chunks = new ChunkCalls(parts.node);
   }
 
   get tls(): MemberTls | undefined {
@@ -242,7 +249,33 @@ export class NodeHttpBackend implements HttpBackend {
     const { clusterId, generation } = serving.identity();
     const confirmed = index === null ? null : { index: Math.max(index, appliedIndex), timeMs };
     const entries = after === null ? [] : tail.entriesAfter(after);
-    return { ok: true, body: { clusterId, generation, lastIndex: tail.lastIndex, confirmed, entries } satisfies LogPage };
+    const objects = replica.state.spaces.view('objects').bytes > 0 && { hasObjects: true };
+    return {
+      ok: true,
+      body: { clusterId, generation, lastIndex: tail.lastIndex, confirmed, ...objects, entries } satisfies LogPage,
+    };
+  }
+
+  async chunk(request: ChunkRequest): Promise<AdminOutcome> {
+    const read = await this.#chunks.read(request);
+    if (read.ok) return { ok: true, body: read.value };
+    return { ok: false, status: 409, code: 'no-chunk', message: read.reason, leader: null };
+  }
+
+  async keepGarbage({ sinceMs }: KeepGarbageRequest): Promise<AdminOutcome> {
+    try {
+      await new ObjectSpace(this.#parts.node).write({ type: 'keep-garbage', sinceMs });
+      return { ok: true, body: {} };
+    } catch (error) {
+      if (!(error instanceof ObjectsError)) throw error;
+      return { ok: false, status: 503, code: 'unknown', message: error.message, leader: null };
+    }
+  }
+
+  async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome> {
+    if (!acceptsRestore(this.#parts.node.dataFolder.identity, request.memberId)) return notRestorable(NOT_EMPTY);
+    const received = await this.#chunks.receive(request, bytes);
+    return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
   }
 
   async restoreData(request: RestoreDataRequest): Promise<AdminOutcome> {
@@ -261,6 +294,8 @@ export class NodeHttpBackend implements HttpBackend {
   async restore(request: RestoreRequest): Promise<AdminOutcome> {
     const state = this.#upload.finish(request.sha256);
     if (!state.ok) return notRestorable(state.reason);
+    if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
+      return notRestorable('the data has objects whose chunks this member has not received');
     return (await this.#parts.node.restore(request, state.value)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 

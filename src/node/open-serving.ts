@@ -28,6 +28,11 @@ export interface UnopenedLog {
   readonly hasPeers: boolean;
 }
 
+/** True if other members can restore the lost entries: there are others, and the damage cannot hide our newest vote. */
+export function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
+  return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
+}
+
 /** @param snapshotState the state of the newest snapshot, if it is in memory already; a second copy might not fit */
 export async function openMember(
   parts: RunningMemberParts,

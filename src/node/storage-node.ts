@@ -4,6 +4,7 @@
  */
 import type { BootstrapRequest, JoinRequest, RecoverRequest, RestoreRequest } from '../api/admin-calls.ts';
 import type { Halt, NodeState } from '../api/node-status.ts';
+import type { ChunkClient } from '../chunks/chunk-client.ts';
 import type { FolderReport } from '../recovery/folder-report.ts';
 import { inspectFolder } from '../recovery/inspect-folder.ts';
 import { QUORUM_UNKNOWN, recoverRunningMember } from '../recovery/recover-own.ts';
@@ -32,8 +33,7 @@ import { haltOf, haltOfFence } from './integrity/halts.ts';
 import { readinessOf } from './readiness.ts';
 import type { Readiness } from './readiness.ts';
 import type { NodePorts } from './ports.ts';
-import { openMember } from './open-serving.ts';
-import type { UnopenedLog } from './open-serving.ts';
+import { canRepair, openMember } from './open-serving.ts';
 import { keepEvidence } from './integrity/evidence.ts';
 import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
@@ -69,6 +69,8 @@ export class StorageNode {
   readonly spaceListeners = new Set<() => void>();
   /** Set by the server of the etcd API. */
   etcdActivity: (() => EtcdActivity) | null = null;
+  /** Set by the server of the S3 API. */
+  chunkClient: ChunkClient | null = null;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -200,8 +202,8 @@ export class StorageNode {
         return refuse(`${this.#halt.message}; start the member that was recovered then, because it has the newer writes`);
       if (!this.#serving && request.quorumIsLost !== true) return refuse(QUORUM_UNKNOWN);
       await this.#close();
-      const { disk, clock, random } = this.ports;
-      const recovered = await recoverRunningMember({ disk, clock, random, path: this.config.name }, request);
+      const { disk, random } = this.ports;
+      const recovered = await recoverRunningMember({ ...this.ports, path: this.config.name, chunks: this.chunkClient }, request);
       if (recovered.ok) {
         const opened = await openDataFolder(disk, random);
         this.#dataFolder = present(opened.ok ? opened.value : null, 'the folder has just been written');
@@ -440,9 +442,4 @@ export class StorageNode {
     this.#last = turn.catch(() => null);
     return turn;
   }
-}
-
-/** True if other members can restore the lost entries: there are others, and the damage cannot hide our newest vote. */
-function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
-  return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
 }

@@ -11,6 +11,8 @@ import type { Blob } from './records.ts';
 
 /** An intent becomes garbage unless it is renewed within this time. */
 export const INTENT_MS = 300_000;
+/** For this long after the archiver has asked for it, the members keep garbage that it may need. */
+export const KEEP_GARBAGE_MS = 3_600_000;
 /** Rows of garbage that one operation drops. More than a member deletes between two reports, so that the list shrinks. */
 const TRIMMED_MAX = 1024;
 export const GROUP_KEY_LENGTH = 16;
@@ -97,6 +99,17 @@ export function recordSweep(space: SpaceWriter, { member, through, members }: Op
   const last = sequenceKey(Math.min(...[member, ...members].map(sweptBy)));
   for (const [key] of firstOf(rowsOf(space, 'garbage'), TRIMMED_MAX)) if (key <= last) deleteRow(space, 'garbage', key);
   for (const [id] of firstOf(rowsOf(space, 'swept'), TRIMMED_MAX)) if (!members.includes(id)) deleteRow(space, 'swept', id);
+}
+
+export function keepGarbage(space: SpaceWriter, sinceMs: number): void {
+  setRow(space, 'counters', 'kept-since', sinceMs);
+  setRow(space, 'counters', 'kept-until', space.timeMs + KEEP_GARBAGE_MS);
+}
+
+/** The archiver doesn't need the blobs that became garbage by this log time. */
+export function archivedThroughMs(view: SpaceView, nowMs: number): number {
+  const isKept = nowMs < (rowOf(view, 'counters', 'kept-until') ?? 0);
+  return isKept ? (rowOf(view, 'counters', 'kept-since') ?? 0) - 1 : Infinity;
 }
 
 function discard(space: SpaceWriter, { id, size }: Blob): void {

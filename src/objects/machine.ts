@@ -1,8 +1,20 @@
 /** Applies the operations of the space `objects`. Each makes all of its checks before its first change. */
 import { createHash } from 'node:crypto';
 import { assertNever } from '../shared/assert.ts';
-import type { SpaceMachine, SpaceWriter } from '../shared/space.ts';
-import { abandon, addReferences, begin, changeHolders, epochOf, expire, recordSweep, renew, storable, store } from './blobs.ts';
+import type { SpaceMachine, SpaceView, SpaceWriter } from '../shared/space.ts';
+import {
+  abandon,
+  addReferences,
+  begin,
+  changeHolders,
+  epochOf,
+  expire,
+  keepGarbage,
+  recordSweep,
+  renew,
+  storable,
+  store,
+} from './blobs.ts';
 import { objectOperation } from './operations.ts';
 import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
 import {
@@ -48,6 +60,15 @@ export const objectsMachine: SpaceMachine = {
     return operation === null || ADDS_DATA.has(operation.type);
   },
 };
+
+/** The blob that this operation has stored, if it still exists after the entry. */
+export function blobStoredBy(view: SpaceView, payload: Buffer): Blob | null {
+  const operation = parseOperation(payload);
+  if (operation === null || !('content' in operation) || typeof operation.content === 'string') return null;
+  const { id } = operation.content;
+  const row = rowOf(view, 'blobs', id);
+  return row ? { id, size: row[0] } : null;
+}
 
 export function digestOf(parts: readonly Blob[]): string {
   return createHash('sha256')
@@ -110,6 +131,9 @@ function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null
       return null;
     case 'expire':
       expire(space, operation.blobs);
+      return null;
+    case 'keep-garbage':
+      keepGarbage(space, operation.sinceMs);
       return null;
     case 'fence':
       setRow(space, 'counters', 'epoch', epochOf(space) + 1);

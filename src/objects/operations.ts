@@ -75,6 +75,8 @@ export const objectOperation = z.discriminatedUnion('type', [
   variant('release', { member, blobs }),
   variant('swept', { member, through: z.int().min(0), members }),
   variant('expire', { blobs }),
+  /** The archiver may still need the blobs that became garbage at this log time or later. */
+  variant('keep-garbage', { sinceMs: z.int().min(0) }),
   /** Precedes the removal of a member (rule S26). */
   variant('fence', {}),
 ]);

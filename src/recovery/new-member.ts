@@ -6,6 +6,8 @@
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { REMOVALS_MAX } from '../consensus/core.ts';
 import type { Configuration, HardState, LogBase, LogPosition } from '../consensus/core.ts';
+import type { SpaceOperation } from '../keyspace/operation.ts';
+import { applyOffline, restartOperations } from '../keyspace/spaces/offline.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { assert } from '../shared/assert.ts';
 import type { Clock } from '../shared/clock.ts';
@@ -53,19 +55,24 @@ export interface NewMemberParts {
   readonly random: Random;
   readonly identity: Identity;
   readonly base: LogBase;
+  /** It is changed: see `restartOperations`. */
   readonly state: StateMachine;
+  /** Applied to the state first. */
+  readonly changes?: readonly SpaceOperation[];
 }
 
 /**
  * Creates the member's folder durably. An existing folder is renamed, and the new name is returned. The folder must be locked. If
  * this throws, nothing has changed. @throws DiskError
  */
-export async function writeNewMember({ disk, clock, random, identity, base, state }: NewMemberParts): Promise<string | null> {
+export async function writeNewMember(parts: NewMemberParts): Promise<string | null> {
+  const { disk, clock, random, identity, base, state, changes = [] } = parts;
+  applyOffline(state, base.index, [...changes, ...restartOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async ({ wal, snapshots }) => {
     const files = await openSnapshotFiles({ disk, folder: snapshots });
     await files.write({ base, featureLevel: state.featureLevel }, state.chunks());
-    const parts = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
-    await writeFirstLog(parts, base, { term: base.term, vote: null });
+    const log = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
+    await writeFirstLog(log, base, { term: base.term, vote: null });
   });
 }
 

@@ -2,6 +2,8 @@
  * Recovers a running member, which must close its log first. `quorate recover --data` does the same with the folder of a stopped
  * member.
  */
+import { allBlocks } from '../chunks/blocks.ts';
+import type { ChunkClient, Peer } from '../chunks/chunk-client.ts';
 import { comparePositions } from '../consensus/core.ts';
 import type { LogPosition } from '../consensus/core.ts';
 import type { Clock } from '../shared/clock.ts';
@@ -14,6 +16,7 @@ import { inspectFolder } from './inspect-folder.ts';
 import { chooseFolder } from './judge.ts';
 import { recoverFrom } from './recover.ts';
 import type { Recovered } from './recover.ts';
+import type { ChunkSource } from './surviving-chunks.ts';
 
 export interface RunningMemberRecovery {
   readonly clusterId: ClusterId;
@@ -23,6 +26,8 @@ export interface RunningMemberRecovery {
   readonly dropped: readonly MemberId[];
   /** If the log is damaged, use its undamaged beginning (rule S11). */
   readonly acceptsDamage: boolean;
+  /** Other members that are still running. */
+  readonly survivors?: readonly Peer[] | undefined;
 }
 
 export interface RunningMemberFolder {
@@ -31,6 +36,8 @@ export interface RunningMemberFolder {
   readonly random: Random;
   /** The folder's name in reports. */
   readonly path: string;
+  /** Null without the S3 API. */
+  readonly chunks: ChunkClient | null;
 }
 
 export const QUORUM_UNKNOWN =
@@ -39,7 +46,7 @@ export const QUORUM_UNKNOWN =
 
 /** If this fails or throws, nothing has changed. @throws DiskError */
 export async function recoverRunningMember(
-  { disk, clock, random, path }: RunningMemberFolder,
+  { disk, clock, random, path, chunks }: RunningMemberFolder,
   order: RunningMemberRecovery,
 ): Promise<Result<Recovered, string>> {
   const { report, content } = await inspectFolder(disk, path);
@@ -52,5 +59,8 @@ export async function recoverRunningMember(
       `the log has changed since it was inspected: it now ends at index ${facts.last.index} of term ${facts.last.term}`,
     );
   const dropped = [...new Set([...verdict.dropped, ...order.dropped])];
-  return recoverFrom({ disk, clock, random, verdict: { ...verdict, dropped }, content });
+  const sources = (order.survivors ?? []).flatMap((peer): ChunkSource[] =>
+    chunks ? [(chunk) => chunks.read(peer, chunk, allBlocks(chunk))] : [],
+  );
+  return recoverFrom({ disk, clock, random, verdict: { ...verdict, dropped }, content, sources });
 }

@@ -17,6 +17,8 @@ import type { Identity } from '../wal/types.ts';
 import type { FolderContent } from './inspect-folder.ts';
 import type { RecoveryChoice } from './judge.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
+import { collectChunks } from './surviving-chunks.ts';
+import type { ChunkSource, RecoveredObjects } from './surviving-chunks.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
@@ -28,6 +30,8 @@ export interface Recovered {
   /** The member starts with everything up to this position. */
   readonly last: LogPosition;
   readonly keys: number;
+  /** Absent if the cluster has never had a bucket. */
+  readonly s3?: RecoveredObjects | undefined;
   /** Name of the folder beside `current` that keeps the previous content. */
   readonly asideFolder: string | null;
 }
@@ -39,15 +43,21 @@ export interface RecoverParts {
   readonly random: Random;
   readonly verdict: RecoveryChoice;
   readonly content: FolderContent;
+  /** The other survivors. */
+  readonly sources?: readonly ChunkSource[];
 }
 
-/** If this fails or throws, nothing has changed. @throws DiskError */
-export async function recoverFrom({ disk, clock, random, verdict, content }: RecoverParts): Promise<Result<Recovered, string>> {
+/** If this fails or throws, the member is unchanged, but may have more chunks. @throws DiskError */
+export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered, string>> {
+  const { disk, clock, random, verdict, content, sources = [] } = parts;
   const { folder, facts, self } = verdict.best;
   const state = await replayState(content);
   if (!state.ok) return state;
   const room = await checkFreeSpace(disk, state.value);
   if (room !== null) return refuse(room);
+  const reserveBytes = state.value.dataBytes + FREE_SPACE_RESERVE_BYTES;
+  const s3 = await collectChunks({ disk, clusterId: folder.clusterId, state: state.value, sources, reserveBytes });
+  if (!s3.ok) return s3;
   const memberId = generateMemberId(random);
   const generation = nextGeneration(folder.generation, random);
   const base = soleMemberBase(
@@ -67,7 +77,7 @@ export async function recoverFrom({ disk, clock, random, verdict, content }: Rec
     protocol: null,
   };
   const asideFolder = await writeNewMember({ disk, clock, random, identity, base, state: state.value });
-  return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, asideFolder });
+  return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, s3: s3.value, asideFolder });
 }
 
 /** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */

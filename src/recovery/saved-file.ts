@@ -1,5 +1,6 @@
 /** Saved snapshot files: verified completely before use, and restored into a new cluster. */
 import { StateMachineRestorer } from '../keyspace/restorer.ts';
+import { objectsWithChunks, removalOperations } from '../keyspace/spaces/offline.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { present } from '../shared/assert.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';
@@ -66,7 +67,10 @@ export interface Restored {
   readonly memberId: MemberId;
 }
 
-/** Creates a cluster with one member from the snapshot (rule S5). If this throws, the folder is still empty. @throws DiskError */
+/**
+ * Creates a cluster with one member from the snapshot (rule S5), without the objects whose content is not in it. If this throws, the
+ * folder is still empty. @throws DiskError
+ */
 export async function restoreInto({ disk, clock, random, snapshot, name, clusterId }: RestoreParts): Promise<Restored> {
   const { origin, header, state } = snapshot;
   const memberId = generateMemberId(random);
@@ -76,7 +80,7 @@ export async function restoreInto({ disk, clock, random, snapshot, name, cluster
   const dropped = configuration.members.map(({ id }) => id);
   const base = soleMemberBase({ index, term }, term, configuration, { id: memberId, name }, dropped);
   const identity: Identity = { memberId, membership, formerIds: [], fenced: null, lostThroughTerm: null, protocol: null };
-  await writeNewMember({ disk, clock, random, identity, base, state });
+  await writeNewMember({ disk, clock, random, identity, base, state, changes: removalOperations(objectsWithChunks(state)) });
   return { clusterId: membership.clusterId, generation, memberId };
 }
 

@@ -109,6 +109,12 @@ export const SESSIONS: readonly Session[] = [
     test: 'test/integration/docs/recovery.long.test.ts',
   },
   {
+    name: 'archive by hand',
+    page: 'docs/guides/without-kubernetes.md',
+    headings: ['Back up objects'],
+    test: 'test/integration/docs/recovery.long.test.ts',
+  },
+  {
     name: 'migration',
     page: 'docs/guides/migrate.md',
     headings: ['Import from a running server', 'Keys with a TTL', 'Import from a Redis Cluster', 'Import an RDB file'],

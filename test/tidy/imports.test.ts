@@ -45,8 +45,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'wire',
   ],
   operator: ['acl', 'api', 'kubernetes', 'sharding', 'shared', 'system', 'tls'],
-  recovery: ['consensus', 'keyspace', 'protocols', 'shared', 'wal'],
-  archive: ['api', 'keyspace', 'shared', 'system', 'tls', 'wal'],
+  recovery: ['chunks', 'consensus', 'keyspace', 'objects', 'protocols', 'shared', 'wal'],
+  archive: ['api', 'chunks', 'keyspace', 'objects', 'shared', 'system', 'tls', 'wal'],
   cli: [
     'acl',
     'archive',

@@ -9,6 +9,7 @@ import { encodeOrigin } from '../../wal/saved-snapshot.ts';
 import { encodeSnapshot } from '../../wal/snapshot-codec.ts';
 import type { CommandContext } from '../command.ts';
 import { outputFile } from '../snapshot-save-command.ts';
+import { requireNoObjects, WITHOUT_OBJECTS } from '../without-objects.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';
 import { addRunCommand, addSeedCommand } from './archiver-commands.ts';
 
@@ -50,9 +51,11 @@ function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): 
   restoringCommand(parent, 'export')
     .description('restore an archive into a snapshot file')
     .requiredOption('--out <FILE>', 'file to create')
+    .addOption(WITHOUT_OBJECTS)
     .action(async (location, options) => {
       const out = outputFile(options.out);
       const replay = await restore(await openArchive(location, options, context), { ...options, timeMs: options.time });
+      if (!options.withoutObjects) requireNoObjects(replay.state);
       await writeFile(`${out}.part`, savedSnapshot(replay), { mode: 0o600, flush: true });
       await rename(`${out}.part`, out);
       context.stdout.write(`${out} contains ${replay.state.keys} keys, as of ${timeText(replay.throughMs)}.\n`);

@@ -4,7 +4,7 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
 import type * as z from 'zod';
-import { RECOVERY_WINDOW } from '../../api/archive-fields.ts';
+import { DAMAGED_OBJECTS, RECOVERY_WINDOW } from '../../api/archive-fields.ts';
 import { clusterId, memberId } from '../../api/identity.ts';
 import { variableOf, wholeNumber } from '../../api/settings.ts';
 import { Archiver } from '../../archive/archiver.ts';
@@ -70,6 +70,11 @@ export function addSeedCommand(parent: CommandUnknownOpts, context: CommandConte
       parserOf(clusterId(), '1 to 63 letters, digits, ".", "_" or "-"'),
     )
     .addOption(new Option('--protocol <NAME>', 'protocol of the new cluster').choices(PROTOCOL_NAMES))
+    .addOption(
+      new Option('--damaged-objects <ACTION>', 'what to do if the content of an S3 object is damaged')
+        .choices(DAMAGED_OBJECTS)
+        .default('Fail'),
+    )
     .addOption(TOKEN_FILE)
     .addOption(CA_FILE)
     .addOption(PORT)
@@ -80,6 +85,7 @@ export function addSeedCommand(parent: CommandUnknownOpts, context: CommandConte
         target: { ...options, timeMs: options.time },
         member: memberAt(options.address, options, context),
         cluster: { memberId: options.memberId, clusterId: options.newClusterId, protocol: options.protocol },
+        skipsDamaged: options.damagedObjects === 'Skip',
         clock: systemClock,
         log,
       });

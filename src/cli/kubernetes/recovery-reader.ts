@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { clusterId, generation, memberId } from '../../api/identity.ts';
 import { configuration } from '../../api/node-status.ts';
+import { printableText } from '../../api/untrusted.ts';
 import type { FolderReport } from '../../recovery/folder-report.ts';
 import type { Recovered } from '../../recovery/recover.ts';
 import { PROTOCOL_NAMES } from '../../shared/protocol-name.ts';
@@ -48,5 +49,6 @@ export const recovered: z.ZodType<Recovered> = z.object({
   generation,
   last: position,
   keys: index,
+  s3: z.object({ objects: index, copiedChunks: index, lost: index, lostNames: z.array(printableText) }).optional(),
   asideFolder: z.string().nullable(),
 });

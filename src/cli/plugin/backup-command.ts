@@ -6,6 +6,7 @@ import { queryMembers } from '../kubernetes/look.ts';
 import { forwardPort } from '../kubernetes/port-forwarder.ts';
 import { openMemberPort } from '../kubernetes/tunnel.ts';
 import { outputFile, saveSnapshot } from '../snapshot-save-command.ts';
+import { WITHOUT_OBJECTS } from '../without-objects.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import { hasShards } from '../../operator/render/shards.ts';
@@ -17,6 +18,7 @@ export function addBackupCommand(program: CommandUnknownOpts, context: CommandCo
     .description('save a consistent copy of a cluster to a file')
     .argument('<CLUSTER>', 'name of the StorageCluster')
     .argument('<FILE>', 'file to create')
+    .addOption(WITHOUT_OBJECTS)
     .addOption(NAMESPACE)
     .addOption(CONTEXT)
     .addOption(KUBECONFIG)
@@ -52,7 +54,7 @@ Example:
         const note = (message: string): void => void context.stderr.write(`${message}\n`);
         const forwarder = await forwardPort(0, () => openMemberPort(access.server, stored, pod, 'http'), note);
         try {
-          await saveSnapshot([{ host: '127.0.0.1', port: forwarder.port }], token, out, false, context);
+          await saveSnapshot([{ host: '127.0.0.1', port: forwarder.port }], token, out, options, context);
         } finally {
           await forwarder.close();
         }

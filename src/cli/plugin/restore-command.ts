@@ -19,6 +19,7 @@ export function addRestoreCommand(program: CommandUnknownOpts, context: CommandC
     .argument('<CLUSTER>', 'name of the StorageCluster')
     .argument('<FILE>', 'file that `backup` created')
     .option('--overwrite', 'accept a cluster with data; keys that are also in the backup are replaced')
+    .option('--keys-only', 'accept a backup with etcd keys or S3 buckets, which this command does not restore')
     .addOption(NAMESPACE)
     .addOption(CONTEXT)
     .addOption(KUBECONFIG)
@@ -33,11 +34,18 @@ Permissions: the same as for \`connect\`.
 Example:
   kubectl quorate restore orders orders.snapshot`,
     )
-    .action((cluster, file, { overwrite = false, ...options }) =>
-      withAccess(options, context, async (access) => {
+    .action(async (cluster, file, { overwrite = false, keysOnly = false, ...options }) => {
+      const { state } = await readSnapshotFile(resolve(file));
+      if (!keysOnly && state.spaces.bytes > 0) {
+        throw new CommandError(
+          EXIT_FAILED,
+          `${basename(file)} also has data of the etcd or S3 API, but this command restores only Redis keys; ` +
+            'restore an archive with spec.restoreFrom, or add --keys-only',
+        );
+      }
+      await withAccess(options, context, async (access) => {
         const stored = await access.resolveCluster(cluster);
         const { name } = stored.metadata;
-        const { state } = await readSnapshotFile(resolve(file));
         const password = await passwordOf(access, stored);
         const open = async (): Promise<RespConnection> => {
           const pod = await podFor(access, stored, undefined, context);
@@ -52,8 +60,8 @@ Example:
           progress: (keys) => void context.stderr.write(`restored ${keys} of ${state.keys} keys\n`),
         });
         context.stdout.write(`restored ${count} keys from ${basename(file)} into ${name}\n`);
-      }),
-    );
+      });
+    });
 }
 
 async function assertEmpty(name: string, connection: RespConnection): Promise<void> {

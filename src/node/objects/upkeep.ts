@@ -4,6 +4,7 @@
  */
 import { allBlocks, ChunkError, chunksOf } from '../../chunks/blocks.ts';
 import type { ChunkStore } from '../../chunks/chunk-store.ts';
+import { archivedThroughMs } from '../../objects/blobs.ts';
 import { blobsMissingOn } from '../../objects/copies.ts';
 import { BLOBS_PER_OPERATION_MAX } from '../../objects/operations.ts';
 import { CHUNK_BYTES, firstOf, rowOf, rowsOf, SEPARATOR, sequenceKey } from '../../objects/records.ts';
@@ -150,7 +151,9 @@ export class Upkeep {
   /** Deletes garbage after a grace period, in which downloads that have started can finish. */
   async #sweep(store: ChunkStore, view: SpaceView): Promise<boolean> {
     const { space, node, activity } = this.#copies;
-    const dueMs = (space.service.timeMs ?? 0) - node.config.limits.garbageGraceMs;
+    const nowMs = space.service.timeMs ?? 0;
+    // On a full disk, uploads come before backups (rule S17).
+    const dueMs = Math.min(nowMs - node.config.limits.garbageGraceMs, activity.isFull ? nowMs : archivedThroughMs(view, nowMs));
     const from = sequenceKey((rowOf(view, 'swept', store.memberId) ?? 0) + 1);
     const rows = firstOf(rowsOf(view, 'garbage', '', from), BLOBS_PER_OPERATION_MAX);
     // Log time never goes backwards, so these are the first rows.

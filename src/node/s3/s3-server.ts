@@ -27,6 +27,7 @@ const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-leng
 
 export async function startS3(parts: InterfaceParts): Promise<RunningInterface> {
   const copies = new ChunkCopies(parts);
+  parts.node.chunkClient = copies.client;
   const upkeep = new Upkeep(copies);
   const api = new S3Api(parts, copies);
   const onError = (error: unknown): void => copies.reportFailure(error);

@@ -86,6 +86,7 @@ function taskOf(cluster: StorageCluster): Task | null {
       'cluster-id': restoreFrom.clusterId,
       time: restoreFrom.time,
       backup: restoreFrom.backup,
+      'damaged-objects': restoreFrom.damagedObjects,
     };
     const source = { namespace: restoreFrom.namespace ?? namespace, name: restoreFrom.cluster };
     return { command: 'seed', storage: restoreFrom.storage, source, flags };

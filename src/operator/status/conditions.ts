@@ -193,7 +193,8 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
     unfinishedScaleIn(snapshot.facts) ??
     unfinishedGrowth(snapshot) ??
     unfinishedTlsChange(observation) ??
-    unfinishedUsers(snapshot);
+    unfinishedUsers(snapshot) ??
+    unfinishedRestore(snapshot.facts);
   if (unfinished !== null) return updating(unfinished);
   const update = updated(snapshot);
   if (update.status !== 'False' || waitsForUser.has(update.reason)) return null;
@@ -228,6 +229,13 @@ function unfinishedScaleIn(facts: Facts): string | null {
 function unfinishedUsers({ facts, users }: Snapshot): string | null {
   const names = users.filter(({ state }) => state !== 'Applied').map(({ name }) => name);
   return names.length === 0 || wasTrue(facts, 'Ready') ? null : `Users still to be updated: ${listOf(names)}.`;
+}
+
+/** Only the first member receives the objects of a restore. Later damage does not make the cluster unready. */
+function unfinishedRestore(facts: Facts): string | null {
+  const chunks = facts.leader?.status.objects?.chunksLackingCopies ?? 0;
+  const isWaiting = chunks > 0 && facts.cluster.spec.restoreFrom !== undefined && !wasTrue(facts, 'Ready');
+  return isWaiting ? `${chunks} chunks of objects are not on a majority of the voters yet.` : null;
 }
 
 function unfinishedGrowth(snapshot: Snapshot): string | null {

@@ -16,6 +16,10 @@ import {
   ADMIN_TOKEN_HEADER,
   changeConfigurationRequest,
   bootstrapRequest,
+  CHUNK_BODY_BYTES_MAX,
+  chunkRequest,
+  keepGarbageRequest,
+  restoreChunkRequest,
   joinRequest,
   podDeletedRequest,
   raiseFeatureLevelRequest,
@@ -29,6 +33,9 @@ import type {
   AdminRefusal,
   ChangeConfigurationRequest,
   BootstrapRequest,
+  ChunkRequest,
+  KeepGarbageRequest,
+  RestoreChunkRequest,
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
@@ -47,7 +54,7 @@ import { OpenConnections } from './open-connections.ts';
 import type { TlsGate } from '../../tls/gate.ts';
 import type { MemberTls } from '../../tls/member-tls.ts';
 
-/** Outcome of an admin call; `status` is the HTTP status of a rejection. */
+/** Outcome of an admin call; `status` is the HTTP status of a rejection. A body is sent as JSON, unless it is a Buffer. */
 export type AdminOutcome =
   | { readonly ok: true; readonly body: object }
   | {
@@ -88,6 +95,9 @@ export interface HttpBackend {
   folder(): Promise<AdminOutcome>;
   recover(request: RecoverRequest): Promise<AdminOutcome>;
   log(request: LogRequest): Promise<AdminOutcome>;
+  chunk(request: ChunkRequest): Promise<AdminOutcome>;
+  keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
+  restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   restoreData(request: RestoreDataRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
   saveSnapshot(): Promise<SnapshotOutcome>;
@@ -190,21 +200,24 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     await sendSnapshot(response, outcome);
   });
   admin.use(ADMIN_PATHS.directory, express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
+  admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
-    if (outcome.ok) response.json(outcome.body);
-    else refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
+    if (!outcome.ok) refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
+    else if (Buffer.isBuffer(outcome.body)) response.type('application/octet-stream').end(outcome.body);
+    else response.json(outcome.body);
   };
   admin.get(ADMIN_PATHS.folder, async (_request, response) => answer(response, await backend.folder()));
-  const call = <Body>(path: string, schema: z.ZodType<Body>, act: (body: Body) => Promise<AdminOutcome>): void => {
+  const call = <Body>(path: string, schema: z.ZodType<Body>, act: (body: Body, bytes: Buffer) => Promise<AdminOutcome>): void => {
     admin.post(path, async (request, response) => {
-      const parsed = schema.safeParse(request.body);
+      const bytes = Buffer.isBuffer(request.body) ? request.body : null;
+      const parsed = schema.safeParse(bytes ? request.query : request.body);
       if (!parsed.success) {
         const text = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'body'}: ${issue.message}`).join('; ');
         refuseCall(response, 400, 'malformed', text);
         return;
       }
-      answer(response, await act(parsed.data));
+      answer(response, await act(parsed.data, bytes ?? Buffer.alloc(0)));
     });
   };
   call(ADMIN_PATHS.bootstrap, bootstrapRequest, (body) => backend.bootstrap(body));
@@ -218,6 +231,9 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.podGone, podDeletedRequest, (body) => backend.podDeleted(body));
   call(ADMIN_PATHS.recover, recoverRequest, (body) => backend.recover(body));
   call(ADMIN_PATHS.log, logRequest, (body) => backend.log(body));
+  call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
+  call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
+  call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
   call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreData(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {

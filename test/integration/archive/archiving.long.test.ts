@@ -1,29 +1,20 @@
 /** Archives real members step by step, through failovers, gaps and damage, and restores the result. */
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { pino } from 'pino';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { Archive } from '../../../src/archive/archive.ts';
 import { Archiver, FAILING_AFTER_MS } from '../../../src/archive/archiver.ts';
-import { LogShipper } from '../../../src/archive/log-shipper.ts';
-import { MemberClient } from '../../../src/archive/member-client.ts';
 import { restore, sendToMember } from '../../../src/archive/restore.ts';
 import type { RestoreTarget } from '../../../src/archive/restore.ts';
-import { sealedStore } from '../../../src/archive/sealed-store.ts';
-import { folderStore } from '../../../src/archive/store.ts';
 import type { ObjectStore } from '../../../src/archive/store.ts';
-import { folderOf } from '../../../src/archive/timeline.ts';
-import { Verifier } from '../../../src/archive/verifier.ts';
-import { sameAddress } from '../../../src/shared/address-book.ts';
 import { parseClusterId } from '../../../src/shared/ids.ts';
 import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { systemRandom } from '../../../src/system/random.ts';
 import { waitFor } from '../../scenarios/kubernetes.ts';
-import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
-import type { LocalClusterOptions, LocalMember } from '../../support/local-cluster.ts';
+import { archiverOf, clientOf, storeOf } from '../../support/local-archiver.ts';
+import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
+import type { LocalClusterOptions } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
 
@@ -36,9 +27,6 @@ async function started(options: Partial<LocalClusterOptions> = {}): Promise<Loca
   return clusters.at(-1)!;
 }
 
-const clientOf = ({ httpPort }: LocalMember) =>
-  new MemberClient({ host: '127.0.0.1', port: httpPort }, { token: () => TOKEN, authorities: null, addresses: sameAddress });
-const storeOf = ({ folder }: LocalCluster) => sealedStore(folderStore(join(folder, 'archive')), () => []);
 const restored = (cluster: LocalCluster, target: RestoreTarget = {}) => restore(new Archive(storeOf(cluster)), target);
 
 async function keysAt(cluster: LocalCluster, target?: RestoreTarget): Promise<readonly string[]> {
@@ -60,38 +48,6 @@ async function call(cluster: LocalCluster, command: string, ...words: readonly s
 
 const set = (cluster: LocalCluster, key: string, value = '') =>
   waitFor(`${key} is written`, () => call(cluster, 'SET', key, value));
-
-/** The parts of a new archiver process, which the test drives. */
-function archiverOf(cluster: LocalCluster, store = storeOf(cluster)) {
-  const archive = new Archive(store);
-  const parts = {
-    archive,
-    members: cluster.members.map(clientOf),
-    logIntervalMs: 1000,
-    clock: systemClock,
-    random: systemRandom,
-    log: pino({ enabled: false }),
-  };
-  const shipper = new LogShipper(parts);
-  const verifier = new Verifier(parts, shipper);
-  /** Returns a recoverable time after all writes so far. */
-  const ship = async (): Promise<number> => {
-    const { confirmed } = await waitFor('a leader', () => shipper.ship());
-    return waitFor('the log is archived', async () => {
-      const { throughMs } = archive.timeline(folderOf(await shipper.ship(true))).segments.at(-1)!;
-      return throughMs > confirmed.timeMs ? throughMs : null;
-    });
-  };
-  const round = async (...names: readonly string[]): Promise<number> => {
-    await ship();
-    await verifier.run(
-      folderOf(shipper.leader!),
-      names.map((name) => ({ uid: name, name })),
-    );
-    return ship();
-  };
-  return { parts, archive, verifier, ship, round, timeline: () => archive.timeline(folderOf(shipper.leader!)) };
-}
 
 test('each time can be restored after a failover and a switch to each protocol, with two archivers', async () => {
   const cluster = await started({ members: 3 });

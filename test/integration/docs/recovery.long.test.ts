@@ -10,6 +10,7 @@ import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import type { CallOutcome } from '../../support/resp-client.ts';
+import { S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
 
 let program: string;
@@ -105,4 +106,40 @@ test('a snapshot of a running cluster is saved and restored into a new cluster',
   await fresh.start(first);
   await eventually('it leads', async () => (await fresh.status(first, true))?.confirmed === true);
   expect(await ask(first, 'GET', 'kept')).toMatchObject({ reply: { bytes: Buffer.from('yes') } });
+});
+
+test('an archive restores objects, and the commands for snapshot files leave them out only on request', async () => {
+  const options = { program, members: 1, interfaces: ['s3'] } as const;
+  const [cluster, fresh] = await Promise.all([LocalCluster.create(options), LocalCluster.prepare(options)]);
+  open.push(cluster, fresh);
+  const reading = new Reading('archive by hand');
+  const [old, first] = [numbered(cluster, 1), numbered(fresh, 1)];
+  const content = 'a photo'.repeat(1000);
+  await new S3Client(old).ask('PUT /files');
+  await new S3Client(old).ask('PUT /files/photo', content);
+  const shell = shellIn(cluster, [
+    ['localhost:8080', `localhost:${old.httpPort}`],
+    ['localhost:8180', `localhost:${first.httpPort}`],
+    ['--token-file admin-token', '--token-file ../admin-token'],
+    ['/var/backups/orders', 'archive'],
+  ]);
+  await Promise.all([shell.run(reading.next('archive run')), fresh.start(first)]);
+  shell.call('5f0c2a9e71d4b386', (await fresh.status(first))!.memberId);
+  await shell.run(reading.next('archive seed'));
+  expect(reading.unread).toEqual([]);
+  expect((await new S3Client(await fresh.leader()).ask('GET /files/photo')).bytes.toString()).toBe(content);
+
+  await fresh.kill(first);
+  rmSync(first.folder, { recursive: true });
+  for (const command of [
+    `snapshot save --address localhost:${old.httpPort} --token-file ../admin-token --out saved`,
+    'archive export archive --out exported',
+    `snapshot restore saved --data ${first.folder} --name ${first.name}`,
+  ]) {
+    expect(await shell.ask(`! quorate ${command}`)).toContain('cannot hold the content of S3 objects (found 1)');
+    await shell.ask(`quorate ${command} --without-objects`);
+  }
+  expect(await shell.ask('! kubectl-quorate restore orders saved')).toContain('add --keys-only');
+  await fresh.start(first);
+  expect((await new S3Client(await fresh.leader()).ask('GET /files/photo')).outcome).toBe('NoSuchKey');
 });

@@ -81,8 +81,9 @@ beforeEach(async () => {
   key = 'first';
   group = await NodeGroup.create(1, { trailingBytesMax: TAIL_BYTES });
   archive = openArchive();
-  const parts = { archive, clock: group.time, random: new SeededRandom(1), log: pino({ enabled: false }) };
-  shipper = new LogShipper({ ...parts, members: [client as MemberClient], logIntervalMs: 1000 });
+  const members = [client as MemberClient];
+  const parts = { archive, members, clock: group.time, random: new SeededRandom(1), log: pino({ enabled: false }) };
+  shipper = new LogShipper({ ...parts, logIntervalMs: 1000 });
   verifier = new Verifier(parts, shipper);
   await set('a');
   await round();

@@ -1,11 +1,15 @@
 /** A member chooses the index, the time and the name of each new backup. That must not cost earlier backups (docs/security.md). */
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { Archive } from '../../../src/archive/archive.ts';
 import { chooseBackup } from '../../../src/archive/restore.ts';
 import { folderOf } from '../../../src/archive/timeline.ts';
 import type { Manifest } from '../../../src/archive/timeline.ts';
+import { sealBlocks } from '../../../src/chunks/blocks.ts';
+import { joinBlocks } from '../../../src/chunks/whole-chunk.ts';
 import { FIRST_GENERATION } from '../../../src/shared/ids.ts';
 import type { ClusterId } from '../../../src/shared/ids.ts';
+import { ByteSource } from '../../../src/system/byte-source.ts';
 
 const cluster = { clusterId: 'orders' as ClusterId, generation: FIRST_GENERATION };
 
@@ -29,6 +33,22 @@ test('a backdated backup does not make the backups in the recovery window expire
   const archive = await archiveWith({ timeMs: 1 });
   await archive.prune(folderOf(cluster), 25);
   expect(archive.timeline(folderOf(cluster)).backups.map(({ id }) => id)).toEqual(['20-a', '30-a', '40-a']);
+});
+
+test('a backup that claims to be the oldest and to need no chunks does not cost those of other backups', async () => {
+  const archive = await archiveWith({ index: 1 });
+  const chunk = { blob: 'a'.repeat(32), index: 0, size: 1 };
+  const bytes = await joinBlocks(sealBlocks(chunk, new ByteSource(Readable.from([Buffer.of(1)]))));
+  await archive.chunks.write(folderOf(cluster), chunk, 'plain', bytes);
+  await archive.writeUnused({ ...cluster, id: '40-a' }, archive.chunks.names());
+  await archive.prune(folderOf(cluster), 0);
+  expect(archive.chunks.has(folderOf(cluster), chunk)).toBe(true);
+});
+
+test('the ID of a blob cannot make the archiver overwrite a snapshot', async () => {
+  const { chunks } = await archiveWith({});
+  const chunk = { blob: '../../snapshots/20-a', index: 0, size: 1 };
+  await expect(chunks.write(folderOf(cluster), chunk, 'plain', Buffer.alloc(5))).rejects.toThrow('invalid ID');
 });
 
 test.each([1, 2])(

@@ -192,10 +192,6 @@ describe("errors of the schema, in the API's own words", () => {
       `FieldValueForbidden spec.interfaces.${name} Forbidden: interfaces.${name} cannot be used with the protocol PrimaryReplica`,
     ]),
     [
-      { backup: { storage: { volume: { claimName: 'archive' } } }, interfaces: { s3: { enabled: true } } },
-      'FieldValueForbidden spec.interfaces.s3 Forbidden: interfaces.s3 cannot be used with backup',
-    ],
-    [
       { podTemplate: { metadata: { labels: { 'quorate.io/x': 'y' } } } },
       'FieldValueForbidden spec.podTemplate.metadata.labels Forbidden: labels under quorate.io/',
     ],
@@ -205,6 +201,11 @@ describe("errors of the schema, in the API's own words", () => {
     ],
   ])('rules: %j', (spec, beginning) => {
     expect(causes(spec).filter((cause) => cause.startsWith(beginning))).toHaveLength(1);
+  });
+
+  test('a cluster with the S3 API can have backups', () => {
+    const spec = { backup: { storage: { volume: { claimName: 'archive' } } }, interfaces: { s3: { enabled: true } } };
+    expect(model.call('POST', clusters, cluster(spec))).toMatchObject({ spec });
   });
 
   test('the rule for the length of the name is enforced', () => {

@@ -1,7 +1,7 @@
 /** The replicated state of objects (rule S26). */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { epochOf, INTENT_MS } from '../../../src/objects/blobs.ts';
+import { archivedThroughMs, epochOf, INTENT_MS, KEEP_GARBAGE_MS } from '../../../src/objects/blobs.ts';
 import { blobsMissingOn, lackingCopies, lackingCopiesWithout, sumOver } from '../../../src/objects/copies.ts';
 import { listPage } from '../../../src/objects/listing.ts';
 import { digestOf, objectsMachine } from '../../../src/objects/machine.ts';
@@ -41,6 +41,14 @@ class Objects {
     return [...rowsOf(this.view, 'garbage')].map(([, { id }]) => Number(id));
   }
 }
+
+test('garbage is kept for the archiver only until its request expires', () => {
+  const objects = new Objects();
+  const throughAt = (laterMs: number) => archivedThroughMs(objects.view, objects.driver.state.timeMs + laterMs);
+  expect(throughAt(0)).toBe(Infinity);
+  objects.apply({ type: 'keep-garbage', sinceMs: 100 });
+  expect([throughAt(KEEP_GARBAGE_MS - 1), throughAt(KEEP_GARBAGE_MS)]).toEqual([99, Infinity]);
+});
 
 test('in any history, a blob is an intent, stored or garbage, and it is stored exactly while something contains it', () => {
   const step = fc.record({ kind: fc.nat(9), key: fc.constantFrom('x', 'y'), other: fc.constantFrom('x', 'y'), pick: fc.nat(20) });

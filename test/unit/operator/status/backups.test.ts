@@ -3,6 +3,8 @@ import { Registry } from 'prom-client';
 import type { ArchiverReport } from '../../../../src/api/archiver-calls.ts';
 import { scheduledBackupSpecSchema } from '../../../../src/api/backup.ts';
 import type { BackupStatus } from '../../../../src/api/backup.ts';
+import type { NodeObjects } from '../../../../src/api/node-status.ts';
+import { conditionOf } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import type { Backup, ScheduledBackup } from '../../../../src/kubernetes/objects.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
@@ -98,6 +100,16 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
     for (const seen of [emptied, labelled])
       expect(deriveStatus(seen, planOf(seen), NOTHING_DONE, NOW_MS).restore).toBeUndefined();
   });
+});
+
+test('a restored cluster is not ready until its objects are on a majority of the members', () => {
+  const base = healthy(3, { restoreFrom: { storage, cluster: 'old' } });
+  const readyWith = (chunksLackingCopies: number) => {
+    const objects = { chunksLackingCopies, chunksWithoutCopies: 0, needed: [] } as unknown as NodeObjects;
+    const seen = { ...base, leader: { ...base.leader!, status: { ...base.leader!.status, objects } } };
+    return conditionOf(deriveStatus(seen, planOf(seen), NOTHING_DONE, NOW_MS).conditions ?? [], 'Ready')?.status;
+  };
+  expect([readyWith(2), readyWith(0)]).toEqual(['False', 'True']);
 });
 
 const metadataOf = (name: string, laterMs = 0) => ({

@@ -41,6 +41,7 @@ async function listen(requestMs?: number): Promise<void> {
       moveSlots: took,
       cancelMove: took,
     },
+    ...{ chunk: took, keepGarbage: took, restoreChunk: took },
     ...{ recover: took, log: took, restoreData: took, restore: took, folder: took },
     status: () => Promise.reject(new Error('nobody asks for it')),
     readiness: () => ({ ready: true, reason: 'leads' }),

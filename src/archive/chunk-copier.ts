@@ -1,0 +1,113 @@
+/** Copies the content of objects from the members to the archive, a few chunks at a time. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { chunksOf, nameOf } from '../chunks/blocks.ts';
+import type { Chunk } from '../chunks/blocks.ts';
+import type { Blob } from '../objects/records.ts';
+import type { Clock } from '../shared/clock.ts';
+import { errorMessage } from '../shared/error-message.ts';
+import { mapConcurrently } from '../shared/semaphore.ts';
+import type { Archive, SnapshotName } from './archive.ts';
+import type { LogShipper } from './log-shipper.ts';
+import type { ArchiveLog } from './log.ts';
+import type { MemberClient } from './member-client.ts';
+import { folderOf } from './timeline.ts';
+
+/** Each takes a few times 4 MiB of memory. */
+export const CHUNKS_IN_TRANSIT_MAX = 4;
+/** Both are shorter than the members' own grace period for garbage. */
+const KEEP_GARBAGE_MS = { renew: 120_000, retry: 10_000 } as const;
+
+type Cluster = Omit<SnapshotName, 'id'>;
+
+export interface CopierParts {
+  readonly archive: Archive;
+  readonly members: readonly MemberClient[];
+  readonly clock: Clock;
+  readonly log: ArchiveLog;
+}
+
+/** The members have deleted or lost a chunk that the archive lacks. */
+export class ChunkLostError extends Error {
+  override readonly name = 'ChunkLostError';
+  readonly code = 'CHUNK_LOST';
+  readonly blob: string;
+
+  constructor(chunk: Chunk) {
+    super(`no member has the chunk ${nameOf(chunk)}`);
+    this.blob = chunk.blob;
+  }
+}
+
+export class ChunkCopier {
+  readonly #parts: CopierParts;
+  readonly #shipper: LogShipper;
+  /** The one that sent the last chunk is first, so that a member that is down delays only one call. */
+  #members: readonly MemberClient[];
+  readonly #running = new Map<string, Promise<void>>();
+  #neededSinceMs: number | null = null;
+  #renewAtMs = -Infinity;
+
+  constructor(parts: CopierParts, shipper: LogShipper) {
+    this.#parts = parts;
+    this.#shipper = shipper;
+    this.#members = parts.members;
+  }
+
+  /** @param keyId by default, chunks with any key count as archived @throws ChunkLostError */
+  async copyMissing(cluster: Cluster, blobs: readonly Blob[], keyId?: string): Promise<void> {
+    const { chunks } = this.#parts.archive;
+    const folder = folderOf(cluster);
+    const missing = blobs.flatMap(chunksOf).filter((chunk) => !chunks.has(folder, chunk, keyId));
+    await mapConcurrently(missing, CHUNKS_IN_TRANSIT_MAX, async (chunk) => {
+      if (!chunks.has(folder, chunk, keyId)) await this.copy(cluster, chunk, keyId);
+    });
+    await nextTurn();
+  }
+
+  /** @throws ChunkLostError */
+  async copy(cluster: Cluster, chunk: Chunk, keyId = this.#parts.archive.chunks.keyId): Promise<void> {
+    const name = `${folderOf(cluster)}/${keyId}/${nameOf(chunk)}`;
+    const copying =
+      this.#running.get(name) ??
+      this.#fetch(cluster, chunk)
+        .then((bytes) => this.#parts.archive.chunks.write(folderOf(cluster), chunk, keyId, bytes))
+        .finally(() => this.#running.delete(name));
+    this.#running.set(name, copying);
+    await copying;
+    await this.#renew();
+  }
+
+  /**
+   * Asks the members to keep content that was deleted at this log time or later. Only progress renews the request, so an archiver that
+   * is stuck or gone doesn't fill their disks.
+   */
+  async keepGarbage(sinceMs: number): Promise<void> {
+    this.#neededSinceMs = sinceMs;
+    await this.#renew();
+  }
+
+  async #renew(): Promise<void> {
+    const { clock, log } = this.#parts;
+    const { leader } = this.#shipper;
+    if (this.#neededSinceMs === null || !leader || clock.monotonicMs() < this.#renewAtMs) return;
+    this.#renewAtMs = clock.monotonicMs() + KEEP_GARBAGE_MS.renew;
+    await leader.member.keepGarbage(this.#neededSinceMs).catch((error: unknown) => {
+      // Copying must continue: without a quorum, the members that are left still have their chunks.
+      this.#renewAtMs = clock.monotonicMs() + KEEP_GARBAGE_MS.retry;
+      log.warn({ event: 'archiving-failed', reason: errorMessage(error) }, 'failed to delay the deletion of chunks; retrying');
+    });
+  }
+
+  async #fetch({ clusterId }: Cluster, chunk: Chunk): Promise<Buffer> {
+    const failures: string[] = [];
+    for (const member of this.#members) {
+      const bytes = await member.chunk(clusterId, chunk).catch((error: unknown) => void failures.push(errorMessage(error)));
+      if (!bytes) continue;
+      this.#members = [member, ...this.#members.filter((other) => other !== member)];
+      return bytes;
+    }
+    // A majority had the chunk (rule S26), so it is gone if a majority lacks it.
+    if (2 * failures.length < this.#members.length) throw new ChunkLostError(chunk);
+    throw new Error(`failed to read the chunk ${nameOf(chunk)}: ${failures.join('; ')}`);
+  }
+}

@@ -1,0 +1,26 @@
+/** Operations that a restore or a recovery applies to a state before any member runs it. */
+import { restartOperation } from '../../etcd/restart.ts';
+import { ownersOf, removalOf } from '../../objects/contents.ts';
+import type { BlobOwner } from '../../objects/contents.ts';
+import type { Operation, SpaceOperation } from '../operation.ts';
+import type { StateMachine } from '../state-machine.ts';
+
+/** No log stores these operations, so they need no encoding, and have no limit. */
+export function applyOffline(state: StateMachine, index: number, operations: readonly Operation[]): void {
+  if (operations.length > 0)
+    state.apply(index, Buffer.of(0), false, [], { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
+}
+
+/** What every state needs that continues from an earlier point than its clients may have seen. */
+export function restartOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
+  return spaces.view('etcd').bytes === 0 ? [] : [{ type: 'space', space: 'etcd', payload: restartOperation(nowMs - timeMs) }];
+}
+
+export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceOperation[] {
+  return owners.map((owner) => ({ type: 'space', space: 'objects', payload: Buffer.from(JSON.stringify(removalOf(owner))) }));
+}
+
+/** The objects and multipart uploads whose content is outside of the state, and so outside of its snapshots. */
+export function objectsWithChunks({ spaces }: StateMachine): readonly BlobOwner[] {
+  return ownersOf(spaces.view('objects'), () => true);
+}

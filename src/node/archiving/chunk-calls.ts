@@ -1,0 +1,60 @@
+/** Gives the archiver the chunks of this member, and receives those of a restore. */
+import type { ChunkRequest, RestoreChunkRequest } from '../../api/admin-calls.ts';
+import { volumeBytesMin } from '../../api/sizing.ts';
+import { allBlocks, ChunkError } from '../../chunks/blocks.ts';
+import { ChunkStore } from '../../chunks/chunk-store.ts';
+import { joinBlocks, splitBlocks } from '../../chunks/whole-chunk.ts';
+import type { StateMachine } from '../../keyspace/state-machine.ts';
+import { missingChunks } from '../../recovery/surviving-chunks.ts';
+import { refuse, succeed } from '../../shared/result.ts';
+import type { Result } from '../../shared/result.ts';
+import { Semaphore } from '../../shared/semaphore.ts';
+import type { StorageNode } from '../storage-node.ts';
+
+export class ChunkCalls {
+  readonly #node: StorageNode;
+  /** One at a time, so that backups leave the threads for files to the log and to clients. */
+  readonly #turns = new Semaphore(1);
+  #receiving: { readonly folder: string; readonly store: ChunkStore } | null = null;
+
+  constructor(node: StorageNode) {
+    this.#node = node;
+  }
+
+  /** Ignores the replicated state: the archiver also needs garbage, and what is left after the loss of a quorum. @throws DiskError */
+  async read({ clusterId, ...chunk }: ChunkRequest): Promise<Result<Buffer, string>> {
+    return this.#inTurn(async () => {
+      const store = await ChunkStore.inspect(this.#node.ports.disk, clusterId);
+      return joinBlocks(store.read(chunk, allBlocks(chunk)));
+    });
+  }
+
+  /** The restore gives this member a new ID, which inherits these files. @throws DiskError */
+  async receive({ clusterId, memberId, ...chunk }: RestoreChunkRequest, bytes: Buffer): Promise<Result<void, string>> {
+    const { ports, config } = this.#node;
+    if (config.s3Port === undefined)
+      return refuse('the archive has objects, but this member has no S3 API; create the cluster with spec.interfaces.s3');
+    return this.#inTurn(async () => {
+      const folder = `${clusterId}/${memberId}`;
+      if (this.#receiving?.folder !== folder) {
+        const reserveBytes = volumeBytesMin(config.limits.dataBytesMax);
+        this.#receiving = { folder, store: await ChunkStore.open({ disk: ports.disk, clusterId, memberId, reserveBytes }) };
+      }
+      await this.#receiving.store.write(chunk, splitBlocks(chunk, bytes));
+    });
+  }
+
+  /** Whether every chunk of the state has been received. @throws DiskError */
+  async hasAllOf(state: StateMachine, clusterId: string): Promise<boolean> {
+    return (await missingChunks(this.#node.ports.disk, clusterId, state).next()).done === true;
+  }
+
+  async #inTurn<Value>(act: () => Promise<Value>): Promise<Result<Value, string>> {
+    try {
+      return succeed(await this.#turns.run(act));
+    } catch (error) {
+      if (!(error instanceof ChunkError)) throw error;
+      return refuse(error.code === 'disk-full' ? `the volume has no room for the objects: ${error.message}` : error.message);
+    }
+  }
+}

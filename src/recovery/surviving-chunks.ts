@@ -1,0 +1,93 @@
+/**
+ * The content of objects in a recovery. The member with the best log may lack chunks that another survivor has, so it collects them before
+ * the others are replaced. Its own files stay where they are: the new member inherits and verifies them (rule S26).
+ */
+import { allBlocks, ChunkError, chunksOf } from '../chunks/blocks.ts';
+import type { Block, Chunk } from '../chunks/blocks.ts';
+import { ChunkStore } from '../chunks/chunk-store.ts';
+import type { StateMachine } from '../keyspace/state-machine.ts';
+import { blobPages, ownersOf, ownerText } from '../objects/contents.ts';
+import { refuse, succeed } from '../shared/result.ts';
+import type { Result } from '../shared/result.ts';
+import type { Disk } from '../wal/disk.ts';
+import { writeDurably } from '../wal/durable-file.ts';
+
+/** In the data folder. It lists all of them, one on each line. */
+export const LOST_OBJECTS_FILE = 'lost-objects.txt';
+const LOST_NAMES_MAX = 20;
+/** Not the folder of a member, which may still be writing to its own. */
+const COLLECTED_FOLDER = 'collected';
+
+/** Reads a chunk from another survivor. @throws ChunkError */
+export type ChunkSource = (chunk: Chunk) => AsyncIterable<Block>;
+
+export interface RecoveredObjects {
+  /** Including the lost ones. */
+  readonly objects: number;
+  readonly copiedChunks: number;
+  /** Objects and multipart uploads with a chunk that no survivor has. */
+  readonly lost: number;
+  /** The first of them. */
+  readonly lostNames: readonly string[];
+}
+
+export interface CollectParts {
+  readonly disk: Disk;
+  readonly clusterId: string;
+  readonly state: StateMachine;
+  readonly sources: readonly ChunkSource[];
+  readonly reserveBytes: number;
+}
+
+/** @throws DiskError */
+export async function folderSource(disk: Disk, clusterId: string): Promise<ChunkSource> {
+  const store = await ChunkStore.inspect(disk, clusterId);
+  return (chunk) => store.read(chunk, allBlocks(chunk));
+}
+
+/** The chunks of the state that have no file in this data folder. @throws DiskError */
+export async function* missingChunks(disk: Disk, clusterId: string, state: StateMachine): AsyncGenerator<Chunk, void, undefined> {
+  let store: ChunkStore | undefined;
+  for (const blobs of blobPages(state.spaces.view('objects'))) {
+    store ??= await ChunkStore.inspect(disk, clusterId);
+    for (const chunk of blobs.flatMap(chunksOf)) if (!(await store.hasFile(chunk))) yield chunk;
+  }
+}
+
+/** Only adds files. Undefined if the cluster has never had a bucket. @throws DiskError */
+export async function collectChunks(parts: CollectParts): Promise<Result<RecoveredObjects | undefined, string>> {
+  const { disk, clusterId, state, sources, reserveBytes } = parts;
+  const view = state.spaces.view('objects');
+  if (view.bytes === 0) return succeed(undefined);
+  const store = await ChunkStore.open({ disk, clusterId, memberId: COLLECTED_FOLDER, reserveBytes });
+  const lostBlobs = new Set<string>();
+  let copiedChunks = 0;
+  for await (const chunk of missingChunks(disk, clusterId, state)) {
+    const outcome = await copyFromAny(store, chunk, sources);
+    if (outcome === 'disk-full') return refuse('the volume has no room for the chunks that only other members have: enlarge it');
+    if (outcome === 'copied') copiedChunks += 1;
+    else lostBlobs.add(chunk.blob);
+  }
+  const names = lostBlobs.size === 0 ? [] : ownersOf(view, (id) => lostBlobs.has(id)).map(ownerText);
+  if (names.length === 0) await disk.remove(LOST_OBJECTS_FILE);
+  else await writeDurably(disk, '', LOST_OBJECTS_FILE, Buffer.from(`${names.join('\n')}\n`));
+  const objects = view.table('objects').size;
+  return succeed({ objects, copiedChunks, lost: names.length, lostNames: names.slice(0, LOST_NAMES_MAX) });
+}
+
+async function copyFromAny(
+  store: ChunkStore,
+  chunk: Chunk,
+  sources: readonly ChunkSource[],
+): Promise<'copied' | 'lost' | 'disk-full'> {
+  for (const source of sources) {
+    try {
+      await store.write(chunk, source(chunk));
+      return 'copied';
+    } catch (error) {
+      if (!(error instanceof ChunkError)) throw error;
+      if (error.code === 'disk-full') return 'disk-full';
+    }
+  }
+  return 'lost';
+}

@@ -1,0 +1,52 @@
+/** The parts of an archiver for a local cluster, which a test drives step by step. */
+import { join } from 'node:path';
+import { pino } from 'pino';
+import { Archive } from '../../src/archive/archive.ts';
+import { LogShipper } from '../../src/archive/log-shipper.ts';
+import { MemberClient } from '../../src/archive/member-client.ts';
+import { sealedStore } from '../../src/archive/sealed-store.ts';
+import { folderStore } from '../../src/archive/store.ts';
+import { folderOf } from '../../src/archive/timeline.ts';
+import { Verifier } from '../../src/archive/verifier.ts';
+import { sameAddress } from '../../src/shared/address-book.ts';
+import { systemClock } from '../../src/system/clock.ts';
+import { systemRandom } from '../../src/system/random.ts';
+import { waitFor } from '../scenarios/kubernetes.ts';
+import { TOKEN } from './local-cluster.ts';
+import type { LocalCluster, LocalMember } from './local-cluster.ts';
+
+export const clientOf = ({ httpPort }: LocalMember) =>
+  new MemberClient({ host: '127.0.0.1', port: httpPort }, { token: () => TOKEN, authorities: null, addresses: sameAddress });
+export const storeOf = ({ folder }: LocalCluster) => sealedStore(folderStore(join(folder, 'archive')), () => []);
+
+/** Like a new process, it knows only what is in the store. */
+export function archiverOf(cluster: LocalCluster, store = storeOf(cluster)) {
+  const archive = new Archive(store);
+  const parts = {
+    archive,
+    members: cluster.members.map(clientOf),
+    logIntervalMs: 1000,
+    clock: systemClock,
+    random: systemRandom,
+    log: pino({ enabled: false }),
+  };
+  const shipper = new LogShipper(parts);
+  const verifier = new Verifier(parts, shipper);
+  /** Returns a recoverable time after all writes so far. */
+  const ship = async (): Promise<number> => {
+    const { confirmed } = await waitFor('a leader', () => shipper.ship());
+    return waitFor('the log is archived', async () => {
+      const { throughMs } = archive.timeline(folderOf(await shipper.ship(true))).segments.at(-1)!;
+      return throughMs > confirmed.timeMs ? throughMs : null;
+    });
+  };
+  const round = async (...names: readonly string[]): Promise<number> => {
+    await ship();
+    await verifier.run(
+      folderOf(shipper.leader!),
+      names.map((name) => ({ uid: name, name })),
+    );
+    return ship();
+  };
+  return { parts, archive, verifier, ship, round, timeline: () => archive.timeline(folderOf(shipper.leader!)) };
+}
