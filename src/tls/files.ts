@@ -14,7 +14,7 @@ type FileName = (typeof TLS_FILE_NAMES)[number];
 
 /** Each link of the chain is checked against each authority. Without limits, one Secret could block the operator for minutes. */
 const CHAIN_MAX = 8;
-const AUTHORITIES_MAX = 512;
+export const AUTHORITIES_MAX = 512;
 const MODES_CHARACTERS_MAX = 4096;
 
 /** The text of each file; empty if it is missing. Only `modes.yaml` is optional. */
@@ -73,7 +73,7 @@ export function parseTlsFiles(files: TlsFiles): Result<TlsSettings, string> {
   });
 }
 
-function certificatesIn(text: string, countMax: number): readonly [X509Certificate, ...X509Certificate[]] {
+export function certificatesIn(text: string, countMax: number): readonly [X509Certificate, ...X509Certificate[]] {
   const [first, ...more] = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   if (first === undefined) throw new Error('expected a certificate in PEM format');
   if (more.length >= countMax) throw new Error(`expected at most ${countMax} certificates (got ${more.length + 1})`);

@@ -16,6 +16,8 @@ export interface GateOptions {
   readonly waitingMax: number;
   /** Whether the other side must present a certificate of a trusted authority. */
   readonly isMutual: boolean;
+  /** Whether clients may present a certificate of the authorities in `trustClients`. The server checks the result. */
+  readonly asksForCertificate?: boolean;
   /** Sent before a connection in plain text is rejected. */
   readonly refusal: string;
   /** Offered in the handshake, such as `h2`. */
@@ -48,15 +50,20 @@ export class TlsGate {
   /** Connections whose first message is complete. */
   readonly #greeted = new Set<Socket>();
   readonly #plainText = new Set<Socket>();
+  /** Connections with a certificate of the client authorities. */
+  readonly #certified = new Set<Socket>();
+  #clientAuthorities: readonly string[] = [];
   #policy: GatePolicy = { acceptsTls: false, acceptsPlainText: false };
   #pass: (socket: Socket) => void = (socket) => socket.destroy();
   #isScheduled = false;
 
   constructor(options: GateOptions) {
     this.#options = options;
+    const { isMutual, asksForCertificate = false } = options;
     const alpn = options.alpnProtocols ? { ALPNProtocols: [...options.alpnProtocols] } : {};
-    this.#tls = createServer({ requestCert: options.isMutual, rejectUnauthorized: true, ...alpn }, (socket) =>
-      this.#passTls(socket),
+    this.#tls = createServer(
+      { requestCert: isMutual || asksForCertificate, rejectUnauthorized: !asksForCertificate, ...alpn },
+      (socket) => this.#passTls(socket),
     );
   }
 
@@ -67,9 +74,23 @@ export class TlsGate {
 
   /** Applies to new connections. Open ones are closed only if they use plain text and that is no longer accepted. */
   configure(settings: TlsSettings, policy: GatePolicy): void {
-    this.#tls.setSecureContext(contextOptionsOf(settings));
+    // An empty list trusts nobody, while a missing one would trust the public authorities.
+    const trusted = this.#options.asksForCertificate ? { ca: [...this.#clientAuthorities] } : {};
+    this.#tls.setSecureContext({ ...contextOptionsOf(settings), ...trusted });
     this.#policy = policy;
     if (!policy.acceptsPlainText) for (const socket of this.#plainText) socket.destroy();
+  }
+
+  /** Returns true if the authorities changed; call `configure` then. Removing one disconnects all clients with a certificate. */
+  trustClients(authorities: readonly string[]): boolean {
+    const before = this.#clientAuthorities;
+    this.#clientAuthorities = authorities;
+    if (before.some((each) => !authorities.includes(each))) {
+      // Handshakes in progress still use the old authorities.
+      this.closeWaiting();
+      for (const socket of this.#certified) socket.destroy();
+    }
+    return before.join('') !== authorities.join('');
   }
 
   /** Puts the gate in front of the `connection` listeners that `server` has now. */
@@ -144,6 +165,8 @@ export class TlsGate {
     if (waiting === undefined) return void socket.destroy();
     this.#stopWaiting(key, waiting.socket);
     socket.disableRenegotiation();
+    if (this.#options.asksForCertificate && socket.authorized)
+      this.#certified.add(socket.once('close', () => this.#certified.delete(socket)));
     this.#pass(socket);
   }
 

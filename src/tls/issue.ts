@@ -62,20 +62,23 @@ export function issueAuthority(nowMs: number, key = newKey()): KeyPair {
  * Creates a certificate for both ends of a connection.
  * @param authority from `issueAuthority`
  * @param hosts DNS names and IP addresses
+ * @param commonName by default, it is derived from the key
  */
 export function issueCertificate(
   authority: KeyPair,
   hosts: readonly string[],
   nowMs: number,
   lifetimeMs = CERTIFICATE_LIFETIME_MS,
+  commonName?: string,
 ): KeyPair {
   const names = hosts.map((host) => (isIP(host) ? der(TAG.ipAddress, addressBytes(host)) : der(TAG.dnsName, Buffer.from(host))));
-  return issue(newKey(), authority.key, nowMs, lifetimeMs, [
+  const extensions = [
     criticalExtension(OID.basicConstraints, sequence()),
     criticalExtension(OID.keyUsage, der(TAG.bits, KEY_USAGE.digitalSignature)),
     extension(OID.extendedKeyUsage, sequence(oid(OID.serverAuth), oid(OID.clientAuth))),
     extension(OID.subjectAltName, sequence(...names)),
-  ]);
+  ];
+  return issue(newKey(), authority.key, nowMs, lifetimeMs, extensions, commonName);
 }
 
 function newKey(): string {
@@ -86,8 +89,15 @@ function newKey(): string {
   }).privateKey;
 }
 
-function issue(key: string, issuerKey: string, nowMs: number, lifetimeMs: number, extensions: readonly Buffer[]): KeyPair {
-  const [subject, issuer] = [identityOf(key), identityOf(issuerKey)];
+function issue(
+  key: string,
+  issuerKey: string,
+  nowMs: number,
+  lifetimeMs: number,
+  extensions: readonly Buffer[],
+  commonName?: string,
+): KeyPair {
+  const [subject, issuer] = [identityOf(key, commonName), identityOf(issuerKey)];
   const algorithm = sequence(oid(OID.ecdsaWithSha256));
   const identifiers = [
     extension(OID.subjectKeyIdentifier, der(TAG.octets, subject.id)),
@@ -109,10 +119,10 @@ function issue(key: string, issuerKey: string, nowMs: number, lifetimeMs: number
 }
 
 /** The name follows from the key, so that two authorities in one bundle never have the same name and different keys. */
-function identityOf(key: string): { readonly publicKey: Buffer; readonly id: Buffer; readonly name: Buffer } {
+function identityOf(key: string, name?: string): { readonly publicKey: Buffer; readonly id: Buffer; readonly name: Buffer } {
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' });
   const id = createHash('sha256').update(publicKey).digest().subarray(0, 20);
-  const commonName = der(TAG.text, Buffer.from(`Quorate ${id.toString('hex', 0, 8)}`));
+  const commonName = der(TAG.text, Buffer.from(name ?? `Quorate ${id.toString('hex', 0, 8)}`));
   return { publicKey, id, name: sequence(der(TAG.set, sequence(oid(OID.commonName), commonName))) };
 }
 

@@ -17,6 +17,7 @@ import type { Clock } from '../shared/clock.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
+import { readClientAuthorities } from './client-authorities.ts';
 import { expectingHost, tlsErrorText } from './connect.ts';
 import { contextOptionsOf, isValidFor, parseTlsFiles, revisionOf, tlsFiles } from './files.ts';
 import type { TlsSettings } from './files.ts';
@@ -46,6 +47,7 @@ export class MemberTls {
   readonly gates: Readonly<Record<keyof TlsModes, TlsGate>>;
   readonly #options: MemberTlsOptions;
   readonly #furtherGates = new Map<TlsGate, 'clients' | 'members'>();
+  readonly #clientCaFiles = new Map<TlsGate, string>();
   readonly #dialled = new Set<Socket>();
   readonly #dialProblems = new Map<string, string>();
   #loaded: Loaded;
@@ -77,22 +79,47 @@ export class MemberTls {
     return { revision, modes, validFromMs, expiresAtMs, problem: this.#problem, plainTextClients };
   }
 
-  /** A gate for a further port, which follows the mode for clients or for members. A gate guards only one server. */
-  addGate(mode: 'clients' | 'members', options: Pick<GateOptions, 'refusal' | 'alpnProtocols'>): TlsGate {
+  /**
+   * A gate for a further port, which follows the mode for clients or for members. A gate guards only one server.
+   *
+   * @param clientCaFile the authorities whose client certificates the gate verifies; reloaded like the folder
+   */
+  addGate(mode: 'clients' | 'members', options: Pick<GateOptions, 'refusal' | 'alpnProtocols'>, clientCaFile?: string): TlsGate {
     const waitingMax = mode === 'clients' ? WAITING_CLIENTS_MAX : WAITING_CONNECTIONS_MAX;
-    const gate = new TlsGate({ ...options, clock: this.#options.clock, waitingMax, isMutual: mode === 'members' });
+    const asksForCertificate = clientCaFile !== undefined;
+    const gate = new TlsGate({
+      ...options,
+      clock: this.#options.clock,
+      waitingMax,
+      isMutual: mode === 'members',
+      asksForCertificate,
+    });
     this.#furtherGates.set(gate, mode);
     gate.configure(this.#loaded, policiesOf(this.#loaded.modes)[mode]);
+    if (asksForCertificate) {
+      this.#clientCaFiles.set(gate, clientCaFile);
+      this.#reload();
+    }
     return gate;
   }
 
-  /** Reloads the folder now, and regularly until `close`. */
+  /** Reloads the files now, and regularly until `close`. */
   watch(): void {
-    const loaded = load(this.#options.folder, this.#loaded);
-    if (!loaded.ok && loaded.reason !== this.#problem) this.#options.onProblem(loaded.reason);
-    this.#problem = loaded.ok ? null : loaded.reason;
-    if (loaded.ok && loaded.value !== this.#loaded) this.#use(loaded.value);
+    this.#reload();
     this.#cancelReload = this.#options.clock.schedule(TLS_RELOAD_MS, () => this.watch());
+  }
+
+  #reload(): void {
+    const loaded = load(this.#options.folder, this.#loaded);
+    let problem = loaded.ok ? null : loaded.reason;
+    for (const [gate, file] of this.#clientCaFiles) {
+      const authorities = readClientAuthorities(file);
+      if (!authorities.ok) problem ??= authorities.reason;
+      else if (gate.trustClients(authorities.value)) gate.configure(this.#loaded, policiesOf(this.#loaded.modes).clients);
+    }
+    if (problem !== null && problem !== this.#problem) this.#options.onProblem(problem);
+    this.#problem = problem;
+    if (loaded.ok && loaded.value !== this.#loaded) this.#use(loaded.value);
   }
 
   close(): void {
