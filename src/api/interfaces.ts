@@ -2,18 +2,28 @@
 import * as z from 'zod';
 import { field } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
+import { objectName } from './tls.ts';
 
 export const INTERFACE_NAMES = ['s3', 'etcd'] as const;
 export type InterfaceName = (typeof INTERFACE_NAMES)[number];
 
-const interfaceField = (description: string) =>
-  field(z.object({ enabled: field(z.boolean().optional(), 'Whether the members serve this API.') }).optional(), description);
+const interfaceSpec = z.object({ enabled: field(z.boolean().optional(), 'Whether the members serve this API.') });
+
+const etcdSpec = interfaceSpec.extend({
+  clientCASecretName: field(
+    objectName().optional(),
+    'Secret whose key ca.crt has the certificate authorities for client certificates. A client with such a certificate needs no password: its common name is its user. Changing the content of the Secret needs no restart.',
+  ),
+});
 
 export const interfacesField = field(
   z
     .object({
-      s3: interfaceField('Object storage with the S3 API, on port 9000. Once it is enabled, it cannot be disabled.'),
-      etcd: interfaceField('A versioned key-value store with the etcd API, on port 2379.'),
+      s3: field(
+        interfaceSpec.optional(),
+        'Object storage with the S3 API, on port 9000. Once it is enabled, it cannot be disabled.',
+      ),
+      etcd: field(etcdSpec.optional(), 'A versioned key-value store with the etcd API, on port 2379.'),
     })
     .optional(),
   'APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of Redis clients. A change restarts these members one at a time.',
@@ -40,6 +50,12 @@ export const interfaceRules: readonly ValidationRule[] = [
       'interfaces.etcd cannot be used with the protocol PrimaryReplica: a failover could lose revisions that clients have seen',
     reason: 'FieldValueForbidden',
     fieldPath: '.interfaces.etcd',
+  },
+  {
+    rule: `!${isEnabled('etcd')} || !has(self.interfaces.etcd.clientCASecretName) || (self.auth.enabled && self.tls.clients != 'Disabled')`,
+    message: 'interfaces.etcd.clientCASecretName requires auth.enabled, and tls.clients must be AcceptBoth or Require',
+    reason: 'FieldValueForbidden',
+    fieldPath: '.interfaces.etcd.clientCASecretName',
   },
   {
     rule: `!${isEnabled('s3')} || self.replication.protocol != 'PrimaryReplica'`,

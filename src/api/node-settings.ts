@@ -71,6 +71,9 @@ export const nodeSettings = z.strictObject({
     .optional()
     .describe(`with s3Port: port on which members exchange the content of objects; ${PORTS.chunk} by default`),
   etcdPort: wholeNumber(1, 65_535).optional().describe('port for the etcd API, 1 to 65535; omit it to run without this API'),
+  etcdClientCaFile: file()
+    .optional()
+    .describe('file with the CAs whose client certificates log in to the etcd API; requires tlsFolder and a client password'),
   peers: z
     .union([
       z

@@ -27,7 +27,7 @@ export function sameModes(left: TlsModes, right: TlsModes): boolean {
   return left.clients === right.clients && left.members === right.members && left.http === right.http;
 }
 
-const objectName = () =>
+export const objectName = () =>
   z
     .string()
     .max(253)

@@ -1,4 +1,4 @@
-/** What can be checked without the store, so that invalid requests stay out of the log (rule S15). All throw EtcdError. */
+/** Checks that don't need the store. They throw EtcdError, and keep invalid requests out of the log (rule S15). */
 import { SORT_ORDER, SORT_TARGET } from './api/messages.ts';
 import type { PutRequest, RangeRequest, RequestOp, TxnRequest } from './api/messages.ts';
 import {
@@ -32,7 +32,7 @@ export function checkTxn(txn: TxnRequest): void {
   for (const branch of [txn.success, txn.failure]) if (branch.length > 1 || branch[0]?.requestTxn) writesOf(branch);
 }
 
-/** As in etcd, a nested transaction may have as many operations as the outer ones have left. */
+/** As in etcd, a nested transaction may have only as many operations as the outer ones leave unused. */
 function checkParts({ compare, success, failure }: TxnRequest, operationsMax: number, parts: { count: number }): void {
   const operations = Math.max(compare.length, success.length, failure.length);
   parts.count += compare.length + success.length + failure.length;
@@ -52,7 +52,7 @@ interface Writes {
   readonly deletes: KeyRange[];
 }
 
-/** Throws if a key may be put and also put or deleted by another operation. The two branches of a transaction exclude each other. */
+/** Throws if one operation could put a key that another one puts or deletes. The two branches of a transaction never conflict. */
 function writesOf(branch: readonly RequestOp[]): Writes {
   const all: Writes = { puts: [], deletes: [] };
   for (const { requestPut, requestDeleteRange, requestTxn } of branch) {
@@ -60,18 +60,18 @@ function writesOf(branch: readonly RequestOp[]): Writes {
     const puts = requestPut ? [requestPut.key] : nested.flatMap((each) => each.puts);
     const deletes = requestDeleteRange ? [rangeOf(requestDeleteRange)] : nested.flatMap((each) => each.deletes);
     const isPut = (key: Buffer): boolean => all.puts.some((other) => other.equals(key));
-    if (puts.some(isPut) || overlap(puts, all.deletes) || overlap(all.puts, deletes)) throw DUPLICATE_KEY;
+    if (puts.some(isPut) || containAny(all.deletes, puts) || containAny(deletes, all.puts)) throw DUPLICATE_KEY;
     all.puts.push(...puts);
     all.deletes.push(...deletes);
   }
   return all;
 }
 
-function overlap(keys: readonly Buffer[], ranges: readonly KeyRange[]): boolean {
+function containAny(ranges: readonly KeyRange[], keys: readonly Buffer[]): boolean {
   return ranges.some((range) => keys.some((key) => contains(range, key)));
 }
 
-/** The transaction and all that are nested in either branch. */
+/** The transaction and all transactions nested in its branches. */
 export function transactionsIn(txn: TxnRequest): TxnRequest[] {
   return [txn, ...[...txn.success, ...txn.failure].flatMap(({ requestTxn }) => (requestTxn ? transactionsIn(requestTxn) : []))];
 }

@@ -1,6 +1,6 @@
-/** The errors of the etcd API. Clients recognize those of etcd by their exact text (api/v3rpc/rpctypes/error.go). */
+/** The errors of the etcd API. Clients match etcd's errors by their exact text (api/v3rpc/rpctypes/error.go). */
 
-/** The status codes of gRPC. */
+/** gRPC status codes. */
 export const CODES = {
   invalidArgument: 3,
   notFound: 5,

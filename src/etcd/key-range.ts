@@ -9,7 +9,7 @@ const ZERO = Buffer.from([0]);
 
 export const ALL_KEYS: KeyRange = { from: ZERO, to: null, isSingle: false };
 
-/** In requests, an empty end means only the key, and a zero byte means all keys from there on. */
+/** In requests, an empty `rangeEnd` selects a single key, and a zero byte selects all keys from `key` on. */
 export function rangeOf({ key, rangeEnd }: { readonly key: Buffer; readonly rangeEnd?: Buffer }): KeyRange {
   if (!rangeEnd?.length) return { from: key, to: Buffer.concat([key, ZERO]), isSingle: true };
   return { from: key, to: rangeEnd.equals(ZERO) ? null : rangeEnd, isSingle: false };

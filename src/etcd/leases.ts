@@ -2,7 +2,6 @@
  * Leases, in three tables: `leases` (ID → TTL and deadline), `lease-keys` (ID and key), and `deadlines` (deadline and ID).
  * Deadlines are in log time (rule S13). A lease exists until an entry revokes it, so all members agree on when its keys disappear.
  */
-import { present } from '../shared/assert.ts';
 import { NO_BYTES } from './api/schema.ts';
 import { LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TOO_LONG, NO_SPACE } from './errors.ts';
 import { prefixRange } from './key-range.ts';
@@ -30,9 +29,10 @@ export function leaseIds({ space }: StoreView): bigint[] {
   return Array.from(space.table('leases').range(null, null), ({ key }) => key.readBigInt64BE());
 }
 
-export function keysOf({ space }: StoreView, id: bigint): Buffer[] {
+/** The keys attached to a lease, in order. */
+export function* keysOf({ space }: StoreView, id: bigint): Generator<Buffer, void, undefined> {
   const { from, to } = prefixRange(leaseKey(id));
-  return Array.from(space.table('lease-keys').range(from, to), ({ key }) => key.subarray(from.length));
+  for (const { key } of space.table('lease-keys').range(from, to)) yield key.subarray(from.length);
 }
 
 export function keyCountOf({ space }: StoreView, id: bigint): number {
@@ -40,7 +40,7 @@ export function keyCountOf({ space }: StoreView, id: bigint): number {
   return countRows(space.table('lease-keys'), from, to);
 }
 
-/** Clients can't renew leases while there is no leader. So, as in etcd, their time starts again with each new leader. */
+/** Clients can't renew leases while there is no leader. So, as in etcd, each new leader restarts their TTL. */
 export function expiryMs(store: StoreView, { ttlSeconds, deadlineMs }: Lease): number {
   return Math.max(deadlineMs, store.number('leaderSinceMs') + Math.min(ttlSeconds * 1000, LEASE_GRACE_MS_MAX));
 }
@@ -68,22 +68,23 @@ export function renew(store: Store, id: bigint): number {
   return lease?.ttlSeconds ?? 0;
 }
 
-/** Deletes the keys of the lease in one revision. Returns their number. @throws EtcdError */
+/** Deletes the lease and its keys in one revision. Returns the number of keys. @throws EtcdError */
 export function revoke(store: Store, id: bigint): number {
   const lease = findLease(store, id);
   if (!lease) throw LEASE_NOT_FOUND;
-  const keys = keysOf(store, id);
-  for (const key of keys) store.delete(present(store.get(key), 'the keys of a lease exist'));
+  const count = keyCountOf(store, id);
+  // One at a time, because copies of all keys could take as much memory as the data.
+  for (let [key] = keysOf(store, id); key; [key] = keysOf(store, id)) store.delete({ key, lease: id });
   store.endRevision();
   store.space.table('deadlines').delete(deadlineKey(lease));
   store.space.table('leases').delete(leaseKey(id));
-  return keys.length;
+  return count;
 }
 
 /**
  * Revokes some of the leases that have expired.
  *
- * @param leadership differs for each leader and term. The first step of a leader extends all leases, without touching them
+ * @param leadership unique for each leader and term. A new value extends all leases without rewriting them
  */
 export function expire(store: Store, leadership: number): void {
   const { timeMs } = store.space;

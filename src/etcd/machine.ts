@@ -1,22 +1,21 @@
-/** The function of the space `etcd`: what its operations in the log look like, and what they do. */
+/** The state machine of the space `etcd`: the format of its operations in the log, and how they are applied. */
 import { MalformedBytesError } from '../shared/bytes.ts';
 import type { SpaceMachine } from '../shared/space.ts';
 import { CompactionRequest, Empty, LeaseGrantRequest, LeaseId, TxnRequest, TxnResponse } from './api/messages.ts';
 import { decode, encode } from './api/protobuf.ts';
 import { flag, integer, message, NO_BYTES, optional, text } from './api/schema.ts';
 import type { Draft, MessageOf } from './api/schema.ts';
-import { Budget } from './budget.ts';
 import { checkTxn, operationsIn } from './checks.ts';
 import { CODES, COMPACTED, EtcdError, FUTURE_REVISION, REQUEST_TOO_LARGE } from './errors.ts';
 import { expire, grant, renew, revoke } from './leases.ts';
-import { KEYS_PER_WRITE_MAX, REQUEST_BYTES_MAX } from './limits.ts';
+import { REQUEST_BYTES_MAX } from './limits.ts';
 import { Store } from './store.ts';
-import { runTxn } from './transaction.ts';
+import { writeTxn } from './transaction.ts';
 
 const Expiry = message({ leadership: integer(1) });
 const Skip = message({ revisions: integer(1) });
 
-/** Exactly one field is set. The numbers are part of the log's format. */
+/** Exactly one of the optional fields is set. The field numbers are part of the log format. */
 export const Operation = message({
   txn: optional(1, () => TxnRequest),
   compact: optional(2, () => CompactionRequest),
@@ -25,6 +24,8 @@ export const Operation = message({
   renew: optional(5, () => LeaseId),
   revoke: optional(6, () => LeaseId),
   expire: optional(7, () => Expiry),
+  /** With `txn`: the memory that the client's member has reserved for the keys and values in the response. */
+  reservedBytes: integer(8),
   /** See restart.ts. */
   skip: optional(15, () => Skip),
 });
@@ -38,6 +39,8 @@ export const Outcome = message({
   txn: optional(4, () => TxnResponse),
   ttlSeconds: integer(5),
   isCompacting: flag(6),
+  /** If not 0, the transaction had no effect because its response needs this much reserved memory. */
+  neededBytes: integer(7),
 });
 export type Outcome = MessageOf<typeof Outcome>;
 
@@ -73,7 +76,7 @@ function parse(payload: Buffer): Operation {
 function run(store: Store, operation: Operation): Draft<Outcome> {
   if (operation.txn) {
     checkTxn(operation.txn);
-    return { txn: runTxn(store, operation.txn, new Budget(KEYS_PER_WRITE_MAX)) };
+    return writeTxn(store, operation.txn, operation.reservedBytes);
   }
   if (operation.grant) return { ttlSeconds: grant(store, operation.grant.id, operation.grant.ttl) };
   if (operation.renew) return { ttlSeconds: renew(store, operation.renew.id) };

@@ -1,23 +1,24 @@
 /** Reads a range of keys at any revision that isn't compacted. */
+import { present } from '../shared/assert.ts';
 import { SORT_ORDER, SORT_TARGET } from './api/messages.ts';
 import type { KeyValue, RangeRequest, RangeResponse } from './api/messages.ts';
 import { NO_BYTES } from './api/schema.ts';
 import type { Draft } from './api/schema.ts';
+import { visitsOf } from './budget.ts';
 import type { Budget } from './budget.ts';
 import { COMPACTED, FUTURE_REVISION } from './errors.ts';
 import { rangeOf } from './key-range.ts';
-import type { KeyRange } from './key-range.ts';
 import type { StoreView } from './store.ts';
 
 /** @throws EtcdError */
-export function checkRevision(store: StoreView, revision: number): void {
+function checkRevision(store: StoreView, revision: number): void {
   if (revision <= 0) return;
   if (revision > store.revision) throw FUTURE_REVISION;
   if (revision < store.compactRevision) throw COMPACTED;
 }
 
 /**
- * @param mayEndEarly whether a request with a limit gets fewer keys, and `more`, if they exceed the budget
+ * @param mayEndEarly if true, a request with a limit that exceeds the budget returns fewer keys and sets `more`
  * @throws EtcdError
  */
 export function readRange(store: StoreView, request: RangeRequest, budget: Budget, mayEndEarly = false): Draft<RangeResponse> {
@@ -25,9 +26,11 @@ export function readRange(store: StoreView, request: RangeRequest, budget: Budge
   const header = { revision: store.revision };
   const isPast = request.revision > 0 && request.revision < header.revision;
   const range = rangeOf(request);
+  const withValues = !request.keysOnly || request.sortTarget === SORT_TARGET.VALUE;
+  const current = { count: store.count(range), kvs: store.scan(range, withValues) };
   const { count, kvs } = isPast
-    ? pastKeys(store, range, request.revision, budget)
-    : { count: store.count(range), kvs: store.scan(range) };
+    ? rolledBack(store, current, store.changedAfter(range, request.revision, budget), request.revision)
+    : current;
   if (request.countOnly) return { header, count };
   const isInKeyOrder = request.sortTarget === SORT_TARGET.KEY && request.sortOrder !== SORT_ORDER.DESCEND;
   const matching = filtered(kvs, request, budget);
@@ -42,23 +45,22 @@ export function readRange(store: StoreView, request: RangeRequest, budget: Budge
   return { header, count, kvs: found };
 }
 
-/** The current keys, corrected by those that changed after the revision. */
-function pastKeys(
-  store: StoreView,
-  range: KeyRange,
-  revision: number,
-  budget: Budget,
-): { count: number; kvs: Iterable<KeyValue> } {
-  const changed = store.changedAfter(range, revision, budget);
-  const earlier = changed.flatMap((key) => store.getAt(key, revision) ?? []);
-  const count = store.count(range) + earlier.length - changed.filter((key) => store.get(key) !== null).length;
+interface Keys {
+  readonly count: number;
+  readonly kvs: Iterable<KeyValue>;
+}
+
+/** Turns the current keys of a range into those at an earlier revision. @param changed the keys that changed since then, in order */
+function rolledBack(store: StoreView, current: Keys, changed: readonly Buffer[], revision: number): Keys {
+  const pending = changed.filter((key) => store.getAt(key, revision) !== null).reverse();
+  const count = current.count + pending.length - changed.filter((key) => store.get(key) !== null).length;
+  const earlier = (key: Buffer | undefined): KeyValue => present(key && store.getAt(key, revision), 'the key existed');
   function* merged(): Generator<KeyValue, void, undefined> {
-    const pending = earlier.toReversed();
-    for (const kv of range.isSingle ? [] : store.scan(range)) {
-      for (let next = pending.at(-1); next && next.key.compare(kv.key) <= 0; pending.pop(), next = pending.at(-1)) yield next;
+    for (const kv of current.kvs) {
+      while ((pending.at(-1)?.compare(kv.key) ?? 1) <= 0) yield earlier(pending.pop());
       if (kv.modRevision <= revision) yield kv;
     }
-    yield* pending.reverse();
+    while (pending.length > 0) yield earlier(pending.pop());
   }
   return { count, kvs: merged() };
 }
@@ -66,7 +68,7 @@ function pastKeys(
 function* filtered(kvs: Iterable<KeyValue>, request: RangeRequest, budget: Budget): Generator<KeyValue, void, undefined> {
   const isWithin = (revision: number, min: number, max: number): boolean => revision >= min && (max === 0 || revision <= max);
   for (const kv of kvs) {
-    budget.visit(1);
+    budget.visit(visitsOf(kv));
     if (!isWithin(kv.modRevision, request.minModRevision, request.maxModRevision)) continue;
     if (isWithin(kv.createRevision, request.minCreateRevision, request.maxCreateRevision)) yield kv;
   }

@@ -13,6 +13,7 @@ import type { SpaceView, SpaceWriter, TableView } from '../shared/space.ts';
 import { EVENT_TYPE } from './api/messages.ts';
 import type { Event, KeyValue } from './api/messages.ts';
 import { NO_BYTES } from './api/schema.ts';
+import { visitsOf } from './budget.ts';
 import type { Budget } from './budget.ts';
 import { contains } from './key-range.ts';
 import type { KeyRange } from './key-range.ts';
@@ -22,13 +23,13 @@ import { COMPACTION_STEP_CHANGES } from './limits.ts';
 const FIRST_REVISION = 1;
 export const NUMBER_BYTES = 6;
 const POSITION_BYTES = 3;
-/** The revisions of the creation and the last change, the version, and the lease. */
+/** The create revision, the mod revision, the version and the lease. */
 const VERSION_HEADER_BYTES = 3 * NUMBER_BYTES + 8;
 
 const STATE_KEYS = {
   revision: Buffer.from('revision'),
   compacted: Buffer.from('compacted'),
-  /** How many changes of the compacted revision have dropped the version that they replaced. */
+  /** How many changes of the compacted revision have had their previous version removed. */
   trimmed: Buffer.from('trimmed'),
   leadership: Buffer.from('leadership'),
   leaderSinceMs: Buffer.from('leader-since'),
@@ -75,7 +76,7 @@ export class StoreView {
     return this.#changes.size;
   }
 
-  /** Whether a compaction has memory left to free. */
+  /** Whether the last compaction still has rows to remove. */
   get isCompacting(): boolean {
     return this.#changes.rankOf(numberBytes(this.compactRevision + 1)) > this.number('trimmed');
   }
@@ -100,28 +101,38 @@ export class StoreView {
     return countRows(this.#keys, range.from, range.to);
   }
 
-  /** The current keys, in order. */
-  *scan(range: KeyRange): Generator<KeyValue, void, undefined> {
-    if (range.isSingle) {
-      const kv = this.get(range.from);
-      if (kv) yield kv;
-    } else for (const { key, value } of this.#keys.range(range.from, range.to)) yield decodeVersion(key, value);
+  /** The current keys, in order. @param withValues if false, the values are empty */
+  *scan({ from, to, isSingle }: KeyRange, withValues: boolean): Generator<KeyValue, void, undefined> {
+    const bytesMax = withValues ? undefined : VERSION_HEADER_BYTES;
+    if (isSingle) {
+      const stored = this.#keys.get(from);
+      if (stored) yield decodeVersion(from, withValues ? stored : stored.subarray(0, bytesMax));
+    } else for (const { key, value } of this.#keys.range(from, to, bytesMax)) yield decodeVersion(key, value);
   }
 
-  /** The keys of a range that changed after a revision, in order. It reads the later changes or the range, whichever is shorter. */
+  /**
+   * The keys of a range that changed after a revision, in order. It scans the later changes or the range, whichever is shorter.
+   *
+   * @throws EtcdError
+   */
   changedAfter(range: KeyRange, revision: number, budget: Budget): Buffer[] {
-    if (range.isSingle) return [range.from];
+    if (range.isSingle) return (this.get(range.from)?.modRevision ?? Infinity) > revision ? [range.from] : [];
     const [from, to] = [replacedKey(range.from, 0), range.to && replacedKey(range.to, 0)];
-    const laterChanges = this.countChangesFrom(revision + 1);
-    const rowsInRange = this.count(range) + countRows(this.#replaced, from, to);
-    budget.visit(Math.min(laterChanges, rowsInRange));
     const changed = new Set<string>();
-    if (laterChanges <= rowsInRange) {
-      for (const { key } of this.changesFrom(revision + 1)) if (contains(range, key)) changed.add(key.toString('latin1'));
+    if (this.countChangesFrom(revision + 1) <= this.count(range) + countRows(this.#replaced, from, to)) {
+      for (const change of this.changesFrom(revision + 1)) {
+        budget.visit(visitsOf(change));
+        if (contains(range, change.key)) changed.add(change.key.toString('latin1'));
+      }
     } else {
-      for (const { key, modRevision } of this.scan(range)) if (modRevision > revision) changed.add(key.toString('latin1'));
-      for (const { key } of this.#replaced.range(from, to))
-        if (key.readUIntBE(key.length - NUMBER_BYTES, NUMBER_BYTES) > revision) changed.add(keyOfReplaced(key));
+      for (const kv of this.scan(range, false)) {
+        budget.visit(visitsOf(kv));
+        if (kv.modRevision > revision) changed.add(kv.key.toString('latin1'));
+      }
+      for (const row of this.#replaced.range(from, to, 0)) {
+        budget.visit(visitsOf(row));
+        if (row.key.readUIntBE(row.key.length - NUMBER_BYTES, NUMBER_BYTES) > revision) changed.add(keyOfReplaced(row.key));
+      }
     }
     return [...changed].sort().map((key) => Buffer.from(key, 'latin1'));
   }
@@ -136,8 +147,8 @@ export class StoreView {
   }
 
   /** As in etcd, an event of the oldest revision has no previous version. @param change must not be compacted */
-  eventOf({ revision, type, key }: Change): Event {
-    const replaced = revision > this.compactRevision && this.#replaced.get(replacedKey(key, revision));
+  eventOf({ revision, type, key }: Change, withPrevious: boolean): Event {
+    const replaced = withPrevious && revision > this.compactRevision && this.#replaced.get(replacedKey(key, revision));
     const prevKv = replaced ? decodeVersion(key, replaced) : null;
     if (type === EVENT_TYPE.PUT) return { type, kv: present(this.getAt(key, revision), 'a change has its version'), prevKv };
     return { type, kv: { key, createRevision: 0, modRevision: revision, version: 0, value: NO_BYTES, lease: 0n }, prevKv };
@@ -158,28 +169,28 @@ export class Store extends StoreView {
     this.space.table('state').set(STATE_KEYS[name], numberBytes(value));
   }
 
-  /** Further changes get another revision. */
+  /** The next change starts a new revision. */
   endRevision(): void {
     this.#open = null;
   }
 
   /** @param before the result of `get` */
   put(key: Buffer, value: Buffer, lease: bigint, before: KeyValue | null): void {
-    const modRevision = this.#record(EVENT_TYPE.PUT, key, before);
+    const modRevision = this.#record(EVENT_TYPE.PUT, key, before !== null);
     const [createRevision, version] = before ? [before.createRevision, before.version + 1] : [modRevision, 1];
     this.space.table('keys').set(key, encodeVersion({ key, createRevision, modRevision, version, value, lease }));
     if (before?.lease && before.lease !== lease) this.space.table('lease-keys').delete(leaseKey(before.lease, key));
     if (lease && before?.lease !== lease) this.space.table('lease-keys').set(leaseKey(lease, key), NO_BYTES);
   }
 
-  delete(before: KeyValue): void {
-    this.#record(EVENT_TYPE.DELETE, before.key, before);
+  delete(before: Pick<KeyValue, 'key' | 'lease'>): void {
+    this.#record(EVENT_TYPE.DELETE, before.key, true);
     this.space.table('keys').delete(before.key);
     if (before.lease) this.space.table('lease-keys').delete(leaseKey(before.lease, before.key));
   }
 
-  /** Returns the revision of the change. */
-  #record(type: number, key: Buffer, before: KeyValue | null): number {
+  /** Adds a change and the version that it replaces to the history. Returns its revision. */
+  #record(type: number, key: Buffer, exists: boolean): number {
     if (!this.#open) {
       this.#open = { revision: this.revision + 1, changes: 0 };
       this.setNumber('revision', this.#open.revision);
@@ -191,7 +202,9 @@ export class Store extends StoreView {
     const change = Buffer.allocUnsafe(1 + key.length);
     change.set(key, change.writeUInt8(type));
     this.space.table('changes').set(position, change);
-    if (before) this.space.table('replaced').set(replacedKey(key, revision), encodeVersion(before));
+    // Without sharing, deleting a large range would briefly need the memory of its values twice.
+    const replaced = exists && this.space.table('keys').get(key);
+    if (replaced) this.space.table('replaced').share(replacedKey(key, revision), replaced);
     return revision;
   }
 
@@ -201,7 +214,7 @@ export class Store extends StoreView {
     this.setNumber('trimmed', 0);
   }
 
-  /** The changes of the compacted revision stay, for watches. What they replaced goes, or deleting keys couldn't empty a full store. */
+  /** Keeps the changes of the compacted revision for watches, but not the versions they replaced: a full store needs that memory. */
   continueCompaction(): void {
     const { compactRevision } = this;
     const changes = this.space.table('changes');
@@ -235,7 +248,7 @@ export function leaseKey(lease: bigint, key = NO_BYTES): Buffer {
   return bytes;
 }
 
-/** Two zero bytes end the key, and its own zero bytes are escaped, so that the rows of a key stay together and keys in order. */
+/** Escapes zero bytes and ends the key with two of them, so that rows sort by key first and by revision second. */
 function replacedKey(key: Buffer, revision: number): Buffer {
   const escaped = key.includes(0) ? Buffer.from(key.toString('latin1').replaceAll('\0', '\0\xff'), 'latin1') : key;
   const bytes = Buffer.allocUnsafe(escaped.length + 2 + NUMBER_BYTES);

@@ -15,49 +15,57 @@ import type {
   TxnResponse,
 } from './api/messages.ts';
 import type { Draft } from './api/schema.ts';
-import { Budget } from './budget.ts';
+import { Budget, visitsOf } from './budget.ts';
 import { KEY_NOT_FOUND, LEASE_NOT_FOUND, limitExceeded, NO_SPACE } from './errors.ts';
 import { overlap, rangeOf } from './key-range.ts';
 import type { KeyRange } from './key-range.ts';
 import { findLease, keyCountOf } from './leases.ts';
-import { KEYS_PER_WRITE_MAX } from './limits.ts';
+import { BYTES_PER_VISIT, DELETE_RESERVE_BYTES, KEYS_PER_WRITE_MAX, WRITE_RESPONSE_BYTES_MAX } from './limits.ts';
 import { readRange } from './range.ts';
 import { Store } from './store.ts';
 import type { StoreView } from './store.ts';
 
-/** The branch that the comparisons have chosen. */
+/** The branch that the comparisons selected. */
 interface Path {
   readonly succeeded: boolean;
   readonly steps: readonly { readonly operation: RequestOp; readonly nested: Path | null }[];
 }
 
-/** What an earlier operation of the transaction will have changed. */
+/** A change that an earlier operation of the transaction is going to make. */
 interface Write {
   readonly range: KeyRange;
-  readonly keys: number;
+  readonly visits: number;
   /** Null for a delete. */
   readonly put: KeyValue | null;
 }
 
+/** Runs a transaction that has no puts or deletes. @param txn has passed `checkTxn` @throws EtcdError */
+export function readTxn(store: StoreView, txn: TxnRequest, budget: Budget): Draft<TxnResponse> {
+  return follow(store, choosePath(store, txn, budget), budget);
+}
+
 /**
- * @param store a `Store`, unless the transaction only reads
+ * If the response needs more than `reservedBytes`, this changes nothing and returns the size that it needs.
+ *
  * @param txn has passed `checkTxn`
- * @throws EtcdError, and has changed nothing then
+ * @throws EtcdError before it changes anything
  */
-export function runTxn(store: StoreView, txn: TxnRequest, budget: Budget): Draft<TxnResponse> {
+export function writeTxn(
+  store: Store,
+  txn: TxnRequest,
+  reservedBytes: number,
+): { txn: Draft<TxnResponse> } | { neededBytes: number } {
+  const budget = new Budget(KEYS_PER_WRITE_MAX, WRITE_RESPONSE_BYTES_MAX);
   const path = choosePath(store, txn, budget);
-  const operations = operationsOn(path);
-  if (operations.every(({ requestRange }) => requestRange))
-    return { ...follow(store, path, budget), header: { revision: store.revision } };
-  assert(store instanceof Store, 'transactions that write go through the log');
   const writes: Write[] = [];
-  for (const { requestRange, requestPut, requestDeleteRange } of operations) {
+  for (const { requestRange, requestPut, requestDeleteRange } of operationsOn(path)) {
     if (requestRange) rehearseRead(store, requestRange, writes, budget);
     if (requestPut) writes.push(rehearsePut(store, requestPut, budget));
     if (requestDeleteRange) writes.push(rehearseDelete(store, requestDeleteRange, budget));
   }
-  // The rehearsal has spent the budget.
-  return { ...follow(store, path, new Budget(Infinity, Infinity)), header: { revision: store.revision } };
+  if (budget.bytes > reservedBytes) return { neededBytes: budget.bytes };
+  // The rehearsal has already charged the budget.
+  return { txn: { ...follow(store, path, new Budget(Infinity, Infinity)), header: { revision: store.revision } } };
 }
 
 function choosePath(store: StoreView, { compare, success, failure }: TxnRequest, budget: Budget): Path {
@@ -76,8 +84,8 @@ function operationsOn({ steps }: Path): RequestOp[] {
 /** A comparison must hold for every key of its range. A missing key has no value, and zero for everything else. */
 function holds(store: StoreView, compare: Compare, budget: Budget): boolean {
   let isEmpty = true;
-  for (const kv of store.scan(rangeOf(compare))) {
-    budget.visit(1);
+  for (const kv of store.scan(rangeOf(compare), compare.target === COMPARE_TARGET.VALUE)) {
+    budget.visit(visitsOf(kv));
     if (!holdsFor(kv, compare)) return false;
     isEmpty = false;
   }
@@ -101,35 +109,43 @@ function differenceOf(kv: KeyValue, compare: Compare): number {
 }
 
 /**
- * The rehearsals throw what an operation could throw, and change nothing. So a read doesn't see the writes before it, and has to
- * pay for the most that they could add.
+ * A rehearsal throws the errors of an operation without changing anything. A rehearsed read therefore doesn't see the writes before
+ * it, and is charged for the most that they could add.
  */
 function rehearseRead(store: Store, request: RangeRequest, writes: readonly Write[], budget: Budget): void {
   const range = rangeOf(request);
   const overlapping = writes.filter((write) => overlap(write.range, range));
-  // Other keys may move within the limit.
+  // The writes may change which keys fall within the limit.
   readRange(store, overlapping.length > 0 ? { ...request, limit: 0 } : request, budget);
   for (const write of overlapping) if (write.put) budget.respond(write.put);
-  // A read of an earlier revision goes through all later changes.
-  for (const { keys } of request.revision > 0 ? writes : overlapping) budget.visit(keys);
+  // A read of an earlier revision scans all later changes.
+  for (const { visits } of request.revision > 0 ? writes : overlapping) budget.visit(visits);
 }
 
 function rehearseDelete(store: Store, request: DeleteRangeRequest, budget: Budget): Write {
   const range = rangeOf(request);
-  const keys = store.count(range);
-  budget.visit(keys);
-  if (request.prevKv) for (const kv of store.scan(range)) budget.respond(kv);
-  return { range, keys, put: null };
+  let visits = 0;
+  for (const kv of store.scan(range, request.prevKv)) {
+    visits += visitsOf(kv);
+    budget.visit(visitsOf(kv));
+    if (request.prevKv) budget.respond(kv);
+  }
+  // Right after a compaction, deleting is the only way left to free memory, so it is always allowed then.
+  const canCompact = store.compactRevision < store.revision || store.isCompacting;
+  if (visits > 0 && canCompact && !store.space.hasRoom(-DELETE_RESERVE_BYTES)) throw NO_SPACE;
+  return { range, visits, put: null };
 }
 
 function rehearsePut(store: Store, { key, lease, prevKv, ignoreValue, value, ignoreLease }: PutRequest, budget: Budget): Write {
-  // Only a full store rejects puts, so that the alarm NOSPACE is raised exactly while they fail. One request can exceed the limit.
+  // Puts fail exactly while the NOSPACE alarm is active, so the last one that succeeds may exceed the limit.
   if (!store.space.hasRoom(1)) throw NO_SPACE;
   const before = prevKv || ignoreValue || ignoreLease || lease ? store.get(key) : null;
   if ((ignoreValue || ignoreLease) && !before) throw KEY_NOT_FOUND;
-  if (before && (prevKv || ignoreValue)) budget.respond(before);
+  if (before && prevKv) budget.respond(before);
+  // The new version gets a full copy of the old value.
+  if (before && ignoreValue) budget.visit(Math.ceil(before.value.length / BYTES_PER_VISIT));
   const kv = { ...KeyValue.empty, key, value: before && ignoreValue ? before.value : value };
-  const write = { range: rangeOf({ key }), keys: 1, put: kv };
+  const write = { range: rangeOf({ key }), visits: visitsOf(kv), put: kv };
   if (lease === 0n || before?.lease === lease) return write;
   if (!findLease(store, lease)) throw LEASE_NOT_FOUND;
   if (keyCountOf(store, lease) >= KEYS_PER_WRITE_MAX) throw limitExceeded(`a lease can have at most ${KEYS_PER_WRITE_MAX} keys`);
@@ -153,10 +169,9 @@ function put(store: Store, { key, value, lease, prevKv, ignoreValue, ignoreLease
 }
 
 function deleteRange(store: Store, request: DeleteRangeRequest): Draft<ResponseOp> {
-  const range = rangeOf(request);
-  const prevKvs = request.prevKv ? [...store.scan(range)] : [];
-  // The history gets a copy of each value, so the old ones must not all be held until the end.
-  const deleted = Array.from(store.scan(range), ({ key }) => key);
-  for (const key of deleted) store.delete(present(store.get(key), 'the key was just found'));
-  return { responseDeleteRange: { header: { revision: store.revision }, deleted: deleted.length, prevKvs } };
+  const kvs = [...store.scan(rangeOf(request), request.prevKv)];
+  for (const kv of kvs) store.delete(kv);
+  return {
+    responseDeleteRange: { header: { revision: store.revision }, deleted: kvs.length, prevKvs: request.prevKv ? kvs : [] },
+  };
 }

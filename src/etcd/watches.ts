@@ -1,6 +1,6 @@
 /**
  * The watches of one member. Events come from the history in the store, not from a queue: a slow client costs no memory, and
- * a member that installs a snapshot skips nothing. Each watch gets every event once, in order, and whole revisions at a time.
+ * a member that installs a snapshot skips no events. Each watch gets every event once, in order, and never part of a revision.
  *
  * Watches that are up to date share one pass over the new changes. The others read the history on their own until they have
  * caught up, or until a compaction overtakes them.
@@ -19,22 +19,23 @@ export const WATCHES_MAX = 100_000;
 /** The keys and range ends of all watches. */
 export const WATCH_BYTES_MAX = 16 * 1024 * 1024;
 
-/** A pass over the history ends with the revision in which it reaches one of these. */
+/** A pass over the history stops after the revision in which it reaches one of these limits. */
 const PASS_CHANGES = 1000;
 const PASS_COMPARISONS = 50_000;
-/** A single revision can exceed that. Above this limit, the watches of ranges catch up one by one instead. */
-const SHARED_COMPARISONS_MAX = 10 * PASS_COMPARISONS;
 const PASS_BYTES = 1024 * 1024;
+/** One revision can exceed those limits. Above these, watches leave the shared pass and catch up one at a time. */
+const SHARED_COMPARISONS_MAX = 10 * PASS_COMPARISONS;
+const SHARED_EVENTS_MAX = 50_000;
 /** Changes that one call of `advance` reads for the watches that are catching up. */
 const CATCH_UP_CHANGES = 4000;
 
-/** In a response: it concerns no single watch. */
+/** The watch ID of a response that applies to the whole stream. */
 const NO_WATCH = -1n;
 
-/** One stream of a client, which can carry many watches. */
+/** A client's stream, which can carry many watches. */
 export interface WatchOutput {
   send(response: Draft<WatchResponse>): void;
-  /** While true, the watches get no events. Call `advance` when that ends. */
+  /** While true, the watches get no events. Call `advance` when it becomes false. */
   readonly isBlocked: boolean;
 }
 
@@ -43,7 +44,7 @@ interface Watch {
   readonly id: bigint;
   readonly range: KeyRange;
   readonly request: Omit<WatchCreateRequest, 'key' | 'rangeEnd'>;
-  /** Progress below this revision would make a client that reconnects ask for events that it has, or doesn't want. */
+  /** Reporting progress below this revision would make a reconnecting client ask for events that it already has or never wanted. */
   progressFrom: number;
   /** The first revision that it may still need. Not updated while it is up to date. */
   next: number;
@@ -61,11 +62,11 @@ export class WatchStream {
 }
 
 export class Watches {
-  /** The watches that are up to date have got all events through this revision. */
+  /** The watches that are up to date have received all events up to this revision. */
   #revision = 0;
   readonly #ofKeys = new Map<string, Set<Watch>>();
   readonly #ofRanges = new Set<Watch>();
-  /** In the order of their turns. */
+  /** Served round-robin. */
   readonly #behind = new Set<Watch>();
   readonly #awaitingProgress = new Set<WatchStream>();
   #size = 0;
@@ -79,7 +80,7 @@ export class Watches {
     return this.#behind.size;
   }
 
-  /** Whether `advance` may have work even though the store hasn't changed. */
+  /** Whether `advance` may have work to do even though the store hasn't changed. */
   get isWaiting(): boolean {
     return this.#behind.size + this.#awaitingProgress.size > 0;
   }
@@ -116,11 +117,11 @@ export class Watches {
     if (to && from.compare(to) >= 0) return 'mvcc: watcher range is empty';
     if (watchId !== 0n && stream.watches.has(watchId)) return 'mvcc: duplicate watch ID provided on the WatchStream';
     if (this.#bytes + bytesOf({ from, to }) > WATCH_BYTES_MAX)
-      return `quorate: the keys of a member's watches can have at most ${WATCH_BYTES_MAX} bytes`;
+      return `quorate: the watched keys of a member must not exceed ${WATCH_BYTES_MAX} bytes`;
     return this.#size < WATCHES_MAX ? null : `quorate: a member can have at most ${WATCHES_MAX} watches`;
   }
 
-  /** Answers a request to create a watch. */
+  /** Rejects a request to create a watch. */
   reject({ revision }: StoreView, stream: WatchStream, cancelReason: string): void {
     stream.output.send({ header: { revision }, watchId: NO_WATCH, created: true, canceled: true, cancelReason });
   }
@@ -155,8 +156,8 @@ export class Watches {
 
   /** Sends a limited number of events. Returns true if there is more to do right away. */
   advance(store: StoreView): boolean {
-    if (this.#size > 0 && this.#revision < store.revision) this.#sendNew(store);
-    const hasMore = this.#catchUp(store) || (this.#size > 0 && this.#revision < store.revision);
+    const hasNew = this.sendNew(store);
+    const hasMore = this.#catchUp(store) || hasNew;
     for (const stream of this.#awaitingProgress) {
       const watches = [...stream.watches.values()];
       if (this.#revision < store.revision && watches.length > 0) continue;
@@ -168,42 +169,35 @@ export class Watches {
     return hasMore;
   }
 
-  #sendNew(store: StoreView): void {
+  /** The part of `advance` that serves the watches that are up to date. Returns true if there are more changes. */
+  sendNew(store: StoreView): boolean {
+    if (this.#size === 0 || this.#revision >= store.revision) return false;
     const first = this.#revision + 1;
     if (first < store.compactRevision) {
       for (const watch of [...this.#ofRanges, ...[...this.#ofKeys.values()].flatMap((each) => [...each])])
         this.#fallBehind(watch, first);
       this.#revision = store.revision;
-      return;
+      return false;
     }
+    // Each change is compared with every range.
     if (store.countChangesFrom(first) * this.#ofRanges.size > SHARED_COMPARISONS_MAX)
       for (const watch of [...this.#ofRanges]) this.#fallBehind(watch, first);
-    const found = new Map<Watch, Event[]>();
-    // Each change is compared with every range.
-    const changesMax = Math.min(PASS_CHANGES, PASS_COMPARISONS / (1 + this.#ofRanges.size));
-    const { through } = pass(store, first, changesMax, (change) => {
-      let event: Event | null = null;
-      for (const watches of [this.#ofKeys.get(change.key.toString('latin1')) ?? [], this.#ofRanges]) {
-        for (const watch of watches) {
-          if (!wants(watch, change)) continue;
-          const events = found.get(watch) ?? [];
-          events.push((event ??= store.eventOf(change)));
-          found.set(watch, events);
-        }
-      }
-      return event;
-    });
-    this.#revision = through;
+    const { found, through } = pass(store, first, ({ key }) => [this.#ofKeys.get(key.toString('latin1')) ?? [], this.#ofRanges]);
+    this.#revision = through ?? this.#revision;
+    // The first event of each watch is free, so that a popular key doesn't make its watches fall behind.
+    let sent = 0;
     for (const [watch, events] of found) {
-      if (watch.stream.output.isBlocked) this.#fallBehind(watch, first);
-      else this.#send(store, watch, events, through);
+      if (through === null || sent >= SHARED_EVENTS_MAX || watch.stream.output.isBlocked) this.#fallBehind(watch, first);
+      else send(watch, events, through);
+      sent += events.length - 1;
     }
+    return this.#revision < store.revision;
   }
 
-  /** Returns true if it ran out of time. */
+  /** Returns true if it stopped at its limit. */
   #catchUp(store: StoreView): boolean {
     let changesLeft = CATCH_UP_CHANGES;
-    // A watch that is added again has another turn in this loop, after all others.
+    // A watch that is added again gets another turn in this loop, after all others.
     for (const watch of this.#behind) {
       if (watch.stream.output.isBlocked) continue;
       if (changesLeft <= 0) return true;
@@ -212,35 +206,22 @@ export class Watches {
         this.cancel(store, watch.stream, watch.id, { compactRevision });
         continue;
       }
-      const events: Event[] = [];
-      const { through, changes } = pass(store, watch.next, PASS_CHANGES, (change) => {
-        const event = wants(watch, change) ? store.eventOf(change) : null;
-        if (event) events.push(event);
-        return event;
-      });
+      const { found, through, changes } = pass(store, watch.next, () => [[watch]]);
       changesLeft -= changes + 1;
+      if (through === null) {
+        const cancelReason = `quorate: the events of one revision exceed ${RESPONSE_BYTES_MAX} bytes`;
+        this.cancel(store, watch.stream, watch.id, { cancelReason });
+        continue;
+      }
+      const events = found.get(watch);
       watch.next = Math.max(watch.next, through + 1);
-      if (events.length > 0) watch.progressFrom = through;
+      if (events) watch.progressFrom = through;
       this.#behind.delete(watch);
       if (watch.next > this.#revision) this.#join(watch);
       else this.#behind.add(watch);
-      if (events.length > 0) this.#send(store, watch, events, through);
+      if (events) send(watch, events, through);
     }
     return false;
-  }
-
-  #send(store: StoreView, watch: Watch, whole: readonly Event[], revision: number): void {
-    const { request, stream, id: watchId } = watch;
-    const events = request.prevKv ? whole : whole.map(({ type, kv }) => ({ type, kv, prevKv: null }));
-    if (events.reduce((bytes, event) => bytes + eventBytes(event), 0) > RESPONSE_BYTES_MAX) {
-      const cancelReason = `quorate: the events of revision ${revision} have more than ${RESPONSE_BYTES_MAX} bytes`;
-      this.cancel(store, stream, watchId, { cancelReason });
-      return;
-    }
-    watch.isQuiet = false;
-    const parts = request.fragment ? fragmentsOf(events) : [events];
-    for (const part of parts)
-      stream.output.send({ header: { revision }, watchId, events: part, fragment: part !== parts.at(-1) });
   }
 
   #join(watch: Watch): void {
@@ -282,26 +263,47 @@ function wants({ next, range, request: { filters } }: Watch, { revision, type, k
   return !filters.includes(type === EVENT_TYPE.PUT ? WATCH_FILTER.NOPUT : WATCH_FILTER.NODELETE);
 }
 
-/**
- * Visits the changes of whole revisions. Returns the last revision that it has covered.
- *
- * @param visit returns the event if anybody wants it
- */
-function pass(
-  store: StoreView,
-  from: number,
-  changesMax: number,
-  visit: (change: Change) => Event | null,
-): { through: number; changes: number } {
-  let [last, changes, bytes] = [0, 0, 0];
+interface Pass {
+  readonly found: ReadonlyMap<Watch, readonly Event[]>;
+  /** The last revision that the pass covered; null if it gave up because the events don't fit into a response. */
+  readonly through: number | null;
+  readonly changes: number;
+}
+
+/** Collects the events of whole revisions. @param candidatesOf returns the watches that may want a change */
+function pass(store: StoreView, from: number, candidatesOf: (change: Change) => readonly Iterable<Watch>[]): Pass {
+  const found = new Map<Watch, Event[]>();
+  let [last, changes, comparisons, bytes] = [0, 0, 0, 0];
   for (const change of store.changesFrom(from)) {
-    if (change.revision !== last && (changes >= changesMax || bytes >= PASS_BYTES)) return { through: last, changes };
-    const event = visit(change);
-    if (event) bytes += eventBytes(event);
+    const isEnough = changes >= PASS_CHANGES || comparisons >= PASS_COMPARISONS || bytes >= PASS_BYTES;
+    if (isEnough && change.revision !== last) return { found, through: last, changes };
+    let plain: Event | undefined;
+    let withPrevious: Event | undefined;
+    for (const watches of candidatesOf(change)) {
+      for (const watch of watches) {
+        comparisons += 1;
+        if (!wants(watch, change)) continue;
+        const events = found.get(watch) ?? [];
+        events.push(
+          watch.request.prevKv ? (withPrevious ??= store.eventOf(change, true)) : (plain ??= store.eventOf(change, false)),
+        );
+        found.set(watch, events);
+      }
+    }
+    const largest = withPrevious ?? plain;
+    if (largest) bytes += eventBytes(largest);
     changes += 1;
     last = change.revision;
+    if (bytes > RESPONSE_BYTES_MAX) return { found, through: null, changes };
   }
-  return { through: store.revision, changes };
+  return { found, through: store.revision, changes };
+}
+
+function send(watch: Watch, events: readonly Event[], revision: number): void {
+  watch.isQuiet = false;
+  const parts = watch.request.fragment ? fragmentsOf(events) : [events];
+  for (const part of parts)
+    watch.stream.output.send({ header: { revision }, watchId: watch.id, events: part, fragment: part !== parts.at(-1) });
 }
 
 function eventBytes({ kv, prevKv }: Event): number {

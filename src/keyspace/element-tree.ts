@@ -54,11 +54,15 @@ export class ElementTree {
     return place ? valueAt(place) : undefined;
   }
 
-  /** True if the element is new. */
-  set(order: number, key: Buffer, value: Buffer = NO_BYTES): boolean {
+  /**
+   * True if the element is new.
+   *
+   * @param isShared whether `value` is a result of `get`, which never changes and needs no copy
+   */
+  set(order: number, key: Buffer, value: Buffer = NO_BYTES, isShared = false): boolean {
     const before = this.#tree.find(order, key);
     if (before) this.#bytes -= bytesAt(before);
-    this.#tree.set(order, key, writeRecord(key, value), outsideOf(value));
+    this.#tree.set(order, key, writeRecord(key, value), outsideOf(value, isShared));
     this.#bytes += elementBytes(key.length, value.length);
     return before === null;
   }
@@ -104,8 +108,8 @@ export class ElementTree {
   }
 
   /** Elements from a rank on, forwards or backwards. Don't change the tree during the iteration. */
-  *from(rank = 0, isBackwards = false): Generator<Element, void, undefined> {
-    for (const place of this.#tree.placesAt(rank, isBackwards)) yield elementAt(place);
+  *from(rank = 0, isBackwards = false, valueBytesMax?: number): Generator<Element, void, undefined> {
+    for (const place of this.#tree.placesAt(rank, isBackwards)) yield elementAt(place, valueBytesMax);
   }
 
   /** The ranks of the first `countMax` elements with this value, from one end. Unlike `from`, it copies no element. */
@@ -142,23 +146,25 @@ function writeRecord(key: Buffer, value: Buffer): number {
   return payloadStart + value.length;
 }
 
-function outsideOf(value: Buffer): LargeValue | null {
+function outsideOf(value: Buffer, isShared = false): LargeValue | null {
   if (value.length <= COMPACT_VALUE_BYTES_MAX) return null;
+  if (isShared) return new LargeValue(value, value.length, null);
   // Not from the shared pool: the value would keep the garbage around it in memory, which nothing accounts for (rule S17).
   const own = Buffer.allocUnsafeSlow(value.length);
   own.set(value);
   return new LargeValue(own, own.length, null);
 }
 
-function elementAt(place: RecordLocation): Element {
-  return { order: place.page.sortKeyAt(place.at), key: place.page.keyAt(place.at), value: valueAt(place) };
+function elementAt(place: RecordLocation, valueBytesMax?: number): Element {
+  return { order: place.page.sortKeyAt(place.at), key: place.page.keyAt(place.at), value: valueAt(place, valueBytesMax) };
 }
 
-function valueAt({ page, at }: RecordLocation): Buffer {
+function valueAt({ page, at }: RecordLocation, bytesMax?: number): Buffer {
   const outside = page.externalAt(at);
-  if (outside instanceof LargeValue) return valueBytes(outside);
+  if (outside instanceof LargeValue)
+    return bytesMax === undefined ? valueBytes(outside) : valueBytes(outside).subarray(0, bytesMax);
   const { payloadStart, end } = partsOf(page.bytes, page.startAt(at));
-  return Buffer.from(page.bytes.subarray(payloadStart, end));
+  return Buffer.from(page.bytes.subarray(payloadStart, Math.min(end, payloadStart + (bytesMax ?? end))));
 }
 
 function hasValue(page: Page, at: number, value: Buffer): boolean {

@@ -45,6 +45,8 @@ export function interfaceProblem(config: NodeConfig): string | null {
   if (name === undefined) return null;
   if (config.shard !== 0) return `${name}Port requires shard 0, which has the data of this API (got ${config.shard})`;
   if (config.protocol === 'PrimaryReplica') return `${name}Port cannot be used with the protocol PrimaryReplica`;
+  if (config.etcdClientCaFile && !(config.tlsFolder && config.clientPasswordFile))
+    return 'etcdClientCaFile requires tlsFolder and clientPasswordFile: without a password, every client has all permissions';
   return null;
 }
 

@@ -7,11 +7,11 @@
 export const SPACE_NAMES = ['etcd', 'objects'] as const;
 export type SpaceName = (typeof SPACE_NAMES)[number];
 
-/** The functions of spaces must reject longer keys and values before they store them. */
+/** A space must reject longer keys and values before it stores them. */
 export const TABLE_KEY_BYTES_MAX = 64 * 1024;
 export const TABLE_VALUE_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Later changes of the table don't affect these buffers. Don't change them. */
+/** Later changes to the table don't affect these buffers. Don't modify them. */
 export interface Row {
   readonly key: Buffer;
   readonly value: Buffer;
@@ -26,13 +26,19 @@ export interface TableView {
   rankOf(key: Buffer): number;
   /** The row with `rank` rows before it. */
   at(rank: number): Row | undefined;
-  /** The rows with `from <= key < to`, in order; null has no limit. Don't change the table during the iteration. */
-  range(from: Buffer | null, to: Buffer | null): Iterable<Row>;
+  /**
+   * The rows with `from <= key < to`, in order; null means no limit. Don't change the table during the iteration.
+   *
+   * @param valueBytesMax truncates the values, which saves copying them
+   */
+  range(from: Buffer | null, to: Buffer | null, valueBytesMax?: number): Iterable<Row>;
 }
 
 export interface Table extends TableView {
   /** Copies the key and the value. */
   set(key: Buffer, value: Buffer): void;
+  /** Like `set`, for a value that `get` returned from any table. Both rows share the memory of a long value. */
+  share(key: Buffer, value: Buffer): void;
   /** True if the key existed. */
   delete(key: Buffer): boolean;
 }

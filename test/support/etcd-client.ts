@@ -1,6 +1,7 @@
-/** A small client of the etcd API. `make etcd-suite` uses the real ones. */
+/** A minimal etcd client. `make etcd-suite` uses the real ones. */
 import { connect } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import type { ConnectionOptions } from 'node:tls';
 import * as api from '../../src/etcd/api/messages.ts';
 import { decode, encode } from '../../src/etcd/api/protobuf.ts';
 import type { Draft, MessageType } from '../../src/etcd/api/schema.ts';
@@ -25,7 +26,7 @@ export class GrpcCall<Request extends object, Response extends object> {
       }
     });
     const onHeaders = (headers: IncomingHttpHeaders): void => {
-      if (headers['grpc-status'] !== undefined) status = String(headers['grpc-message'] ?? '');
+      if (headers['grpc-status'] !== undefined) status = decodeURIComponent(String(headers['grpc-message'] ?? ''));
     };
     stream
       .on('response', onHeaders)
@@ -47,8 +48,8 @@ export class EtcdClient {
   headers: Record<string, string> = {};
 
   /** @param ca if given, the client uses TLS */
-  constructor(port: number, ca?: string, host = '127.0.0.1') {
-    this.session = connect(`${ca ? 'https' : 'http'}://${host}:${port}`, ca ? { ca } : {}).on('error', () => undefined);
+  constructor(port: number, ca?: string, host = '127.0.0.1', tls: ConnectionOptions = {}) {
+    this.session = connect(`${ca ? 'https' : 'http'}://${host}:${port}`, ca ? { ca, ...tls } : {}).on('error', () => undefined);
   }
 
   open<Request extends object, Response extends object>(

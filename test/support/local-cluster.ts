@@ -58,6 +58,10 @@ export interface LocalClusterOptions {
   readonly memoryLimit?: string;
   /** Each member gets a copy. `admin` uses plain text, so the mode for HTTP must allow that. */
   readonly tls?: TlsFiles | undefined;
+  /** The authorities for client certificates on the etcd port, in PEM format. */
+  readonly clientCa?: string;
+  /** Where the cluster's folder is created. The default is the temporary folder. */
+  readonly parentFolder?: string;
   readonly stopDelayMs?: number;
   /** The lines of a users file. */
   readonly users?: string;
@@ -81,6 +85,10 @@ export class LocalCluster {
     this.#options = options;
   }
 
+  get clientCaFile(): string {
+    return join(this.folder, 'client-ca.crt');
+  }
+
   /** Starts a cluster and waits until it has a leader. */
   static async create(options: LocalClusterOptions): Promise<LocalCluster> {
     const cluster = await LocalCluster.prepare(options);
@@ -99,7 +107,7 @@ export class LocalCluster {
   static async prepare(options: LocalClusterOptions): Promise<LocalCluster> {
     const size = options.members ?? 3;
     const count = size * (options.shards ?? 1);
-    const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
+    const folder = mkdtempSync(join(options.parentFolder ?? tmpdir(), 'quorate-'));
     const ports = await freePorts(count * PORTS_PER_MEMBER);
     const members = Array.from({ length: count }, (_, index): LocalMember => {
       const port = (offset: number): number => present(ports[index * PORTS_PER_MEMBER + offset], 'enough ports');
@@ -126,6 +134,7 @@ export class LocalCluster {
       ['admin-token', TOKEN],
       ['client-password', PASSWORD],
       ['users', options.users ?? ''],
+      ['client-ca.crt', options.clientCa ?? ''],
     ] as const) {
       writeFileSync(join(folder, file), text, { mode: 0o600 });
     }
@@ -289,6 +298,7 @@ export class LocalCluster {
       adminTokenFile: join(this.folder, 'admin-token'),
       clientPasswordFile: this.#options.hasPassword === false ? undefined : join(this.folder, 'client-password'),
       usersFile: this.#options.users && join(this.folder, 'users'),
+      etcdClientCaFile: this.#options.clientCa === undefined ? undefined : this.clientCaFile,
       tlsFolder: this.#options.tls && this.tlsFolder(member),
       protocol: this.#options.protocol ?? 'Raft',
       stopDelayMs: this.#options.stopDelayMs ?? 0,

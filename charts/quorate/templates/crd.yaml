@@ -439,6 +439,14 @@ spec:
                         enabled:
                           description: Whether the members serve this API.
                           type: boolean
+                        clientCASecretName:
+                          description: >-
+                            Secret whose key ca.crt has the certificate authorities for client certificates. A client with such a
+                            certificate needs no password: its common name is its user. Changing the content of the Secret needs
+                            no restart.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 service:
                   description: The Service <name>, to which applications connect. A change restarts no member.
                   type: object
@@ -1520,6 +1528,13 @@ spec:
                     have seen
                   reason: FieldValueForbidden
                   fieldPath: .interfaces.etcd
+                - rule: >-
+                    !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
+                    self.interfaces.etcd.enabled) || !has(self.interfaces.etcd.clientCASecretName) || (self.auth.enabled &&
+                    self.tls.clients != 'Disabled')
+                  message: interfaces.etcd.clientCASecretName requires auth.enabled, and tls.clients must be AcceptBoth or Require
+                  reason: FieldValueForbidden
+                  fieldPath: .interfaces.etcd.clientCASecretName
                 - rule: >-
                     !(has(self.interfaces) && has(self.interfaces.s3) && has(self.interfaces.s3.enabled) &&
                     self.interfaces.s3.enabled) || self.replication.protocol != 'PrimaryReplica'

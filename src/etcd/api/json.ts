@@ -40,7 +40,7 @@ export function fromJson<Message extends object>(type: MessageType<Message>, tex
   let json: unknown;
   try {
     json = JSON.parse(text);
-    // Some clients send the IDs of leases as numbers, which JSON.parse would round.
+    // Some clients send lease IDs as numbers, which JSON.parse would round.
     if (LONG_NUMBER.test(text))
       json = JSON.parse(text.replace(STRING_OR_LONG_NUMBER, (it) => (it.startsWith('"') ? it : `"${it}"`)));
   } catch (error) {
@@ -87,7 +87,7 @@ function valueFromJson({ kind, protoName }: NamedField, value: unknown, depth: n
       const whole = (isText || typeof value === 'number') && /^-?\d{1,20}$/.test(String(value)) ? BigInt(value) : null;
       const isUnsigned = kind.type === 'id' && !kind.isSigned;
       if (whole === null || whole !== (isUnsigned ? BigInt.asUintN(64, whole) : BigInt.asIntN(64, whole)))
-        throw new MalformedBytesError(`field ${protoName} must be an integer of 64 bits`);
+        throw new MalformedBytesError(`field ${protoName} must be a 64-bit integer`);
       return kind.type === 'id' ? whole : safeInteger(whole);
     }
   }

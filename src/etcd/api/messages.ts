@@ -1,4 +1,4 @@
-/** The messages of etcd's API version 3 (api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto in etcd 3.6). */
+/** The messages of the etcd v3 API (api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto in etcd 3.6). */
 import { bytes, choice, flag, integer, message, optional, repeated, signedId, text, unsignedId } from './schema.ts';
 import type { MessageOf, MessageType } from './schema.ts';
 

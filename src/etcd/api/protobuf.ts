@@ -14,9 +14,9 @@ function wireTypeOf({ type }: Kind): number {
 }
 
 /**
- * Fields of bytes are views of the input.
+ * Fields of type `bytes` are views of the input, not copies.
  *
- * @param itemsMax for all repeated fields together: an item of two bytes takes hundreds in memory
+ * @param itemsMax the limit for all repeated fields together, because a two-byte item takes hundreds of bytes once decoded
  * @throws MalformedBytesError
  */
 export function decode<Message extends object>(type: MessageType<Message>, bytes: Buffer, itemsMax = Infinity): Message {
@@ -26,7 +26,6 @@ export function decode<Message extends object>(type: MessageType<Message>, bytes
 class Decoder {
   readonly #bytes: Buffer;
   #at = 0;
-
   #itemsLeft: number;
 
   constructor(bytes: Buffer, itemsMax: number) {
@@ -103,7 +102,7 @@ class Decoder {
     return byte;
   }
 
-  /** Seven bytes fit into a number, so only longer ones need the slow path. */
+  /** A varint of up to seven bytes fits into a number. Longer ones take the slow path. */
   #integer(): number {
     const start = this.#at;
     for (let value = 0, scale = 1; this.#at < start + 7; scale *= 128) {
@@ -135,7 +134,7 @@ export function encode<Message extends object>(type: MessageType<Message>, messa
   return encoder.finish(headBytes);
 }
 
-/** Writes from the end to the front, so that the length of a nested message is known when it is needed. */
+/** Writes backwards, so that the length of a nested message is known before its prefix is written. */
 class Encoder {
   #bytes = scratch;
   #at = scratch.length;
@@ -199,7 +198,7 @@ class Encoder {
       bytes[this.#at + at] = (rest & 0x7f) | (at < count - 1 ? 0x80 : 0);
   }
 
-  /** As two numbers, because every response has two IDs, and arithmetic with bigints is slow. */
+  /** Splits the value into two numbers, because bigint arithmetic is slow and every response has two IDs. */
   #long(value: bigint): void {
     const unsigned = BigInt.asUintN(64, value);
     const [high, low] = [Number(unsigned >> 28n), Number(unsigned & 0xfff_ffffn)];

@@ -1,10 +1,10 @@
-/** Describes messages of Protocol Buffers, for protobuf.ts and json.ts (docs/maintainers/decisions/0020-etcd-api.md). */
+/** Describes Protocol Buffers messages for protobuf.ts and json.ts (docs/maintainers/decisions/0020-etcd-api.md). */
 
 export type Kind =
   | { readonly type: 'bytes' | 'string' | 'bool' }
   /** An int64 as a number. Values beyond 2^53 become the nearest safe integer, which no revision, count or limit reaches. */
   | { readonly type: 'integer' }
-  /** An int64 or uint64 of which every bit matters. */
+  /** An int64 or uint64 that must stay exact. */
   | { readonly type: 'id'; readonly isSigned: boolean }
   | { readonly type: 'enum'; readonly names: readonly string[] }
   | { readonly type: 'message'; readonly of: () => MessageType<object> };
@@ -13,9 +13,9 @@ export interface Field<Value> {
   readonly number: number;
   readonly kind: Kind;
   readonly isRepeated: boolean;
-  /** What a missing field means. */
+  /** The value of a missing field. */
   readonly empty: Value;
-  /** The name in the .proto file, if it is not the snake case of ours. */
+  /** The name in the .proto file, if it isn't our name in snake case. */
   readonly protoName?: string | undefined;
 }
 
@@ -66,7 +66,7 @@ export const unsignedId = (number: number, protoName?: string) =>
 export const choice = (number: number, values: Readonly<Record<string, number>>) =>
   field<number>(number, { type: 'enum', names: Object.keys(values) }, 0);
 
-/** @param of a function, because transactions contain themselves */
+/** @param of a function, because transactions can be nested */
 export const optional = <Message extends object>(number: number, of: () => MessageType<Message>) =>
   field<Message | null>(number, { type: 'message', of }, null);
 

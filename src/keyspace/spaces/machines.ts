@@ -1,6 +1,6 @@
-/** The function of each space. Every member applies all of them, whether or not it serves their interfaces. */
+/** The state machine of each space. Every member runs all of them, even if it doesn't serve their interfaces. */
 import { etcdMachine } from '../../etcd/machine.ts';
 import { objectsMachine } from '../../objects/machine.ts';
 import type { SpaceMachine, SpaceName } from '../../shared/space.ts';
 
-export const SPACE_MACHINES: Partial<Record<SpaceName, SpaceMachine>> = { etcd: etcdMachine, objects: objectsMachine };
+export const SPACE_MACHINES: Record<SpaceName, SpaceMachine> = { etcd: etcdMachine, objects: objectsMachine };

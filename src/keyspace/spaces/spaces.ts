@@ -1,7 +1,7 @@
 /** The tables of all spaces (src/shared/space.ts). Redis commands and slot moves never see them. */
 import { crc32 } from 'node:zlib';
 import { assert } from '../../shared/assert.ts';
-import { bulkReply, errorReply } from '../../shared/reply.ts';
+import { bulkReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../shared/space.ts';
 import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../shared/space.ts';
@@ -10,11 +10,11 @@ import type { SpaceOperation } from '../operation.ts';
 import type { StateHash } from '../state-hash.ts';
 import { SPACE_MACHINES } from './machines.ts';
 
-/** All rows have the same order in their tree, so only their keys sort them. */
+/** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
 
 /** What an operation needs from the rest of the state. */
-interface Surroundings {
+interface ApplyContext {
   readonly nowMs: number;
   readonly hash: StateHash;
   hasRoom(bytes: number): boolean;
@@ -56,7 +56,7 @@ export class Spaces {
     return table;
   }
 
-  /** Follows later changes of this state. */
+  /** The view reflects later changes to this state. */
   view(space: SpaceName): SpaceView {
     const tables = this.#tablesOf(space);
     return {
@@ -67,7 +67,7 @@ export class Spaces {
     };
   }
 
-  /** The tables with rows, in an order that doesn't depend on when they were created. */
+  /** The non-empty tables, in an order that doesn't depend on when they were created. */
   stored(): StoredTable[] {
     return SPACE_NAMES.flatMap((space) =>
       [...(this.#tables.get(space) ?? [])]
@@ -77,9 +77,7 @@ export class Spaces {
     );
   }
 
-  apply({ space, payload }: SpaceOperation, state: Surroundings, isAnswered: boolean): Reply {
-    const machine = SPACE_MACHINES[space];
-    if (!machine) return errorReply(`ERR this version does not support the space ${space}`);
+  apply({ space, payload }: SpaceOperation, state: ApplyContext, isAnswered: boolean): Reply {
     const tables = this.#tablesOf(space);
     const writer: SpaceWriter = {
       get bytes() {
@@ -91,7 +89,7 @@ export class Spaces {
       isAnswered,
     };
     this.#hash = state.hash;
-    return bulkReply(machine.apply(writer, payload));
+    return bulkReply(SPACE_MACHINES[space].apply(writer, payload));
   }
 
   /** The state hash covers every change (rule S15). */
@@ -146,17 +144,21 @@ class SpaceTable implements Table {
     return this.tree.at(rank);
   }
 
-  *range(from: Buffer | null, to: Buffer | null): Generator<Row, void, undefined> {
-    for (const row of this.tree.from(from ? this.rankOf(from) : 0)) {
+  *range(from: Buffer | null, to: Buffer | null, valueBytesMax?: number): Generator<Row, void, undefined> {
+    for (const row of this.tree.from(from ? this.rankOf(from) : 0, false, valueBytesMax)) {
       if (to && row.key.compare(to) >= 0) return;
       yield row;
     }
   }
 
-  set(key: Buffer, value: Buffer): void {
+  share(key: Buffer, value: Buffer): void {
+    this.set(key, value, true);
+  }
+
+  set(key: Buffer, value: Buffer, isShared = false): void {
     assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
     const before = this.tree.bytes;
-    this.tree.set(ORDER, key, value);
+    this.tree.set(ORDER, key, value, isShared);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
   }
 

@@ -1,6 +1,6 @@
 /**
- * The spaces in a snapshot. They follow the databases as one more section, and only if they have rows: a mark, the number of
- * tables, and for each table its space, its name, its size and its rows.
+ * How snapshots store spaces. If any table has rows, one more section follows the databases: a marker, the number of tables, and
+ * the space, name, size and rows of each table.
  */
 import { ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
 import type { ByteReader } from '../../shared/bytes.ts';
@@ -9,14 +9,14 @@ import type { Table } from '../../shared/space.ts';
 import type { Chunks } from '../chunks.ts';
 import type { Spaces, StoredTable } from './spaces.ts';
 
-/** In place of the number of a database. */
+/** Takes the place of a database number. */
 export const SPACES_MARK = 0xff;
 
 const SECTION_BYTES = 1 + 4;
 const TABLE_BYTES = 1 + 8 + 1;
 const ROW_BYTES = 4 + 4;
 
-/** @param tables clones, which are empty afterwards */
+/** @param tables must be clones, because this empties them */
 export function* tableChunks(tables: readonly StoredTable[], chunks: Chunks): Generator<Buffer, void, undefined> {
   chunks.add(new ByteWriter().uint8(SPACES_MARK).uint32(tables.length).view());
   const lengths = Buffer.alloc(ROW_BYTES);
@@ -51,7 +51,7 @@ export class TableReader {
   /**
    * Reads the next item. Returns false, and reads nothing, if it is not complete yet.
    *
-   * @param has whether the reader has this many bytes
+   * @param has tells whether that many bytes are available
    * @throws MalformedBytesError
    */
   readItem(reader: ByteReader, bytes: Buffer, has: (needed: number) => boolean): boolean {

@@ -1,23 +1,33 @@
 /**
- * Who may do what in the etcd API. It has the users of the Redis protocol, and applies their rules for GET, SET and DEL to its own
- * keys. A token is a signature of the user's name and password: every member accepts it, for as long as that password is valid.
+ * Authentication and authorization for the etcd API. It shares its users with the Redis protocol, and applies their rules for GET,
+ * SET and DEL to its own keys. A token is a signature of a user's name and password, so every member accepts it until that password
+ * is removed.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { READ_ACCESS, WRITE_ACCESS } from '../../acl/commands.ts';
 import { DEFAULT_USER, passwordHash } from '../../acl/users-file.ts';
 import type { TxnRequest } from '../../etcd/api/messages.ts';
 import { operationsIn, transactionsIn } from '../../etcd/checks.ts';
-import { AUTH_FAILED, AUTH_NOT_ENABLED, INVALID_TOKEN, PERMISSION_DENIED, USER_EMPTY } from '../../etcd/errors.ts';
+import {
+  AUTH_FAILED,
+  AUTH_NOT_ENABLED,
+  CODES,
+  EtcdError,
+  INVALID_TOKEN,
+  PERMISSION_DENIED,
+  USER_EMPTY,
+} from '../../etcd/errors.ts';
 import { covers, prefixRange, rangeOf } from '../../etcd/key-range.ts';
 import type { KeyRange } from '../../etcd/key-range.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
 import type { Clock } from '../../shared/clock.ts';
+import type { Result } from '../../shared/result.ts';
 import { PASSWORD_REUSE_MS } from '../secrets.ts';
 import type { User } from '../users/user.ts';
 
-export type Action = 'get' | 'set' | 'del';
+type Action = 'get' | 'set' | 'del';
 
-export interface AccessParts {
+interface AccessParts {
   readonly clock: Clock;
   /** @throws SecretError */
   readonly findUser: (name: string) => User | undefined;
@@ -27,7 +37,7 @@ export interface AccessParts {
 
 export class Access {
   readonly #parts: AccessParts;
-  /** Only has existing users and valid tokens, so clients can't fill it. */
+  /** Caches only existing users and valid tokens, so clients can't make it grow. */
   #known = { atMs: -Infinity, key: '', users: new Map<string, User>(), tokens: new Map<string, string>() };
 
   constructor(parts: AccessParts) {
@@ -62,10 +72,22 @@ export class Access {
     return this.#tokenOf(name, given);
   }
 
-  /** Returns the name of the user. @throws EtcdError */
-  identify(token: string | undefined): string {
+  /**
+   * Returns the name of the user. As in etcd, a token takes precedence over a certificate.
+   *
+   * @param commonName from the client's certificate, or why that was rejected; null if it sent none
+   * @throws EtcdError
+   */
+  identify(token: string | undefined, commonName: Result<string, string> | null): string {
     if (!this.isEnabled) return DEFAULT_USER;
-    if (!token) throw USER_EMPTY;
+    if (token) return this.#ownerOf(token);
+    if (commonName === null) throw USER_EMPTY;
+    if (commonName.ok && this.#find(commonName.value)) return commonName.value;
+    const reason = commonName.ok ? `there is no user ${JSON.stringify(commonName.value)}` : commonName.reason;
+    throw new EtcdError(CODES.unauthenticated, `quorate: client certificate rejected: ${reason}`);
+  }
+
+  #ownerOf(token: string): string {
     const known = this.#known.tokens.get(token);
     if (known !== undefined) return known;
     const name = Buffer.from(token.split('.', 1)[0] ?? '', 'base64url').toString();
@@ -111,7 +133,7 @@ function includes(pattern: string, range: KeyRange): boolean {
   return range.isSingle && matchesGlob(bytes.toString('latin1'), range.from.toString('latin1'));
 }
 
-/** The duration doesn't reveal the first wrong byte. */
+/** Compares in constant time. */
 function isSame(expected: string, given: string): boolean {
   const [left, right] = [Buffer.from(expected), Buffer.from(given)];
   return left.length === right.length && timingSafeEqual(left, right);

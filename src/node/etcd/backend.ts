@@ -1,4 +1,4 @@
-/** The store of the etcd API as this member sees it: reads, writes and the header of responses. */
+/** This member's access to the etcd store: reads, writes and response headers. */
 import { createHash } from 'node:crypto';
 import type { Header } from '../../etcd/api/messages.ts';
 import { decode, encode } from '../../etcd/api/protobuf.ts';
@@ -13,7 +13,7 @@ import { SpaceService } from '../spaces/space-service.ts';
 import type { StorageNode } from '../storage-node.ts';
 import { ATTEMPTS_MAX, READ_SLICE_MS } from './limits.ts';
 
-/** A call whose client has left isn't attempted again. */
+/** A request isn't retried once its client has disconnected. */
 export interface Caller {
   readonly isClosed: boolean;
 }
@@ -25,9 +25,9 @@ export function memberNumber(id: MemberId): bigint {
 export class Backend {
   readonly node: StorageNode;
   readonly spaces: SpaceService;
-  /** The running member that has applied everything that was committed when it started. Before that, its data can be very old. */
+  /** Set by the first linearizable read after the member opened its data. Until then, that data can be arbitrarily old. */
   #caughtUp: RunningMember | null = null;
-  /** The newest revision that this member has reported for a write. A follower may get the reply before it applies the entry. */
+  /** The newest revision that this member has reported for a write. A follower may receive the reply before it applies the entry. */
   #written = 0;
   #identity: { readonly of: RunningMember | null; readonly clusterId: bigint; readonly memberId: bigint } | null = null;
   #slice: { readonly endsAtMs: number; readonly next: Promise<void> } | null = null;
@@ -101,6 +101,7 @@ export class Backend {
     throw NO_LEADER;
   }
 
+  /** Reads run in slices of READ_SLICE_MS, with a turn of the event loop between them. */
   #beginSlice(): void {
     if (this.#slice) return;
     const { clock } = this.node.ports;

@@ -1,8 +1,8 @@
-/** One call of a client, with a single request or a stream of them. It limits the memory of requests and of unread responses. */
+/** A client's call, with one request or a stream of them. It limits the memory used by requests and by unread responses. */
 import type { Readable } from 'node:stream';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { NO_BYTES } from '../../etcd/api/schema.ts';
-import type { Draft, MessageType } from '../../etcd/api/schema.ts';
+import type { Draft } from '../../etcd/api/schema.ts';
 import { CODES, EtcdError, TOO_MANY_REQUESTS } from '../../etcd/errors.ts';
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -12,53 +12,28 @@ import {
   CROWDED_STALLED_MS_MAX,
   MESSAGE_BYTES_MAX,
   SMALL_RESPONSE_BYTES,
+  SMALL_RESPONSES_RESERVE_BYTES,
   STALLED_MS_MAX,
   STREAM_UNREAD_BYTES_MAX,
 } from './limits.ts';
+import type { Call, Client, Method } from './method.ts';
 import type { Transport } from './transports.ts';
-
-export interface Method<Request extends object = object, Response extends object = object> {
-  readonly grpcPath: string;
-  readonly jsonPaths: readonly string[];
-  readonly request: MessageType<Request>;
-  readonly response: MessageType<Response>;
-  /** It needs no token. */
-  readonly isAnonymous?: boolean;
-  /** Only for streams: how many requests are handled at once, and whether responses continue after the last one. */
-  readonly stream?: { readonly requestsMax: number; readonly isEndless: boolean };
-  /** Sends its responses to the call. @throws EtcdError, which ends the call */
-  handle(request: Request, call: Call<Response>): Promise<void>;
-}
 
 /** What all calls of a server share. */
 export interface Load {
   readonly clock: Clock;
   readonly limits: NodeLimits;
   /** A call removes itself when it is closed. */
-  readonly calls: Set<Call>;
+  readonly calls: Set<ServerCall>;
   /** Size of the requests that are being received or handled. */
   requestBytes: number;
   unreadBytes: number;
-  /** Called with an error that is our own bug. */
+  /** Reports an unexpected error. */
   readonly onBug: (error: unknown) => void;
 }
 
-export interface Client {
-  /** Empty if the method needs no token and the client sent none. */
-  readonly user: string;
-  readonly isTls: boolean;
-  readonly requiresLeader: boolean;
-  /** The client has proved that it knows a password. */
-  trust(): void;
-  /** A stream can outlive the password of its token. @throws EtcdError */
-  checkToken(): void;
-  /** Called once: with null after a success, and with `cancelled` if the call was closed before it ended. */
-  onEnded(outcome: EtcdError | 'cancelled' | null): void;
-}
-
-export class Call<Response extends object = object> {
+export class ServerCall implements Call {
   readonly client: Client;
-  /** Called once no responses are unread. */
   onDrained: () => void = () => undefined;
   onClosed: () => void = () => undefined;
   readonly #method: Method;
@@ -73,7 +48,7 @@ export class Call<Response extends object = object> {
   #requests = 0;
   #handling = 0;
   #unreadBytes = 0;
-  /** Since when the server waits for the client. */
+  /** When the server started waiting for the client. */
   #waitingSinceMs: number;
   #isEnded = false;
 
@@ -102,27 +77,28 @@ export class Call<Response extends object = object> {
   }
 
   get isBlocked(): boolean {
-    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.isCrowded;
+    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.#isCrowded;
   }
 
-  /** Whether all clients together have too much to read. */
-  get isCrowded(): boolean {
+  /** Whether all clients together have too many unread responses. */
+  get #isCrowded(): boolean {
     return this.#load.unreadBytes >= this.#load.limits.unreadBytesMax;
   }
 
-  /** White space may follow a request in JSON. A message of gRPC starts with a zero byte. */
+  /** Ignores white space after a JSON request. A gRPC message starts with a zero byte. */
   get #hasPartialRequest(): boolean {
     return this.#received.subarray(this.#start, this.#end).some((byte) => byte === 0 || byte > 0x20);
   }
 
-  /** @param isRead true if the request had no effect, so that it can still be rejected */
-  send(response: Draft<Response>, isRead = false): void {
+  hasRoomFor(bytes: number): boolean {
+    const reserveBytes = bytes > SMALL_RESPONSE_BYTES ? 0 : SMALL_RESPONSES_RESERVE_BYTES;
+    const { unreadBytes, limits } = this.#load;
+    return unreadBytes === 0 || unreadBytes + bytes <= limits.unreadBytesMax + reserveBytes;
+  }
+
+  send(response: Draft<object>): void {
     if (this.isClosed) return;
     const bytes = this.#transport.format(this.#method.response, response);
-    if (isRead && bytes.length > SMALL_RESPONSE_BYTES && this.isCrowded) {
-      this.end(TOO_MANY_REQUESTS);
-      return;
-    }
     if (this.#unreadBytes === 0) this.#waitingSinceMs = this.#load.clock.monotonicMs();
     this.#addUnread(bytes.length);
     this.#transport.begin();
@@ -142,9 +118,9 @@ export class Call<Response extends object = object> {
   /** Call regularly. */
   closeIfStalled(nowMs: number): void {
     const awaitsRequest = this.#handling === 0 && (!this.isStream || this.#hasPartialRequest);
-    const patienceMs = this.#unreadBytes > 0 && this.isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
+    const timeoutMs = this.#unreadBytes > 0 && this.#isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
     const isWaiting = awaitsRequest || this.#unreadBytes > 0 || this.#isEnded;
-    if (isWaiting && nowMs - this.#waitingSinceMs >= patienceMs)
+    if (isWaiting && nowMs - this.#waitingSinceMs >= timeoutMs)
       this.#transport.output.destroy(new Error('the client has stalled'));
   }
 
@@ -176,7 +152,7 @@ export class Call<Response extends object = object> {
     [this.#received, this.#start, this.#end] = [NO_BYTES, 0, 0];
   }
 
-  /** Copies the bytes, because a small piece would keep the whole buffer of its socket in memory. */
+  /** Copies the bytes, because a small chunk would keep the socket's whole read buffer in memory. */
   #onData(bytes: Buffer): void {
     if (this.#isEnded) return;
     const waiting = this.#end - this.#start;
@@ -225,7 +201,7 @@ export class Call<Response extends object = object> {
     this.#requests += 1;
     this.#handling += 1;
     try {
-      if (this.isStream) this.client.checkToken();
+      if (this.isStream) this.client.checkCredentials();
       await this.#method.handle(this.#transport.parse(this.#method.request, bytes), this);
     } catch (error) {
       this.#fail(error);
@@ -240,7 +216,7 @@ export class Call<Response extends object = object> {
   }
 }
 
-/** What the client is told. */
+/** The error to send to the client. */
 export function errorFor(error: unknown, { onBug }: Load): EtcdError {
   if (error instanceof EtcdError) return error;
   if (error instanceof MalformedBytesError) return new EtcdError(CODES.invalidArgument, `quorate: ${error.message}`);

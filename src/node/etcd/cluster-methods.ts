@@ -1,4 +1,4 @@
-/** What makes sense of the services Cluster, Maintenance and Auth. The operator manages members, users and backups. */
+/** The supported parts of the Cluster, Maintenance and Auth services. The operator manages members, users and backups. */
 import type { Member } from '../../consensus/core.ts';
 import * as api from '../../etcd/api/messages.ts';
 import type { Draft } from '../../etcd/api/schema.ts';
@@ -8,21 +8,24 @@ import type { NodeConfig } from '../node-config.ts';
 import type { Access } from './access.ts';
 import { memberNumber } from './backend.ts';
 import type { Backend } from './backend.ts';
-import type { Method } from './call.ts';
-import { finishCompaction, method } from './data-methods.ts';
+import { finishCompaction } from './data-methods.ts';
+import { method } from './method.ts';
+import type { Method } from './method.ts';
 
-/** The version whose behaviour we follow. Kubernetes requests the progress of watches only from 3.5.13 on. */
+/** The version that we report. Kubernetes requests watch progress only from etcd 3.5.13 and later. */
 export const COMPATIBLE_ETCD_VERSION = '3.6.0';
 
-const NO_MANUAL_ALARMS = new EtcdError(CODES.unimplemented, 'quorate: alarms cannot be raised by hand');
+const NO_MANUAL_ALARMS = new EtcdError(CODES.unimplemented, 'quorate: alarms cannot be activated manually');
 
 export function clusterMethods(backend: Backend, access: Access): Method[] {
   const { node, spaces } = backend;
   return [
     method({
-      ...{ grpcPath: 'Cluster/MemberList', jsonPaths: ['cluster/member/list'] },
-      ...{ request: api.MemberListRequest, response: api.MemberListResponse },
-      // Patroni asks before it authenticates. The names of the members are no secret: /status has them, too.
+      grpcPath: 'Cluster/MemberList',
+      jsonPaths: ['cluster/member/list'],
+      request: api.MemberListRequest,
+      response: api.MemberListResponse,
+      // Patroni calls this before it authenticates. Member names aren't secret: /status shows them too.
       isAnonymous: true,
       async handle({ linearizable }, call) {
         if (linearizable && call.client.user !== '') await backend.read(call, false, () => null);
@@ -32,7 +35,10 @@ export function clusterMethods(backend: Backend, access: Access): Method[] {
       },
     }),
     method({
-      ...{ grpcPath: 'Maintenance/Status', jsonPaths: ['maintenance/status'], request: api.Empty, response: api.StatusResponse },
+      grpcPath: 'Maintenance/Status',
+      jsonPaths: ['maintenance/status'],
+      request: api.Empty,
+      response: api.StatusResponse,
       async handle(_request, call) {
         const { store } = backend;
         if (!store || !node.serving) throw NO_LEADER;
@@ -54,13 +60,11 @@ export function clusterMethods(backend: Backend, access: Access): Method[] {
       },
     }),
     method({
-      ...{
-        grpcPath: 'Maintenance/Alarm',
-        jsonPaths: ['maintenance/alarm'],
-        request: api.AlarmRequest,
-        response: api.AlarmResponse,
-      },
-      // NOSPACE ends by itself when there is space again, so DEACTIVATE has nothing to do.
+      grpcPath: 'Maintenance/Alarm',
+      jsonPaths: ['maintenance/alarm'],
+      request: api.AlarmRequest,
+      response: api.AlarmResponse,
+      // NOSPACE clears itself when there is space again, so DEACTIVATE has nothing to do.
       async handle({ action, alarm }, call) {
         if (action === api.ALARM_ACTION.ACTIVATE) throw NO_MANUAL_ALARMS;
         await backend.read(call, false, ({ revision }) => {
@@ -71,20 +75,20 @@ export function clusterMethods(backend: Backend, access: Access): Method[] {
       },
     }),
     method({
-      ...{
-        grpcPath: 'Maintenance/Defragment',
-        jsonPaths: ['maintenance/defragment'],
-        request: api.Empty,
-        response: api.EmptyResponse,
-      },
+      grpcPath: 'Maintenance/Defragment',
+      jsonPaths: ['maintenance/defragment'],
+      request: api.Empty,
+      response: api.EmptyResponse,
       async handle(_request, call) {
         access.check(call.client.user, 'del', ALL_KEYS);
         call.send({ header: backend.header(await finishCompaction(backend, call)) });
       },
     }),
     method({
-      ...{ grpcPath: 'Auth/Authenticate', jsonPaths: ['auth/authenticate'] },
-      ...{ request: api.AuthenticateRequest, response: api.AuthenticateResponse },
+      grpcPath: 'Auth/Authenticate',
+      jsonPaths: ['auth/authenticate'],
+      request: api.AuthenticateRequest,
+      response: api.AuthenticateResponse,
       isAnonymous: true,
       async handle({ name, password }, call) {
         const token = access.authenticate(name, password);
@@ -93,7 +97,10 @@ export function clusterMethods(backend: Backend, access: Access): Method[] {
       },
     }),
     method({
-      ...{ grpcPath: 'Auth/AuthStatus', jsonPaths: ['auth/status'], request: api.Empty, response: api.AuthStatusResponse },
+      grpcPath: 'Auth/AuthStatus',
+      jsonPaths: ['auth/status'],
+      request: api.Empty,
+      response: api.AuthStatusResponse,
       handle: async (_request, call) =>
         call.send({ header: backend.header(backend.store?.revision ?? 0), enabled: access.isEnabled }),
     }),

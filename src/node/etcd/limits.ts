@@ -1,33 +1,37 @@
-/** Limits and intervals of the server of the etcd API. Those of the store are in src/etcd/limits.ts. */
-import { REQUEST_BYTES_MAX } from '../../etcd/limits.ts';
+/** Limits and intervals of the etcd server. The limits of the store are in src/etcd/limits.ts. */
+import { REQUEST_BYTES_MAX, WRITE_RESPONSE_BYTES_MAX } from '../../etcd/limits.ts';
 
-/** A message on the wire. JSON needs a third more for base64. Larger ones are rejected before they are read. */
+/** A message on the wire, with room for base64 in JSON. Larger ones are rejected before they are buffered. */
 export const MESSAGE_BYTES_MAX = 2 * REQUEST_BYTES_MAX;
-/** Items of lists, or objects in JSON. It is well above what a valid transaction has. */
+/** List items or JSON objects in a message. A valid transaction has far fewer. */
 export const MESSAGE_ITEMS_MAX = 8192;
-/** The size of a message for the calls that need no token. */
+/** The size of a message for methods that need no credentials. */
 export const ANONYMOUS_MESSAGE_BYTES_MAX = 4096;
-/** A connection is closed after this many calls if none of them had a valid token or password. */
+/** A connection is closed after this many calls if none of them had valid credentials. */
 export const ANONYMOUS_CALLS_MAX = 64;
-/** Open calls of all such connections together. Above this, the connection of the oldest is closed. */
+/** Open calls of all such connections together. Above this, the connection with the oldest call is closed. */
 export const OPEN_ANONYMOUS_CALLS_MAX = 256;
 
 /** Open calls of one HTTP/2 connection. A Kubernetes API server has one for each watched resource. */
 export const STREAMS_PER_CONNECTION_MAX = 4096;
-/** Renewals of one stream that are in the log at the same time. */
+/** Lease renewals of one stream that are in progress at the same time. */
 export const RENEWALS_PER_STREAM_MAX = 256;
 
-/** While a client has not read this much, its stream gets no events and its requests aren't read. */
+/** While a stream has this many unread bytes, it gets no events and its requests are paused. */
 export const STREAM_UNREAD_BYTES_MAX = 256 * 1024;
-/** While all clients together have not read `unreadBytesMax`, reads with longer responses are rejected. */
+/** Once all clients together reach `unreadBytesMax`, only responses of up to this size are still buffered. */
 export const SMALL_RESPONSE_BYTES = 16 * 1024;
+/** How far small responses may exceed `unreadBytesMax`. */
+export const SMALL_RESPONSES_RESERVE_BYTES = 16 * 1024 * 1024;
+/** Memory for the responses to all writes that are in progress on a member. */
+export const WRITE_RESPONSES_BYTES_MAX = 2 * WRITE_RESPONSE_BYTES_MAX;
 
 /** A call is closed if its client takes this long to send a request or to read a response. */
 export const STALLED_MS_MAX = 30_000;
 /** The same while `unreadBytesMax` is reached, because other clients are waiting. */
 export const CROWDED_STALLED_MS_MAX = 5000;
 
-/** Reads that become ready together run for this long, and then let heartbeats and writes go first. */
+/** Reads that become ready together run for this long, and then yield to heartbeats and writes. */
 export const READ_SLICE_MS = 10;
 
 /** Each attempt waits up to HOLD_MS for a leader. Together they last about as long as etcd's timeout. */

@@ -9,29 +9,32 @@ import type { Readable, Writable } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { CODES, EtcdError, NO_LEADER, STOPPED, TOO_MANY_REQUESTS } from '../../etcd/errors.ts';
 import { errorMessage } from '../../shared/error-message.ts';
+import type { Result } from '../../shared/result.ts';
 import { createHttpServer } from '../../system/http-server.ts';
+import { commonNameOf } from '../../tls/client-authorities.ts';
 import { UnauthenticatedClients } from '../clients/strangers.ts';
 import type { InterfaceParts, RunningInterface } from '../interfaces.ts';
 import { TICK_MS } from '../limits.ts';
 import { readSecret } from '../secrets.ts';
 import { Access } from './access.ts';
 import { Backend } from './backend.ts';
-import { Call, errorFor } from './call.ts';
-import type { Client, Load, Method } from './call.ts';
+import { errorFor, ServerCall } from './call.ts';
+import type { Load } from './call.ts';
 import { clusterMethods, COMPATIBLE_ETCD_VERSION } from './cluster-methods.ts';
 import { keyMethods, leaseMethods } from './data-methods.ts';
 import type { EtcdActivity } from './etcd-metrics.ts';
 import { ANONYMOUS_CALLS_MAX, LEADERLESS_STREAM_MS_MAX, OPEN_ANONYMOUS_CALLS_MAX, STREAMS_PER_CONNECTION_MAX } from './limits.ts';
+import type { Client, Method } from './method.ts';
 import { GrpcTransport, JsonTransport } from './transports.ts';
 import type { Transport } from './transports.ts';
 import { Upkeep } from './upkeep.ts';
 import { WatchService } from './watch-method.ts';
 
-/** RFC 9113, 3.4. No method of HTTP/1.1 starts like this. */
+/** RFC 9113, 3.4. No HTTP/1.1 method starts with these bytes. */
 const HTTP2_START = Buffer.from('PRI ');
 const HTTP2_OPTIONS = {
   settings: { maxConcurrentStreams: STREAMS_PER_CONNECTION_MAX, maxHeaderListSize: 16 * 1024 },
-  // In MB. Node.js counts unread responses towards it, which `Call` limits for all connections together.
+  // In MB. Node.js counts unread responses towards it, which `ServerCall` limits for all connections together.
   maxSessionMemory: 256,
 };
 const CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
@@ -39,7 +42,7 @@ const CODE_NAMES = new Map<number, string>(Object.entries(CODES).map(([name, cod
 const CHECK_MS = 500;
 const TCP_KEEP_ALIVE_MS = 60_000;
 const TLS_REQUIRED = 'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nthis port requires TLS\n';
-/** A member doesn't start with this protocol, but an admin call can switch to it. */
+/** A member refuses to start with this protocol, but an admin call can switch to it later. */
 const UNSAFE_PROTOCOL = new EtcdError(
   CODES.failedPrecondition,
   'quorate: the etcd API cannot be used with the protocol PrimaryReplica',
@@ -48,7 +51,9 @@ const UNSAFE_PROTOCOL = new EtcdError(
 interface Connection {
   readonly socket: Socket;
   session: ServerHttp2Session | null;
-  /** Null once a call had a valid token or password. */
+  /** From the client's certificate, or why that was rejected; null if it sent none. */
+  readonly commonName: Result<string, string> | null;
+  /** Null once the client has presented valid credentials. */
   anonymousCalls: number | null;
   refuse(): void;
 }
@@ -60,7 +65,7 @@ interface Exchange {
   readonly headers: IncomingHttpHeaders;
   readonly input: Readable;
   readonly output: Writable;
-  /** Sends the headers of a response in JSON. */
+  /** Sends the headers of a JSON response. */
   readonly respond: (status: number) => void;
   readonly grpc: ServerHttp2Stream | null;
 }
@@ -115,13 +120,17 @@ class EtcdServer implements RunningInterface {
   async listen(): Promise<void> {
     const { node, addresses, port, tls } = this.#parts;
     this.#listener.on('connection', (socket) => this.#accept(socket));
-    const gate = tls?.addGate('clients', { refusal: TLS_REQUIRED, alpnProtocols: ['h2', 'http/1.1'] });
+    const gate = tls?.addGate(
+      'clients',
+      { refusal: TLS_REQUIRED, alpnProtocols: ['h2', 'http/1.1'] },
+      node.config.etcdClientCaFile,
+    );
     gate?.guard(this.#listener);
     await once(this.#listener.listen(addresses({ host: node.config.host, port })), 'listening');
     this.#listener.on('error', this.#load.onBug);
     node.etcdActivity = () => this.#activity();
     this.#upkeep.start();
-    this.#stops.push(this.#backend.spaces.onChange(() => this.#watch.advance()));
+    this.#stops.push(this.#backend.spaces.onChange(() => this.#watch.onChange()));
     this.#stops.push(() => gate?.closeWaiting());
     this.#check();
   }
@@ -172,10 +181,17 @@ class EtcdServer implements RunningInterface {
       socket.destroy();
       return;
     }
-    const connection: Connection = { socket, session: null, anonymousCalls: 0, refuse: () => void socket.destroy() };
+    const connection: Connection = {
+      socket,
+      commonName: commonNameOf(socket),
+      session: null,
+      anonymousCalls: 0,
+      refuse: () => void socket.destroy(),
+    };
     this.#connections.set(socket, connection);
     if (this.#parts.node.config.clientPasswordFile) this.#strangers.arrived(connection);
     else connection.anonymousCalls = null;
+    if (connection.commonName?.ok) this.#trustIfKnown(connection);
     socket.once('close', () => {
       this.#connections.delete(socket);
       this.#strangers.left(connection);
@@ -191,6 +207,21 @@ class EtcdServer implements RunningInterface {
     socket.on('data', onData);
   }
 
+  /** gRPC clients connect before they need to, and a certificate is all they present until their first call. */
+  #trustIfKnown(connection: Connection): void {
+    try {
+      this.#access.identify(undefined, connection.commonName);
+      this.#trust(connection);
+    } catch (error) {
+      errorFor(error, this.#load);
+    }
+  }
+
+  #trust(connection: Connection): void {
+    connection.anonymousCalls = null;
+    this.#strangers.left(connection);
+  }
+
   #startHttp2(connection: Connection): void {
     const session = performServerHandshake(connection.socket, HTTP2_OPTIONS);
     connection.session = session;
@@ -201,7 +232,11 @@ class EtcdServer implements RunningInterface {
       stream.on('error', () => undefined);
       if (stream.closed || stream.destroyed) return;
       this.#serve(connection, {
-        ...{ verb: headers[':method'] ?? '', path: headers[':path'] ?? '', headers, input: stream, output: stream },
+        verb: headers[':method'] ?? '',
+        path: headers[':path'] ?? '',
+        headers,
+        input: stream,
+        output: stream,
         respond: (status) => stream.respond({ ':status': status, 'content-type': 'application/json' }),
         grpc: headers['content-type']?.startsWith('application/grpc') && headers[':method'] === 'POST' ? stream : null,
       });
@@ -213,7 +248,11 @@ class EtcdServer implements RunningInterface {
     if (!connection) return;
     response.on('error', () => undefined);
     this.#serve(connection, {
-      ...{ verb: request.method ?? '', path: request.url ?? '', headers: request.headers, input: request, output: response },
+      verb: request.method ?? '',
+      path: request.url ?? '',
+      headers: request.headers,
+      input: request,
+      output: response,
       respond: (status) => void response.writeHead(status, { 'content-type': 'application/json' }),
       grpc: null,
     });
@@ -232,36 +271,27 @@ class EtcdServer implements RunningInterface {
     const transport: Transport = grpc
       ? new GrpcTransport(grpc)
       : new JsonTransport(output, respond, method?.stream !== undefined);
-    const trust = (): void => {
-      connection.anonymousCalls = null;
-      this.#strangers.left(connection);
-    };
     const onEnded = this.#measure(method);
     try {
       if (!method) throw new EtcdError(CODES.unimplemented, `quorate: ${verb} ${path.slice(0, 128)} is not supported`);
-      const user = this.#identify(method, headers);
+      const identify = (): string => this.#identify(method, connection, headers);
+      const trust = (): void => this.#trust(connection);
+      const user = identify();
       if (user !== '') trust();
       const requiresLeader = (headers['hasleader'] ?? headers['grpc-metadata-hasleader']) === 'true';
       if (this.#isClosing) throw STOPPED;
       if (this.#parts.node.serving?.replica.protocol.isAsynchronous) throw UNSAFE_PROTOCOL;
       if (requiresLeader && this.#isLeaderless) throw NO_LEADER;
       if (this.#load.calls.size >= this.#load.limits.requestsMax) throw TOO_MANY_REQUESTS;
-      this.#load.calls.add(
-        new Call(
-          method,
-          input,
-          transport,
-          {
-            user,
-            isTls: connection.socket instanceof TLSSocket,
-            requiresLeader,
-            trust,
-            onEnded,
-            checkToken: () => void this.#identify(method, headers),
-          },
-          this.#load,
-        ),
-      );
+      const client = {
+        user,
+        isTls: connection.socket instanceof TLSSocket,
+        requiresLeader,
+        trust,
+        onEnded,
+        checkCredentials: identify,
+      };
+      this.#load.calls.add(new ServerCall(method, input, transport, client, this.#load));
     } catch (error) {
       const failure = errorFor(error, this.#load);
       onEnded(failure);
@@ -283,7 +313,7 @@ class EtcdServer implements RunningInterface {
     };
   }
 
-  /** Clients without a password must not use up the memory, or the limits that all calls share (rule S19). */
+  /** Unauthenticated clients must not use up memory or the limits that all calls share (rule S19). */
   #countAnonymous(connection: Connection, output: Writable): void {
     if (connection.anonymousCalls === null) return;
     connection.anonymousCalls += 1;
@@ -297,11 +327,11 @@ class EtcdServer implements RunningInterface {
     }
   }
 
-  /** Empty if there is no valid token and the method needs none. @throws EtcdError */
-  #identify({ isAnonymous }: Method, headers: IncomingHttpHeaders): string {
+  /** Empty if the client has no valid credentials and the method needs none. @throws EtcdError */
+  #identify({ isAnonymous }: Method, { commonName }: Connection, headers: IncomingHttpHeaders): string {
     const token = headers['token'] ?? headers.authorization;
     try {
-      return this.#access.identify(typeof token === 'string' ? token : undefined);
+      return this.#access.identify(typeof token === 'string' ? token : undefined, commonName);
     } catch (error) {
       if (isAnonymous && error instanceof EtcdError) return '';
       throw error;

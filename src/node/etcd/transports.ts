@@ -1,4 +1,4 @@
-/** How the messages of a call travel: as gRPC (grpc.io, PROTOCOL-HTTP2.md), or as JSON like in etcd's gateway. */
+/** The two wire formats of a call: gRPC (grpc.io, PROTOCOL-HTTP2.md), and the JSON of etcd's gateway. */
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Writable } from 'node:stream';
 import { fromJson, toJson } from '../../etcd/api/json.ts';
@@ -9,9 +9,9 @@ import { MalformedBytesError } from '../../shared/bytes.ts';
 import { MESSAGE_ITEMS_MAX } from './limits.ts';
 
 export interface Transport {
-  /** Where the client's bytes end up. */
+  /** The stream to the client. */
   readonly output: Writable;
-  /** The length of the first message in the bytes; null if it is not complete. Later calls get more bytes. @throws */
+  /** The length of the first message in the bytes; null until it is complete. @throws EtcdError */
   measure(bytes: Buffer, bytesMax: number): number | null;
   /** @param bytes a message, or what is left at the end of the input @throws MalformedBytesError */
   parse(type: MessageType<object>, bytes: Buffer): object;
@@ -64,7 +64,7 @@ export class GrpcTransport implements Transport {
   }
 }
 
-/** As grpc-gateway maps them. */
+/** The same mapping as in grpc-gateway. */
 const HTTP_STATUSES: Readonly<Record<number, number>> = {
   [CODES.notFound]: 404,
   [CODES.permissionDenied]: 403,
@@ -82,7 +82,7 @@ export class JsonTransport implements Transport {
   readonly #respond: (status: number) => void;
   readonly #isStream: boolean;
   #hasBegun = false;
-  /** How far the current message was searched for its end. */
+  /** The state of the search for the end of the current message. */
   #search = { at: 0, depth: 0, isInString: false };
 
   /** @param respond sends the headers */

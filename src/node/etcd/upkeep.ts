@@ -1,4 +1,4 @@
-/** What the leader does for the etcd API without a request: it expires leases, finishes compactions, and compacts before memory is full. */
+/** The leader's background work for the etcd API: it expires leases, finishes compactions, and compacts before memory is full. */
 import { encode } from '../../etcd/api/protobuf.ts';
 import type { Draft } from '../../etcd/api/schema.ts';
 import { firstDeadlineMs } from '../../etcd/leases.ts';
@@ -11,7 +11,8 @@ import { COMPACTION_FULLNESS, HISTORY_KEPT_MS, UPKEEP_INTERVAL_MS } from './limi
 
 /** If log time gains more than this on the leader's monotonic clock, the wall clocks were set forward. */
 const CLOCK_STEP_MS = 1000;
-const HALF_OF_LEADERSHIP = 2 ** 23;
+/** Two random numbers below this fit into the six bytes that the store has for a leadership. */
+const RANDOM_PART = 2 ** 23;
 
 export class Upkeep {
   readonly #node: StorageNode;
@@ -48,7 +49,7 @@ export class Upkeep {
     if (nowMs - this.#history.recentAtMs >= HISTORY_KEPT_MS)
       this.#history = { old: this.#history.recent, recent: store.revision, recentAtMs: nowMs };
     const offsetMs = serving.replica.timeMs() - nowMs;
-    // The holders of leases have had no time to renew them, so they are extended as after an election.
+    // Clients have had no time to renew their leases, so extend them as after an election.
     if (offsetMs - this.#clockOffsetMs > CLOCK_STEP_MS) this.#leadership = { term: -1, number: 0 };
     this.#clockOffsetMs = offsetMs;
     if (this.#isProposing || serving.replica.status.role !== 'leader') return;
@@ -67,7 +68,7 @@ export class Upkeep {
     if (deadlineMs === null) return null;
     const { random } = this.#node.ports;
     if (this.#leadership.term !== replica.status.term) {
-      const number = 1 + random.below(HALF_OF_LEADERSHIP) * HALF_OF_LEADERSHIP + random.below(HALF_OF_LEADERSHIP);
+      const number = 1 + random.below(RANDOM_PART) * RANDOM_PART + random.below(RANDOM_PART);
       this.#leadership = { term: replica.status.term, number };
     }
     const leadership = this.#leadership.number;

@@ -1,16 +1,17 @@
-/** The service Watch: connects the calls of clients to the watches of this member (src/etcd/watches.ts). */
+/** The Watch service: connects client streams to this member's watches (src/etcd/watches.ts). */
 import { WatchRequest, WatchResponse } from '../../etcd/api/messages.ts';
 import { EtcdError, NO_LEADER, PERMISSION_DENIED } from '../../etcd/errors.ts';
 import { rangeOf } from '../../etcd/key-range.ts';
+import type { StoreView } from '../../etcd/store.ts';
 import { Watches, WatchStream } from '../../etcd/watches.ts';
 import type { RunningMember } from '../serving.ts';
 import type { Access } from './access.ts';
 import type { Backend } from './backend.ts';
-import type { Call, Method } from './call.ts';
-import { method } from './data-methods.ts';
 import { PROGRESS_INTERVAL_MS } from './limits.ts';
+import { method } from './method.ts';
+import type { Call, Method } from './method.ts';
 
-/** The Go client of etcd compares the reason with the text of its own error. */
+/** etcd's Go client matches this exact text. */
 const DENIED = `rpc error: code = PermissionDenied desc = ${PERMISSION_DENIED.message}`;
 
 export class WatchService {
@@ -22,13 +23,18 @@ export class WatchService {
   /** The running member whose history the streams follow. */
   #serving: RunningMember | null = null;
   #isScheduled = false;
+  /** After each step, the watches pause for as long as it took. So they can't take more than half of the member's time. */
+  #pausedUntilMs = 0;
   #notifiedAtMs = 0;
 
   constructor(backend: Backend, access: Access) {
     this.#backend = backend;
     this.#access = access;
     this.method = method({
-      ...{ grpcPath: 'Watch/Watch', jsonPaths: ['watch'], request: WatchRequest, response: WatchResponse },
+      grpcPath: 'Watch/Watch',
+      jsonPaths: ['watch'],
+      request: WatchRequest,
+      response: WatchResponse,
       stream: { requestsMax: 1, isEndless: true },
       handle: async (request, call) => this.#handle(request, call),
     });
@@ -68,7 +74,7 @@ export class WatchService {
     this.#streams.delete(call);
   }
 
-  /** A member that halts or starts over ends its streams. Their clients continue on another member. */
+  /** A member that halts or reopens its data ends its streams. Their clients continue on another member. */
   #followServing(): void {
     const { serving } = this.#backend.node;
     if (serving === this.#serving) return;
@@ -79,33 +85,42 @@ export class WatchService {
     }
   }
 
-  /** Call after each entry, before a later one can compact its revisions. */
-  advance(): void {
-    if (this.#streams.size === 0) return;
+  /** Call after each entry, before a later one can compact its revisions. It leaves slow watches to a later turn. */
+  onChange(): void {
+    const store = this.#currentStore();
+    if (store && (this.watches.sendNew(store) || this.watches.isWaiting)) this.#schedule();
+  }
+
+  /** Null if there is nothing to do. */
+  #currentStore(): StoreView | null {
+    if (this.#streams.size === 0) return null;
     this.#followServing();
-    const { store } = this.#backend;
-    if (store && this.watches.advance(store)) this.#schedule();
+    return this.#backend.store;
   }
 
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#backend.node.ports.clock.schedule(0, () => {
+    const { clock } = this.#backend.node.ports;
+    clock.schedule(Math.max(0, Math.floor(this.#pausedUntilMs - clock.monotonicMs())), () => {
+      const [store, startMs] = [this.#currentStore(), clock.monotonicMs()];
       this.#isScheduled = false;
-      this.advance();
+      const hasMore = store !== null && this.watches.advance(store);
+      this.#pausedUntilMs = 2 * clock.monotonicMs() - startMs;
+      if (hasMore) this.#schedule();
     });
   }
 
   /** Call regularly. @throws SecretError */
   check(nowMs: number): void {
-    this.advance();
-    const { store } = this.#backend;
+    this.onChange();
+    const store = this.#currentStore();
     if (!store || nowMs - this.#notifiedAtMs < PROGRESS_INTERVAL_MS) return;
     this.#notifiedAtMs = nowMs;
     for (const [call, stream] of this.#streams) {
       const { client } = call;
       try {
-        client.checkToken();
+        client.checkCredentials();
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;
         call.end(error);

@@ -1,4 +1,4 @@
-/** What the server of an interface needs from the member to use its space (src/shared/space.ts). It works on any member of shard 0. */
+/** Lets the server of an interface read and write its space (src/shared/space.ts), on any member of shard 0. */
 import type { CoreStatus, Member } from '../../consensus/core.ts';
 import { asBuffer } from '../../shared/bytes.ts';
 import type { SpaceName, SpaceView } from '../../shared/space.ts';
@@ -7,7 +7,7 @@ import type { Outcome } from '../clients/command-service.ts';
 import { NodeService } from '../node-service.ts';
 import type { StorageNode } from '../storage-node.ts';
 
-/** Nothing was done, so it is safe to retry. `OOM`: the leader's disk is full. */
+/** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. */
 export interface SpaceRefusal {
   readonly type: 'refused';
   readonly code: 'LOADING' | 'OOM';
@@ -40,7 +40,7 @@ export class SpaceService {
   }
 
   /**
-   * Applies the payload with the function of the space. Like any write, it is forwarded to the leader, and held during an election.
+   * Applies the payload with the state machine of the space. Like any write, it is forwarded to the leader, and held during an election.
    * Concurrent writes take effect in any order. On a follower, the reply may arrive before `local` shows the change.
    */
   async write(space: SpaceName, payload: Buffer): Promise<SpaceWriteOutcome> {
@@ -98,12 +98,7 @@ export class SpaceService {
     return this.node.serving?.replica.timeMs() ?? null;
   }
 
-  /** While true, servers should start no further calls. */
-  get isOverloaded(): boolean {
-    return this.node.admission.isFull;
-  }
-
-  /** Calls of different clients must not wait for each other, so each has a connection of its own. */
+  /** Calls of different clients must not wait for each other, so each gets its own connection. */
   #connect(): ClientCalls {
     return new ClientCalls(this.#target, this.#holding);
   }

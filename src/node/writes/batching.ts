@@ -55,7 +55,7 @@ export function addsData(operation: OrderedOperation): boolean {
     case 'shard':
       return operation.step.type === 'chunk';
     case 'space':
-      return SPACE_MACHINES[operation.space]?.addsData(operation.payload) ?? false;
+      return SPACE_MACHINES[operation.space].addsData(operation.payload);
     case 'blocking':
       return addsData(operation.command);
     case 'transaction':

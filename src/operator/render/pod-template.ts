@@ -21,6 +21,7 @@ export const CONTAINER = 'node';
 export const DATA_PATH = '/data';
 const SECRETS_PATH = '/etc/quorate';
 const TLS_PATH = `${SECRETS_PATH}/tls`;
+const CLIENT_CA_FILE = 'ca.crt';
 
 /** Default user and group of the process and of the volume. */
 const UNIX_ID = 65_532;
@@ -58,6 +59,7 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
       volumes: [
         ...secretPurposes(cluster).map((purpose) => secretVolume(name, purpose)),
         ...aclVolumes(cluster),
+        ...clientCaVolumes(cluster),
         { name: 'tls', secret: { secretName: tlsSecretName(name, 'members-tls'), defaultMode: SECRET_FILE_MODE } },
       ],
     },
@@ -101,7 +103,11 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
       { name: CLAIM_TEMPLATE, mountPath: DATA_PATH },
       { name: 'tls', mountPath: TLS_PATH, readOnly: true },
       ...secretPurposes(cluster).map((purpose) => ({ name: purpose, mountPath: `${SECRETS_PATH}/${purpose}`, readOnly: true })),
-      ...aclVolumes(cluster).map(({ name }) => ({ name, mountPath: `${SECRETS_PATH}/${name}`, readOnly: true })),
+      ...[...aclVolumes(cluster), ...clientCaVolumes(cluster)].map(({ name }) => ({
+        name,
+        mountPath: `${SECRETS_PATH}/${name}`,
+        readOnly: true,
+      })),
     ],
   };
 }
@@ -129,6 +135,7 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     value('peerPort', PORTS.peer),
     value('httpPort', PORTS.http),
     ...interfacePortsOf(cluster).map((name) => value(`${name}Port`, PORTS[name])),
+    ...clientCaVolumes(cluster).map(({ name }) => value('etcdClientCaFile', `${SECRETS_PATH}/${name}/${CLIENT_CA_FILE}`)),
     value('tlsFolder', TLS_PATH),
     value('peerSecretFile', secretFile('peer')),
     value('adminTokenFile', secretFile('admin')),
@@ -196,6 +203,17 @@ function secretVolume(cluster: string, purpose: SecretPurpose): JsonObject {
 function aclVolumes({ metadata, spec }: StorageCluster): readonly { readonly name: string; readonly secret: JsonObject }[] {
   const secret = { secretName: aclSecretName(metadata.name), defaultMode: SECRET_FILE_MODE };
   return spec.auth.enabled ? [{ name: ACL_VOLUME, secret }] : [];
+}
+
+/**
+ * Mounts only the certificate, because the Secret may also have the key of the authority. If it is missing, the members start
+ * anyway and report the problem.
+ */
+function clientCaVolumes(cluster: StorageCluster): readonly { readonly name: string; readonly secret: JsonObject }[] {
+  const name = cluster.spec.interfaces?.etcd?.clientCASecretName;
+  if (name === undefined || !interfacePortsOf(cluster).includes('etcd')) return [];
+  const items = [{ key: CLIENT_CA_FILE, path: CLIENT_CA_FILE }];
+  return [{ name: 'etcd-client-ca', secret: { secretName: name, items, optional: true, defaultMode: SECRET_FILE_MODE } }];
 }
 
 function optional(name: string, value: unknown): JsonObject {

@@ -62,7 +62,7 @@ test('a write on one member is read on another, over TLS, with the token of a th
   expect(await cluster.metric(cluster.members[2]!, 'quorate_etcd_keys')).toBe(1);
 });
 
-test('the JSON gateway has transactions, leases and watches', async () => {
+test('the JSON gateway supports transactions, leases and watches', async () => {
   const { token } = (await (await post('auth/authenticate', { name: 'default', password: PASSWORD })).json()) as {
     token: string;
   };
@@ -94,7 +94,7 @@ test('without a valid token, clients get no data, and lose their connection if t
   expect(await (await post('auth/authenticate', { name: 'x'.repeat(5000) })).text()).toContain('request is too large');
 });
 
-test('calls that strangers leave open are limited, and cost other clients nothing', async () => {
+test('open calls of unauthenticated clients are limited, and do not affect other clients', async () => {
   const client = await clientOf();
   const calls = Array.from({ length: OPEN_ANONYMOUS_CALLS_MAX / 32 + 1 }, () => anonymous()).flatMap((stranger) =>
     Array.from({ length: 32 }, () => stranger.open('Auth/Authenticate', api.Empty, api.Empty)),
@@ -122,7 +122,7 @@ test('a user can only use the keys that its rules allow', async () => {
   expect(watch.responses).toMatchObject([{ canceled: true, cancelReason: expect.stringContaining('permission denied') }]);
 });
 
-test('malformed and oversized requests get an error, and the member continues', async () => {
+test('malformed and oversized requests get an error, and the member keeps serving', async () => {
   const client = await clientOf();
   for (const [hex, error] of [
     ['00000000020a05', /ends after/],
@@ -174,6 +174,17 @@ test('a watch that stops reading falls behind without losing events, and a full 
   const late = client.watch('large', '', { startRevision: revision - 1 });
   await eventually('the watch is cancelled', () => late.responses.length > 1);
   expect(late.responses[1]).toMatchObject({ canceled: true, compactRevision: revision });
+});
+
+test('writes with large responses take effect once, on any member, however many run at once', async () => {
+  const writers = await Promise.all(cluster.members.map(clientOf));
+  await writers[0]!.put('blob', 'x'.repeat(1_000_000));
+  const txn = { success: [{ requestPut: { key: Buffer.from('count') } }, { requestRange: { key: Buffer.from('blob') } }] };
+  const calls = Array.from({ length: 30 }, async (_, at) =>
+    writers[at % 3]!.call('KV/Txn', [api.TxnRequest, api.TxnResponse], txn),
+  );
+  for (const { responses } of await Promise.all(calls)) expect(responses[1]?.responseRange?.kvs[0]?.value.length).toBe(1_000_000);
+  expect((await writers[0]!.range('count')).kvs[0]?.version).toBe(30);
 });
 
 test('when the leader is killed, writes continue, a watch misses nothing, and a lease still expires', async () => {

@@ -187,6 +187,10 @@ describe("errors of the schema, in the API's own words", () => {
       { replication: { protocol: 'PrimaryReplica', minReplicasToAck: 2 } },
       'FieldValueInvalid spec.replication.minReplicasToAck Invalid value: "object": replication.minReplicasToAck only applies',
     ],
+    ...[{ auth: { enabled: false } }, { tls: { clients: 'Disabled' } }].map((spec): [object, string] => [
+      { ...spec, interfaces: { etcd: { enabled: true, clientCASecretName: 'etcd-ca' } } },
+      'FieldValueForbidden spec.interfaces.etcd.clientCASecretName Forbidden: interfaces.etcd.clientCASecretName requires',
+    ]),
     ...['s3', 'etcd'].map((name): [object, string] => [
       { replication: { protocol: 'PrimaryReplica' }, interfaces: { [name]: { enabled: true } } },
       `FieldValueForbidden spec.interfaces.${name} Forbidden: interfaces.${name} cannot be used with the protocol PrimaryReplica`,

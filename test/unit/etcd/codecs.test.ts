@@ -6,7 +6,7 @@ import { MalformedBytesError } from '../../../src/shared/bytes.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { RandomRequests } from '../../support/etcd-requests.ts';
 
-test('requests survive both formats', () => {
+test('requests round-trip through both formats', () => {
   const requests = new RandomRequests(new SeededRandom(1));
   requests.revision = 2 ** 52;
   for (let count = 0; count < 100; count += 1) {
@@ -16,7 +16,7 @@ test('requests survive both formats', () => {
   }
 });
 
-test('numbers have the bytes that the specification of Protocol Buffers gives them', () => {
+test('numbers are encoded as the Protocol Buffers specification requires', () => {
   expect(encode(api.LeaseGrantRequest, { ttl: 150, id: -2n }).toString('hex')).toBe('08960110feffffffffffffffff01');
 });
 
@@ -37,7 +37,7 @@ test('messages that are nested too deeply are rejected', () => {
   expect(() => fromJson(api.TxnRequest, JSON.stringify(toJson(api.TxnRequest, txn)))).toThrow(/nested/);
 });
 
-test('JSON may have IDs as numbers of 64 bits, and names in either style', () => {
+test('JSON accepts 64-bit IDs as numbers, and field names in snake case or camel case', () => {
   expect(
     fromJson(api.PutRequest, '{"lease": 9223372036854775807, "prevKv": true, "ignore_value": true, "retry": null}'),
   ).toMatchObject({

@@ -1,6 +1,7 @@
 /** Applies operations of the etcd API to a real state machine. */
 import { decode, encode } from '../../../src/etcd/api/protobuf.ts';
 import type { Draft } from '../../../src/etcd/api/schema.ts';
+import { WRITE_RESPONSE_BYTES_MAX } from '../../../src/etcd/limits.ts';
 import { Operation, Outcome } from '../../../src/etcd/machine.ts';
 import { StoreView } from '../../../src/etcd/store.ts';
 import { Driver, restore, snapshotOf } from '../keyspace/driver.ts';
@@ -13,7 +14,7 @@ export class EtcdDriver {
   }
 
   apply(operation: Draft<Operation>): Outcome {
-    return this.applyBytes(encode(Operation, operation));
+    return this.applyBytes(encode(Operation, { reservedBytes: WRITE_RESPONSE_BYTES_MAX, ...operation }));
   }
 
   applyBytes(payload: Buffer): Outcome {

@@ -50,7 +50,7 @@ class Watcher {
     this.#start = startRevision || model.revision + 1;
   }
 
-  /** Every response claims that nothing through its revision is missing. */
+  /** Every response implies that no event up to its revision is missing. */
   send({ header, events = [], created, canceled, compactRevision = 0 }: Draft<api.WatchResponse>): void {
     expect(this.#isOpen).toBe(true);
     this.#isOpen = !canceled;

@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import * as api from '../../../src/etcd/api/messages.ts';
 import type { Draft } from '../../../src/etcd/api/schema.ts';
-import { Budget } from '../../../src/etcd/budget.ts';
 import * as errors from '../../../src/etcd/errors.ts';
 import { findLease } from '../../../src/etcd/leases.ts';
-import { COMPACTION_STEP_CHANGES, EXPIRY_STEP_ROWS, KEYS_PER_WRITE_MAX, LEASE_GRACE_MS_MAX } from '../../../src/etcd/limits.ts';
-import { readRange } from '../../../src/etcd/range.ts';
+import { COMPACTION_STEP_CHANGES, EXPIRY_STEP_ROWS, LEASE_GRACE_MS_MAX } from '../../../src/etcd/limits.ts';
 import { Watches, WatchStream } from '../../../src/etcd/watches.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { EtcdDriver } from './driver.ts';
@@ -29,34 +27,6 @@ describe('a transaction', () => {
     const { errorMessage, revision } = new EtcdDriver().apply({ txn: { success } });
     expect([errorMessage, revision]).toEqual(error ? [expect.stringContaining(error.message), 1] : ['', 2]);
   });
-
-  test('pays for what its reads return of its own puts', () => {
-    const put = { requestPut: { key: a, value: Buffer.alloc(1_000_000) } };
-    const success = [put, ...Array.from({ length: 100 }, () => ({ requestRange: all }))];
-    expect(new EtcdDriver().apply({ txn: { success } })).toMatchObject({
-      errorMessage: expect.stringMatching(/bytes/),
-      revision: 1,
-    });
-  });
-
-  test('pays for the keys that its reads scan after its own delete', () => {
-    const etcd = new EtcdDriver();
-    for (const key of ['a', 'aa']) etcd.put(key);
-    etcd.fill(1000);
-    const reads = Array.from({ length: 100 }, () => ({ requestRange: { ...all, limit: 1, maxModRevision: 3 } }));
-    const { errorMessage } = etcd.apply({ txn: { success: [{ requestDeleteRange: { key: a, rangeEnd: b } }, ...reads] } });
-    expect(errorMessage).toMatch(/more than 50000 keys/);
-  });
-
-  test('that covers too many keys changes nothing', () => {
-    const etcd = new EtcdDriver();
-    etcd.fill(500);
-    const reads = Array.from({ length: KEYS_PER_WRITE_MAX / 500 }, () => ({ requestRange: { ...all, keysOnly: true } }));
-    expect(etcd.apply({ txn: { success: [{ requestDeleteRange: all }, ...reads] } }).errorMessage).toMatch(
-      /more than 50000 keys/,
-    );
-    expect(etcd.store.keyCount).toBe(500);
-  });
 });
 
 test('no payload makes apply throw', () => {
@@ -64,18 +34,9 @@ test('no payload makes apply throw', () => {
   const codes = new Set<number>();
   for (let count = 0; count < 3000; count += 1) {
     const rest = Array.from({ length: random.below(12) }, () => [0, 1, 2, 8, 10, 16, 18, 255][random.below(8)]!);
-    codes.add(etcd.applyBytes(Buffer.from([8 * (1 + random.below(8)) + 2, rest.length, ...rest])).errorCode);
+    codes.add(etcd.applyBytes(Buffer.from([8 * (1 + random.below(9)) + 2, rest.length, ...rest])).errorCode);
   }
   expect([...codes]).toEqual(expect.arrayContaining([0, errors.CODES.invalidArgument, errors.CODES.unimplemented]));
-});
-
-test('a range with a limit ends early instead of exceeding the size of a response', () => {
-  const etcd = new EtcdDriver();
-  for (const key of 'abcd') etcd.put(key, 'x'.repeat(400));
-  const read = (limit: number) =>
-    readRange(etcd.store, { ...api.RangeRequest.empty, ...all, limit }, new Budget(100, 1000), true);
-  expect(read(10)).toMatchObject({ count: 4, more: true, kvs: [{ key: a }, { key: b }] });
-  expect(() => read(0)).toThrow(/more than 1000 bytes/);
 });
 
 test('a compaction frees history in bounded steps, and then only the current keys take memory', () => {
@@ -128,7 +89,7 @@ describe('a lease', () => {
     expect(etcd.apply({ renew: { id: 5n } })).toMatchObject({ ttlSeconds: 0, revision: 3 });
   });
 
-  test('gets its whole TTL again from a new leader, however long the election took', () => {
+  test('gets its full TTL again from a new leader, however long the election took', () => {
     const { existsAfter } = withLease(10);
     expect([existsAfter(60_000, 2), existsAfter(9999, 2), existsAfter(1, 2)]).toEqual([true, true, false]);
   });
@@ -155,7 +116,7 @@ describe('a watch', () => {
     return { watches, stream, responses, create };
   }
 
-  test('among many gets a large revision in its own turn', () => {
+  test('gets a large revision in a turn of its own if there are many watches', () => {
     const etcd = new EtcdDriver();
     etcd.fill(5000);
     const { watches, responses, create } = watching(etcd);
@@ -163,6 +124,27 @@ describe('a watch', () => {
     etcd.apply({ txn: { success: [{ requestDeleteRange: all }] } });
     expect(watches.advance(etcd.store)).toBe(true);
     expect(responses.flatMap(({ events }) => (events ? [events.length] : []))).toEqual([5000]);
+  });
+
+  test('of a popular key gets a long backlog in several passes', () => {
+    const etcd = new EtcdDriver();
+    const { watches, responses, create } = watching(etcd);
+    for (let count = 0; count < 1000; count += 1) create({ key: a, rangeEnd: Buffer.alloc(0) });
+    for (let count = 0; count < 60; count += 1) etcd.put('a');
+    expect([watches.sendNew(etcd.store), responses.at(-1)?.events?.length]).toEqual([true, 50]);
+  });
+
+  test('is cancelled if one revision does not fit into a response, and others continue', () => {
+    const etcd = new EtcdDriver();
+    for (let count = 0; count < 51; count += 1) etcd.put(`k${count}`, 'x'.repeat(1_000_000));
+    const { watches, responses, create } = watching(etcd);
+    for (const prevKv of [true, false]) create({ prevKv });
+    etcd.apply({ txn: { success: [{ requestDeleteRange: all }] } });
+    while (watches.advance(etcd.store));
+    expect(responses.slice(2).map(({ cancelReason, events }) => cancelReason ?? events?.length)).toEqual([
+      expect.stringContaining('exceed'),
+      51,
+    ]);
   });
 
   test('is rejected if the keys of all watches are too long', () => {
@@ -196,7 +178,7 @@ describe('a watch', () => {
     ]);
   });
 
-  test('has an ID of its own, and gets nothing after it is cancelled', () => {
+  test('has a unique ID, and gets nothing after it is cancelled', () => {
     const etcd = new EtcdDriver();
     const { watches, stream, responses, create } = watching(etcd);
     for (const watchId of [1n, 1n, 0n, 0n]) create({ watchId });

@@ -1,4 +1,4 @@
-/** What leaders do for the etcd API on their own, on virtual time. */
+/** The leader's background work for the etcd API, on virtual time. */
 import { expect, test } from '@jest/globals';
 import type { Draft } from '../../../src/etcd/api/schema.ts';
 import type { Operation } from '../../../src/etcd/machine.ts';

@@ -1,4 +1,4 @@
-/** Spaces, with a function that only sets and deletes rows: what the log, snapshots and members do for any space. */
+/** What the log, snapshots and members do for any space, tested with a state machine that only sets and deletes rows. */
 import { describe, expect, test } from '@jest/globals';
 import { SPACE_MACHINES } from '../../../src/keyspace/spaces/machines.ts';
 import { SpaceService } from '../../../src/node/spaces/space-service.ts';
@@ -25,7 +25,7 @@ const rowsOf = (view: SpaceView, table = 't'): string[] =>
   [...view.table(table).range(null, null)].map(({ key, value }) => `${key.toString()}=${value.toString()}`);
 
 describe('the state', () => {
-  test('keeps rows in byte order, and apart from Redis commands', () => {
+  test('keeps rows in byte order, and hides them from Redis commands', () => {
     const driver = new Driver();
     expect(driver.apply(change('t b 2'), change('t ab 3'), change('t a 1'), change('t c'))).toEqual([
       'set',
@@ -64,7 +64,7 @@ describe('the state', () => {
     expect(() => restore(bytes.subarray(0, -20))).toThrow(MalformedBytesError);
   });
 
-  test('writes a snapshot of one moment, in which empty tables take no space', () => {
+  test('writes a point-in-time snapshot, in which empty tables take no space', () => {
     const driver = new Driver();
     const emptyBytes = snapshotOf(driver.state).length;
     driver.apply(change('t a 1'));
@@ -74,11 +74,11 @@ describe('the state', () => {
     expect(snapshotOf(driver.state)).toHaveLength(emptyBytes);
   });
 
-  test('has another hash if the same entry changed other rows', () => {
+  test('has a different hash if the same entry changed different rows', () => {
     const [first, second] = [new Driver(), new Driver()];
     for (const each of [first, second]) each.apply(change('t a 1'));
     expect(second.state.stateHash).toBe(first.state.stateHash);
-    const machine = SPACE_MACHINES.objects!;
+    const machine = SPACE_MACHINES.objects;
     first.apply(change('t a 2'));
     SPACE_MACHINES.objects = { ...machine, apply: (space) => machine.apply(space, Buffer.from('t a 3')) };
     second.apply(change('t a 2'));

@@ -50,6 +50,16 @@ test('disabled interfaces change no pod, and enabled ones change no pod of anoth
   expect(podTemplate(clusterWith(both, 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
 });
 
+test('the pods that serve the etcd API mount only the certificate of its client CA', () => {
+  const withCa = (enabled: boolean) => ({ interfaces: { etcd: { enabled, clientCASecretName: 'etcd-ca' } } });
+  const template = JSON.stringify(podTemplate(clusterWith(withCa(true)), settings));
+  expect(template).toContain('{"secretName":"etcd-ca","items":[{"key":"ca.crt","path":"ca.crt"}],"optional":true');
+  expect(template).toContain('"mountPath":"/etc/quorate/etcd-client-ca"');
+  expect(template).toContain('{"name":"QUORATE_ETCD_CLIENT_CA_FILE","value":"/etc/quorate/etcd-client-ca/ca.crt"}');
+  expect(podTemplate(clusterWith(withCa(false)), settings)).toEqual(podTemplate(clusterWith({}), settings));
+  expect(podTemplate(clusterWith(withCa(true), 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+});
+
 test('with the S3 API, a binding has the variables of the AWS SDKs', () => {
   expect(bindingValues(clusterWith({ ...both, tls: { clients: 'Require' } }), 'app', 'abc', '')).toMatchObject({
     AWS_ENDPOINT_URL: 'https://orders.shop.svc:9000',
