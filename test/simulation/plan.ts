@@ -44,6 +44,8 @@ export interface Plan {
   readonly clients: ClientsOptions;
   /** Workers also share queues. Missing in plans that were stored before lists existed. */
   readonly hasQueues?: boolean;
+  /** Clients also use the etcd API, unless a protocol of this run is asynchronous. */
+  readonly hasEtcd?: boolean;
   /** True if faults start only after the cluster was created. Otherwise, they can affect its creation. */
   readonly bootstrapsFirst: boolean;
   readonly faultsMs: number;
@@ -138,6 +140,7 @@ export function drawPlan(seed: number): Plan {
       timeoutMs: 2000 + random.below(5000),
     },
     hasQueues: true,
+    hasEtcd: seed % 3 === 0,
     bootstrapsFirst: stratum.bootstrapsFirst,
     faultsMs,
     settleMs: 8000,

@@ -24,6 +24,7 @@ export const MUST_BE_SEEN: readonly string[] = [
   'clients: reads pipelined behind writes',
   'clients: timeouts',
   'clients: rejected commands retried',
+  ...(process.env.PROTOCOL === 'PrimaryReplica' ? [] : ['etcd: writes', 'etcd: events']),
   'verb: add-learner',
   'verb: promote',
   'verb: remove',

@@ -19,6 +19,7 @@ import { CLUSTER_ID } from './cluster-id.ts';
 import { startClients } from './clients.ts';
 import type { Client } from './clients.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
+import { EtcdClients } from './etcd-clients.ts';
 import { History } from './history.ts';
 import { readAll } from './final-read.ts';
 import { Queues, readLists } from './queues.ts';
@@ -112,6 +113,7 @@ export class World implements MachineWorld {
   readonly #trace: string[] | null;
   #clients: Client[] = [];
   #queues: Queues | null = null;
+  #etcd: { readonly clients: EtcdClients; isDone: boolean } | null = null;
   #failure: string | null = null;
 
   constructor(builds: Builds, plan: Plan, options: RunOptions) {
@@ -167,6 +169,7 @@ export class World implements MachineWorld {
     );
     for (const client of this.#clients) void client.run().catch((error: unknown) => this.failed(null, error));
     if (plan.hasQueues === true) this.#startQueues();
+    if (plan.hasEtcd === true && !this.watcher.asynchronous) this.#startEtcd();
     this.operator.run().catch((error: unknown) => this.failed(null, error));
     this.faults.begin();
     await this.#pass(plan.faultsMs);
@@ -179,6 +182,7 @@ export class World implements MachineWorld {
     await this.#untilEnoughOperations();
     for (const client of this.#clients) client.stop();
     this.#queues?.stop();
+    this.#etcd?.clients.stop();
     await this.#pass(plan.clients.timeoutMs + 5000);
     this.#checkProgress();
     await this.#untilIdle();
@@ -198,6 +202,15 @@ export class World implements MachineWorld {
     );
     this.#queues = queues;
     queues.run().catch((error: unknown) => this.failed(null, error));
+  }
+
+  #startEtcd(): void {
+    const etcd = { clients: new EtcdClients(this, this.random.split()), isDone: false };
+    this.#etcd = etcd;
+    etcd.clients.run().then(
+      () => (etcd.isDone = true),
+      (error: unknown) => this.failed(null, error),
+    );
   }
 
   /** Waits until the remaining replacements and size changes are done, one at a time. */
@@ -246,7 +259,10 @@ export class World implements MachineWorld {
     const names = new Set(this.watcher.committedConfiguration?.members.map(({ name }) => name));
     let left = names.size;
     for (const name of names)
-      readAll(this.network, this.history, name, keys).then(
+      Promise.all([
+        readAll(this.network, this.history, name, keys),
+        this.#etcd?.clients.checkMember(this.machines.find((machine) => machine.name === name)!),
+      ]).then(
         () => (left -= 1),
         (error: unknown) => {
           this.#failure ??= describeError(error);
@@ -266,6 +282,7 @@ export class World implements MachineWorld {
     await this.#pass(READ_MS);
     if (this.#failure !== null) throw new Error(this.#failure);
     hold(left === 0 && isChecked, `${left} members were not read in time`);
+    hold(this.#etcd?.isDone !== false, 'etcd: a watch did not receive all writes');
   }
 
   addMachine(build = this.builds.first): Machine {
