@@ -1,43 +1,44 @@
-/** The storage tests of the Kubernetes API server, and a real API server whose storage fails over. */
+/** The storage tests of the Kubernetes API server, and a real API server on a StorageCluster whose members are killed. */
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import { freePorts, LocalCluster } from '../support/local-cluster.ts';
 import { eventually } from '../support/system.ts';
-import { newTlsFiles } from '../support/tls.ts';
-import { addressesOf, killLeader, KILLS, run } from './suite.ts';
+import { MEMBERS, startStorageCluster } from './storage-cluster.ts';
+import { addressesOf, KILLS, run } from './suite.ts';
 import type { Suite } from './suite.ts';
 
+/**
+ * The tests are written for an embedded etcd that never syncs, and `TestCompact` allows only 100 ms for a new connection and its
+ * first write. So the members keep their data in memory, and no cluster starts or stops while a test runs.
+ */
 export async function runStorageTests(suite: Suite): Promise<void> {
   const members = Number(process.env['MEMBERS'] || 1);
   const start = async (): Promise<LocalCluster> =>
-    LocalCluster.create({ program: suite.program, members, interfaces: ['etcd'], hasPassword: false });
-  // With so many clusters, another socket sometimes takes a port before its member listens.
-  const create = async (): Promise<LocalCluster> => start().catch(start);
-  // The next one starts while a test runs.
-  let next = create();
+    LocalCluster.create({ program: suite.program, members, interfaces: ['etcd'], hasPassword: false, parentFolder: '/dev/shm' });
   let clusters = 0;
-  const starter = createServer((socket) => {
+  let stopping: Promise<unknown> = Promise.resolve();
+  const serve = async (socket: Socket): Promise<void> => {
     const closed = new Promise((resolve) => socket.on('error', resolve).on('close', resolve).resume());
-    const cluster = next;
-    next = cluster.then(create);
+    // With so many clusters, another socket sometimes takes a port before its member listens.
+    const cluster = await start().catch(start);
     clusters += 1;
-    const stopped = cluster.then(async (started) => {
-      socket.write(`${addressesOf(started).join(' ')}\n`);
-      await closed;
-      await started.stop();
-    });
-    suite.cleanups.push(async () => stopped);
+    await stopping;
+    socket.write(`${addressesOf(cluster).join(' ')}\n`);
+    await closed;
+    await (stopping = cluster.stop());
+  };
+  const starter = createServer((socket) => {
+    const served = serve(socket);
+    suite.cleanups.push(async () => served);
   });
-  suite.cleanups.push(
-    async () => (await next).stop(),
-    () => starter.close(),
-  );
+  suite.cleanups.push(() => starter.close());
   await once(starter.listen(0, '127.0.0.1'), 'listening');
   const env = { CLUSTER_STARTER: `127.0.0.1:${(starter.address() as AddressInfo).port}` };
   const args = ['-test.v', '-test.timeout=30m', `-test.run=${process.env['TEST'] ?? ''}`];
@@ -67,9 +68,14 @@ interface ConfigMap {
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const WRITERS = 4;
+const PAUSE_MS = 100;
+const FOLLOWER_KILLS = 2;
 
-/** It connects to the members with TLS. */
-async function startApiServer(suite: Suite, cluster: LocalCluster): Promise<string> {
+/** It logs in with a client certificate. */
+async function startApiServer(
+  suite: Suite,
+  { cluster, url, client }: Awaited<ReturnType<typeof startStorageCluster>>,
+): Promise<string> {
   const file = (name: string, text: string | Buffer): string => (
     writeFileSync(join(suite.folder, name), text),
     join(suite.folder, name)
@@ -80,22 +86,21 @@ async function startApiServer(suite: Suite, cluster: LocalCluster): Promise<stri
   );
   const [port] = await freePorts(1);
   const flags = {
-    'etcd-servers': addressesOf(cluster)
-      .map((address) => `https://${address}`)
-      .join(),
-    'etcd-cafile': join(cluster.tlsFolder(cluster.members[0]!), 'ca.crt'),
+    'etcd-servers': url,
+    'etcd-cafile': file('etcd-ca.crt', await cluster.authorities()),
+    'etcd-certfile': file('etcd-client.crt', client.certificate),
+    'etcd-keyfile': file('etcd-client.key', client.key),
     'etcd-compaction-interval': '10s',
-    ...{ 'bind-address': '127.0.0.1', 'advertise-address': '127.0.0.1', 'secure-port': port, 'endpoint-reconciler-type': 'none' },
-    ...{
-      'cert-dir': suite.folder,
-      'token-auth-file': file('tokens.csv', 'token,admin,1,system:masters\n'),
-      'authorization-mode': 'RBAC',
-    },
-    ...{
-      'service-account-key-file': key,
-      'service-account-signing-key-file': key,
-      'service-account-issuer': 'https://localhost',
-    },
+    'bind-address': '127.0.0.1',
+    'advertise-address': '127.0.0.1',
+    'secure-port': port,
+    'endpoint-reconciler-type': 'none',
+    'cert-dir': suite.folder,
+    'token-auth-file': file('tokens.csv', 'token,admin,1,system:masters\n'),
+    'authorization-mode': 'RBAC',
+    'service-account-key-file': key,
+    'service-account-signing-key-file': key,
+    'service-account-issuer': 'https://localhost',
     'service-cluster-ip-range': '10.96.0.0/24',
   };
   suite.start(
@@ -107,8 +112,12 @@ async function startApiServer(suite: Suite, cluster: LocalCluster): Promise<stri
 }
 
 export async function runApiServer(suite: Suite): Promise<void> {
-  const cluster = await suite.quorate({ tls: newTlsFiles({ clients: 'Require', http: 'AcceptBoth' }) });
-  const server = await startApiServer(suite, cluster);
+  const storage = await startStorageCluster(suite);
+  const { cluster } = storage;
+  const stranger = ['--endpoints', storage.url, '--insecure-skip-tls-verify', 'get', '--prefix', '/registry'];
+  const isRejected = (await run(suite.tool('etcdctl'), stranger)).output.includes('user name is empty');
+  suite.report('`etcdctl get` without a certificate or password', isRejected ? 'is rejected' : 'is not rejected', isRejected);
+  const server = await startApiServer(suite, storage);
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false } });
   suite.cleanups.push(async () => dispatcher.destroy());
   const headers = { authorization: 'Bearer token', 'content-type': 'application/json' };
@@ -153,6 +162,7 @@ export async function runApiServer(suite: Suite): Promise<void> {
   };
   const writing = Array.from({ length: WRITERS }, async (_, writer) => {
     for (let count = 0; !tally.isDone; count += 1) {
+      await sleep(PAUSE_MS);
       const name = `map-${writer}-${count}`;
       if (await write('POST', CONFIG_MAPS, { metadata: { name } })) tally.created.push(name);
       const { status, object } = await call('GET', `${CONFIG_MAPS}/counter`);
@@ -161,12 +171,19 @@ export async function runApiServer(suite: Suite): Promise<void> {
         tally.increments += 1;
     }
   });
-  for (let count = 0; count < KILLS; count += 1) await killLeader(cluster);
+  for (let count = 0; count < KILLS + FOLLOWER_KILLS; count += 1) {
+    const leader = await cluster.leader();
+    await storage.kill(count < KILLS ? leader : MEMBERS.filter((member) => member !== leader)[count - KILLS]!);
+  }
   tally.isDone = true;
   await Promise.all(writing);
   const { versions, failed, longestMs, created, increments } = tally;
   const writes = `${versions.length} succeeded, ${failed} got an error; the slowest took ${longestMs.toFixed(0)} ms`;
-  suite.report(`Writes of ${WRITERS} clients while our leader is killed ${KILLS} times`, writes, versions.length > 0);
+  suite.report(
+    `Writes of ${WRITERS} clients during ${KILLS} leader kills and ${FOLLOWER_KILLS} follower kills`,
+    writes,
+    versions.length > 0,
+  );
   const newest = String(Math.max(...versions.map(Number)));
   await eventually('the watch is up to date', () => watched.includes(newest), 30_000);
   const seen = new Set(watched);
@@ -180,8 +197,7 @@ export async function runApiServer(suite: Suite): Promise<void> {
     missed.length + disordered.length === 0,
   );
 
-  for (const member of cluster.members) await cluster.kill(member);
-  await cluster.startAll();
+  await storage.kill(...MEMBERS);
   await eventually(
     'the API server writes again',
     async () => (await call('POST', CONFIG_MAPS, { metadata: { generateName: 'later-' } })).status === 201,
@@ -195,6 +211,6 @@ export async function runApiServer(suite: Suite): Promise<void> {
     `${count} after ${increments} acknowledged increments`,
     count >= increments && count <= increments + failed,
   );
-  const compacted = await cluster.metric(await cluster.leader(), 'quorate_etcd_compact_revision');
+  const compacted = Number(/^quorate_etcd_compact_revision (\d+)/m.exec(await storage.metricsOf(await cluster.leader()))?.[1]);
   suite.report('The API server has compacted the history', `up to revision ${compacted}`, compacted > 0);
 }

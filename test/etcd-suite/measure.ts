@@ -1,10 +1,9 @@
 /** etcd's own benchmark against both systems, and what a key costs in memory. */
-import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import * as api from '../../src/etcd/api/messages.ts';
 import { errorMessage } from '../../src/shared/error-message.ts';
 import { EtcdClient } from '../support/etcd-client.ts';
-import { addressesOf, run } from './suite.ts';
+import { addressesOf, memoryBytesOf, run, txn } from './suite.ts';
 import type { Suite } from './suite.ts';
 
 const PUT = '--key-size=16 --val-size=256 --key-space-size=10000';
@@ -56,12 +55,11 @@ export async function measureMemory(suite: Suite): Promise<void> {
         const keyOf = (at: number): Buffer =>
           Buffer.from(`/registry/pods/${((first + at) * 7919) % keys}`.padEnd(KEY_BYTES, '-'));
         const success = Array.from({ length: 100 }, (_, at) => ({ requestPut: { key: keyOf(at), value } }));
-        revision = (await client.call('KV/Txn', [api.TxnRequest, api.TxnResponse], { success })).header?.revision ?? 0;
+        revision = (await txn(client, { success })).header?.revision ?? 0;
       }
     };
     const counted = async (): Promise<number> => Math.round((await cluster.metric(member, 'quorate_etcd_bytes')) / keys);
-    const resident = (): number =>
-      1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8'))?.[1]);
+    const resident = (): number => memoryBytesOf(cluster, member, 'VmRSS');
     const emptyBytes = resident();
     await fill();
     const [written, residentBytes] = [await counted(), Math.round((resident() - emptyBytes) / keys)];
@@ -86,9 +84,9 @@ async function fillUp(suite: Suite, valueBytes: number): Promise<void> {
   for (; error === ''; keys += 100) {
     const keyOf = (at: number): Buffer => Buffer.from(`/registry/pods/${((keys + at) * 7919) % 999_983}`.padEnd(KEY_BYTES, '-'));
     const success = Array.from({ length: 100 }, (_, at) => ({ requestPut: { key: keyOf(at), value } }));
-    error = await client.call('KV/Txn', [api.TxnRequest, api.TxnResponse], { success }).then(() => '', errorMessage);
+    error = await txn(client, { success }).then(() => '', errorMessage);
   }
-  const peakMiB = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8'))?.[1]) / 1024;
+  const peakMiB = memoryBytesOf(cluster, member, 'VmHWM') / 1024 / 1024;
   const result = `full after ${await cluster.metric(member, 'quorate_etcd_keys')} keys; the process used at most ${peakMiB.toFixed(0)} MiB`;
   suite.report(
     `A member with 512 MiB and values of ${valueBytes} bytes`,

@@ -1,8 +1,9 @@
-/** `make etcd-suite`: runs software for etcd against three members, and writes the results into docs/maintainers/reports/etcd.md. */
+/** `make etcd-suite`: runs etcd clients against Quorate. Each part replaces only its own section of docs/maintainers/reports/etcd.md. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { table } from '../support/report-page.ts';
 import { compareCommands, compareRequests } from './compare.ts';
 import { runApiServer, runStorageTests } from './kubernetes.ts';
+import { runLargeRequests } from './large.ts';
 import { measureMemory, measureSpeed } from './measure.ts';
 import { runPatroni } from './patroni.ts';
 import { Suite } from './suite.ts';
@@ -14,6 +15,7 @@ const PARTS: Readonly<Record<string, (suite: Suite) => Promise<void>>> = {
   patroni: runPatroni,
   storage: runStorageTests,
   apiserver: runApiServer,
+  large: runLargeRequests,
   speed: measureSpeed,
   memory: measureMemory,
 };
@@ -31,6 +33,8 @@ for (const name of process.env['ONLY']?.match(/[^,]+/g) ?? Object.keys(PARTS)) {
   }
   await suite.close();
   if (suite.problems.length > 0) process.exitCode = 1;
+  // These variables select only some tests, or another setup than the report describes.
+  if (process.env['TEST'] || process.env['MEMBERS']) continue;
   const section = new RegExp(`(<!-- measured by \`make etcd-suite ONLY=${name}\` -->\n)[^]*?(<!-- end -->)`);
   const measured = table(['Check', 'Result'], suite.rows);
   writeFileSync(

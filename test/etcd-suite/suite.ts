@@ -1,13 +1,16 @@
 /** What the parts of `make etcd-suite` share. */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess, SpawnOptions } from 'node:child_process';
-import { mkdtempSync, openSync, rmSync } from 'node:fs';
+import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as api from '../../src/etcd/api/messages.ts';
+import type { Draft } from '../../src/etcd/api/schema.ts';
 import { Etcd } from '../bench/systems.ts';
+import type { EtcdClient } from '../support/etcd-client.ts';
 import { LocalCluster } from '../support/local-cluster.ts';
-import type { LocalClusterOptions } from '../support/local-cluster.ts';
+import type { LocalClusterOptions, LocalMember } from '../support/local-cluster.ts';
 
 export const KILLS = 5;
 
@@ -16,7 +19,7 @@ export class Suite {
   readonly folder = mkdtempSync(join(tmpdir(), 'quorate-etcd-'));
   readonly rows: string[][] = [];
   readonly problems: string[] = [];
-  /** Run last to first at the end, even after an error. */
+  /** Run in reverse order at the end, even after an error. */
   readonly cleanups: (() => unknown)[] = [];
   readonly #tools: string;
 
@@ -91,6 +94,16 @@ export async function killLeader(cluster: LocalCluster): Promise<void> {
   await sleep(3000);
   await cluster.start(leader);
   await sleep(3000);
+}
+
+export async function txn(client: EtcdClient, request: Draft<api.TxnRequest>): Promise<api.TxnResponse> {
+  return client.call('KV/Txn', [api.TxnRequest, api.TxnResponse], request);
+}
+
+/** The resident memory of a member: now (`VmRSS`), or at its peak (`VmHWM`). */
+export function memoryBytesOf(cluster: LocalCluster, member: LocalMember, field: 'VmRSS' | 'VmHWM'): number {
+  const status = readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8');
+  return 1024 * Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]);
 }
 
 export const addressesOf = ({ members }: LocalCluster): string[] => members.map(({ etcdPort }) => `127.0.0.1:${etcdPort}`);
