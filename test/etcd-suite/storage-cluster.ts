@@ -23,7 +23,9 @@ export async function startStorageCluster(suite: Suite) {
   };
   const kubernetes: Partial<Kubernetes> = {
     kubectl: async (...words) => kubectl(words),
-    apply: async (object) => void (await kubectl(['apply', '-f', '-'], JSON.stringify(object))),
+    async apply(object) {
+      await kubectl(['apply', '-f', '-'], JSON.stringify(object));
+    },
     nodePortHosts: async () => ['127.0.0.1'],
     describe: async () => kubectl(['get', 'stc,pods', '-A', '-o', 'yaml']),
   };

@@ -37,7 +37,7 @@ async function read<Response extends object>(
     const budget = new Budget(KEYS_PER_READ_MAX);
     const response = responseOf(store, budget);
     if (!call.hasRoomFor(budget.bytes)) throw TOO_MANY_REQUESTS;
-    call.send({ ...response, header: backend.header(store.revision) });
+    call.send(Object.assign({}, response, { header: backend.header(store.revision) }));
   });
 }
 
@@ -60,8 +60,8 @@ export function keyMethods(backend: Backend, access: Access): Method[] {
       const neededBytes = await responses.run(reservedBytes, async () => {
         if (reservedBytes > 0 && !call.hasRoomFor(reservedBytes)) throw TOO_MANY_REQUESTS;
         const outcome = await backend.write(call, { txn, reservedBytes });
-        const response = { ...responseOf(outcome.txn), header: backend.header(outcome.revision) };
-        if (outcome.neededBytes === 0) call.send(response as Draft<Response>);
+        const response = Object.assign({}, responseOf(outcome.txn), { header: backend.header(outcome.revision) });
+        if (outcome.neededBytes === 0) call.send(response);
         return outcome.neededBytes;
       });
       // Doubling limits the number of attempts if the keys grow in the meantime.
