@@ -8,11 +8,21 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
+import { EtcdClient } from '../support/etcd-client.ts';
 import { freePorts, LocalCluster } from '../support/local-cluster.ts';
 import { eventually } from '../support/system.ts';
 import { MEMBERS, startStorageCluster } from './storage-cluster.ts';
-import { addressesOf, KILLS, run } from './suite.ts';
+import { addressesOf, KILLS, run, txn } from './suite.ts';
 import type { Suite } from './suite.ts';
+
+/** A new member compiles its code during its first request. Deleting a missing key leaves the revision unchanged. */
+async function warmUp({ members }: LocalCluster): Promise<void> {
+  for (const { etcdPort } of members) {
+    const client = new EtcdClient(etcdPort);
+    await txn(client, { success: [{ requestDeleteRange: { key: Buffer.from('missing') } }] });
+    client.session.destroy();
+  }
+}
 
 /**
  * The tests are written for an embedded etcd that never syncs, and `TestCompact` allows only 100 ms for a new connection and its
@@ -29,7 +39,7 @@ export async function runStorageTests(suite: Suite): Promise<void> {
     // With so many clusters, another socket sometimes takes a port before its member listens.
     const cluster = await start().catch(start);
     clusters += 1;
-    await stopping;
+    await Promise.all([stopping, warmUp(cluster)]);
     socket.write(`${addressesOf(cluster).join(' ')}\n`);
     await closed;
     await (stopping = cluster.stop());

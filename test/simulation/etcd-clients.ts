@@ -25,7 +25,7 @@ const EXPECTED_ERRORS = [NO_LEADER, UNKNOWN_OUTCOME, COMPACTED, FUTURE_REVISION]
 const ALLOW_ALL = { allows: () => true, check: () => undefined, checkTxn: () => undefined } as unknown as Access;
 
 class SimulatedCall<Response extends object> implements Call<Response> {
-  readonly client = { user: 'default', isTls: false, requiresLeader: false, trust() {}, checkCredentials() {} };
+  readonly client = { user: 'default', isTls: false, requiresLeader: false, trust() {}, onEnded() {}, checkCredentials() {} };
   readonly send: (response: Draft<Response>) => void;
   isClosed = false;
   isBlocked = false;
