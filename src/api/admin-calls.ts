@@ -96,6 +96,8 @@ export const changeConfigurationRequest = z.object({
   change: configurationChange,
   /** Compare-and-set: the index of the configuration that the change is based on (S1). */
   expectedIndex: z.int().min(0),
+  /** Removes the member even if chunks of objects then lack copies (S26). */
+  ignoresChunkCopies: z.boolean().optional(),
 });
 export type ChangeConfigurationRequest = DeepReadonly<z.output<typeof changeConfigurationRequest>>;
 

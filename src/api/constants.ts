@@ -49,6 +49,8 @@ export const ANNOTATIONS = {
    * executed only once (S9). On a pod, with any value except `false`: replace this member.
    */
   replace: 'quorate.io/replace',
+  /** On a StorageCluster: the IDs of members that may be removed even if this loses objects (S26), separated by commas. */
+  acceptObjectLoss: 'quorate.io/accept-object-loss',
   /**
    * On a pod: `hands-off` or `no-leadership`. On a StorageCluster: members separated by commas, each as `<name>` (hands-off) or
    * `<name>=<mode>`.

@@ -150,10 +150,10 @@ export class NodeHttpBackend implements HttpBackend {
     return this.#membership(await this.#parts.node.join(request));
   }
 
-  async changeConfiguration({ change, expectedIndex }: ChangeConfigurationRequest): Promise<AdminOutcome> {
+  async changeConfiguration({ change, expectedIndex, ignoresChunkCopies }: ChangeConfigurationRequest): Promise<AdminOutcome> {
     return this.#ask(
       async (serving) => {
-        const refusal = change.type === 'remove' ? await removalRefusal(this.#parts.node, change.id) : null;
+        const refusal = change.type === 'remove' ? await removalRefusal(this.#parts.node, change.id, ignoresChunkCopies) : null;
         return refusal === null ? serving.admin.changeConfiguration(change, expectedIndex) : refuse(refusal);
       },
       (index) => ({ index }),

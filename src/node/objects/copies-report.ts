@@ -1,4 +1,4 @@
-/** What a member says about the copies of chunks, and the gate that keeps them (rule S26). Both work without the S3 API. */
+/** Reports the copies of chunks, and rejects removals that would endanger them (rule S26). Both work without the S3 API. */
 import type { NodeObjects } from '../../api/node-status.ts';
 import { lackingCopies, lackingCopiesWithout, sumOver } from '../../objects/copies.ts';
 import type { StorageNode } from '../storage-node.ts';
@@ -28,15 +28,20 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
 }
 
 /**
- * Why the leader must not remove this member now; null if it may. An upload may have counted its copy and not be committed yet. The
- * fence makes such a commit fail, so that the upload counts again.
+ * Why the leader must not remove this member now; null if it may. An uncommitted upload may rely on the copy of this member. The fence
+ * rejects its commit, so the upload counts its copies again.
  */
-export async function removalRefusal(node: StorageNode, id: string): Promise<'chunks-lack-copies' | 'not-leader' | null> {
+export async function removalRefusal(
+  node: StorageNode,
+  id: string,
+  ignoresChunkCopies = false,
+): Promise<'chunks-lack-copies' | 'not-leader' | null> {
   const space = new ObjectSpace(node);
   if (describeObjects(node, undefined) === undefined) return null;
   if (!space.service.isLeader) return 'not-leader';
   try {
     await space.write({ type: 'fence' });
+    if (ignoresChunkCopies) return null;
     return (await space.read((view) => lackingCopiesWithout(view, space.voterIds, id))) > 0 ? 'chunks-lack-copies' : null;
   } catch (error) {
     if (!(error instanceof ObjectsError)) throw error;

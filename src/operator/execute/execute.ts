@@ -372,7 +372,8 @@ class Execution {
       case 'promote':
       case 'remove-member':
       case 'switch-protocol': {
-        const request = { change: changeOf(step), expectedIndex: step.expectedIndex };
+        const override = step.type === 'remove-member' && step.ignoresChunkCopies && { ignoresChunkCopies: true };
+        const request = { change: changeOf(step), expectedIndex: step.expectedIndex, ...override };
         return this.#call(step.leader, (address, options) => nodes.changeConfiguration(address, request, options));
       }
       case 'transfer-leadership':

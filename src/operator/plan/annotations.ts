@@ -12,6 +12,11 @@ import type { Observation } from './observation.ts';
 export const MAINTENANCE_MODES = ['hands-off', 'no-leadership'] as const;
 export type MaintenanceMode = (typeof MAINTENANCE_MODES)[number];
 
+/** The annotation contains IDs, which are never reused (S2), so it can't apply to a later member with the same name. */
+export function acceptsObjectLoss(cluster: StorageCluster, id: string): boolean {
+  return wordsOf(cluster.metadata.annotations?.[ANNOTATIONS.acceptObjectLoss]).includes(id);
+}
+
 /** The orders in `quorate.io/replace` on the resource, as written. */
 export function replaceRequestsOf(cluster: StorageCluster): readonly string[] {
   return [...new Set(wordsOf(cluster.metadata.annotations?.[ANNOTATIONS.replace]))];

@@ -9,7 +9,7 @@ import { quorumOf, takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { evidenceOfLoss, foreignClusterOf } from './evidence.ts';
 import type { Evidence } from './evidence.ts';
-import { awaitChunkCopies } from './chunk-copies.ts';
+import { awaitChunkCopies, chunkCopiesOverride } from './chunk-copies.ts';
 import { maintenanceGate } from './maintenance.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation } from './observation.ts';
@@ -118,7 +118,7 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, 
     const message = `${because}; it is still active, and only ${margin} of the ${votersLeft} other voters are caught up.`;
     return proposal({ blockedBy: [gate('QuorumMargin', listed.name, message, 'Waiting until all of them are caught up.')] });
   }
-  const copying = awaitChunkCopies(leader, listed);
+  const copying = awaitChunkCopies(facts, leader, listed);
   if (copying !== null) return copying;
   if (!facts.configurationRecorded) return NOTHING;
   if (listed.id === leader.member.id) return planLeadershipTransfer(facts, leader, because);
@@ -126,6 +126,7 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, 
     steps: [
       {
         type: 'remove-member',
+        ...chunkCopiesOverride(facts, leader, listed),
         member: listed.name,
         id: listed.id,
         leader: leader.member.name,

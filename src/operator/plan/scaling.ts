@@ -4,7 +4,7 @@
  * volume.
  */
 import { memberName, ordinalOf } from '../render/names.ts';
-import { awaitChunkCopies } from './chunk-copies.ts';
+import { awaitChunkCopies, chunkCopiesOverride } from './chunk-copies.ts';
 import { marginWithout, quorumOf, takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { isHandsOff, maintenanceGate } from './maintenance.ts';
@@ -45,7 +45,7 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember):
     return proposal({ blockedBy: [gate('CaughtUp', unsettled, message, `Waiting until ${unsettled} is ready and caught up.`)] });
   }
   if (isHandsOff(facts, listed.name)) return proposal({ blockedBy: [maintenanceGate(listed.name, 'it would be removed')] });
-  const copying = awaitChunkCopies(leader, listed);
+  const copying = awaitChunkCopies(facts, leader, listed);
   if (copying !== null) return copying;
   if (listed.id === leader.member.id) return planHandOver(facts, leader);
   const votersLeft = votersOf(leader.replication.committedConfiguration).length - (listed.role === 'voter' ? 1 : 0);
@@ -58,6 +58,7 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember):
     steps: [
       {
         type: 'remove-member',
+        ...chunkCopiesOverride(facts, leader, listed),
         member: listed.name,
         id: listed.id,
         leader: leader.member.name,

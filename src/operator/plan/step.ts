@@ -98,6 +98,7 @@ export type Action =
     }
   | {
       readonly type: 'remove-member';
+      readonly ignoresChunkCopies?: true;
       readonly member: string;
       readonly id: MemberId;
       readonly leader: string;

@@ -97,12 +97,25 @@ function withNeededChunks(observation: Observation): Observation {
   return { ...observation, leader: leader && { ...leader, status: { ...leader.status, objects } } };
 }
 
+const damage = { reason: 'LogCorrupt', message: 'damage', needsReplacement: true } as const;
+const removalIn = (observation: Observation) => planOf(observation).steps.find(({ type }) => type === 'remove-member');
+
 test.each([
-  ['scaling in', healthy(5, { replicas: 3 })],
-  ['a replacement', only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) })],
-])('%s waits while chunks would lack copies (S26)', (_, observation) => {
-  const removes = (each: Observation) => planOf(each).steps.some(({ type }) => type === 'remove-member');
-  expect([removes(observation), removes(withNeededChunks(observation))]).toEqual([true, false]);
+  ['scaling in', healthy(5, { replicas: 3 }), idOf(4)],
+  ['a replacement', only(2, { node: answered(nodeStatus(2, { state: 'halted', halt: damage })) }), idOf(2)],
+])('%s waits while chunks would lack copies, unless the loss is accepted (S26)', (_, observation, id) => {
+  const accepting = (ids: string) => withNeededChunks(annotated(observation, { 'quorate.io/accept-object-loss': ids }));
+  expect(removalIn(observation)).toMatchObject({ id });
+  expect(removalIn(observation)).not.toHaveProperty('ignoresChunkCopies');
+  expect(removalIn(accepting(idOf(0)))).toBeUndefined();
+  expect(removalIn(accepting(`${idOf(0)},${id}`))).toMatchObject({ id, ignoresChunkCopies: true });
+});
+
+test.each([
+  ['gone', only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) })],
+  ['wiped', only(2, { node: answered(nodeStatus(2, { memberId: idOf(9) })) })],
+])('a member whose volume is %s is replaced even if chunks lack copies (S26)', (_, observation) => {
+  expect(removalIn(withNeededChunks(observation))).toMatchObject({ id: idOf(2), ignoresChunkCopies: true });
 });
 
 const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus | readonly [Step, Error]>> = {
