@@ -35,6 +35,7 @@ const limits = z.strictObject({
   scrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of the disk that are checked for damage per second'),
   chunkScrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of objects that are checked for damage per second'),
   garbageGraceMs: wholeNumber(1000).describe('milliseconds for which the content of a deleted object stays on disk'),
+  slowClientGraceMs: wholeNumber(100).describe('milliseconds for which an S3 client may transfer less than 4 KiB per second'),
 });
 export type NodeLimits = Readonly<z.output<typeof limits>>;
 

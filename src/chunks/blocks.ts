@@ -1,10 +1,11 @@
 /**
  * The format of a chunk, on disk and between members: blocks of a CRC-32 and up to 256 KiB of content. The CRC includes the name of the
- * chunk and the number of the block, so a misplaced block is damage, too. The length of a chunk follows from the replicated state.
+ * chunk and the number of the block, so it also detects a misplaced block. The replicated state has the length of each chunk.
  */
 import { crc32 } from 'node:zlib';
 import { CHUNK_BYTES, chunkCount } from '../objects/records.ts';
 import type { Blob } from '../objects/records.ts';
+import { lengthOf } from '../system/byte-source.ts';
 import type { ByteSource } from '../system/byte-source.ts';
 
 export const BLOCK_BYTES = 256 * 1024;
@@ -13,7 +14,7 @@ export const CHECKSUM_BYTES = 4;
 export interface Chunk {
   readonly blob: string;
   readonly index: number;
-  /** Of its content. */
+  /** Bytes of content, without checksums. */
   readonly size: number;
 }
 
@@ -30,7 +31,7 @@ export interface Block {
 
 export class ChunkError extends Error {
   override readonly name = 'ChunkError';
-  /** `damaged` includes a missing file. `unreachable`: another member didn't do what was asked. */
+  /** `damaged` includes a missing file. `unreachable`: a request to another member failed. */
   readonly code: 'damaged' | 'incomplete' | 'disk-full' | 'unreachable';
 
   constructor(code: ChunkError['code'], message: string, options?: ErrorOptions) {
@@ -59,7 +60,7 @@ export function contentBytes({ size }: Chunk, number: number): number {
   return Math.min(BLOCK_BYTES, size - number * BLOCK_BYTES);
 }
 
-/** With the checksums. */
+/** Includes the checksums. */
 export function storedBytes({ size }: Chunk, { from, to }: BlockRange): number {
   return Math.min(size, to * BLOCK_BYTES) - from * BLOCK_BYTES + (to - from) * CHECKSUM_BYTES;
 }
@@ -84,6 +85,12 @@ export async function* sealBlocks(chunk: Chunk, source: ByteSource): AsyncGenera
     yield blockOf(chunk, number, await take(source, contentBytes(chunk, number)));
 }
 
+/** Like `sealBlocks`, but the chunk ends early if the stream does. */
+export async function* sealBlocksUpTo(chunk: Chunk, source: ByteSource): AsyncGenerator<Block, void, undefined> {
+  for (let number = 0; number < allBlocks(chunk).to && !(await source.isAtEnd()); number += 1)
+    yield blockOf(chunk, number, await source.take(contentBytes(chunk, number)));
+}
+
 /** Reads and verifies blocks from another member. @throws ChunkError */
 export async function* parseBlocks(
   chunk: Chunk,
@@ -98,6 +105,6 @@ export async function* parseBlocks(
 
 async function take(source: ByteSource, bytes: number): Promise<readonly Buffer[]> {
   const pieces = await source.take(bytes);
-  if (pieces === null) throw new ChunkError('incomplete', 'the stream ended within a chunk');
+  if (lengthOf(pieces) < bytes) throw new ChunkError('incomplete', 'the stream ended in the middle of a chunk');
   return pieces;
 }

@@ -13,7 +13,7 @@ import { DISK_FULL_STATUS, isProof, NONCE_HEADER, pathOfCall, PROOF_HEADER, proo
 
 /** How long another member may take to store a chunk. */
 export const SEND_MS_MAX = 30_000;
-/** How long it may take to return the next block, before the next member is asked. */
+/** How long it may take to return the next block. The reader then tries the next member. */
 export const BLOCK_MS_MAX = 5000;
 const IDLE_SOCKETS_MAX = 32;
 
@@ -36,7 +36,7 @@ interface OpenCall {
   readonly response: Promise<IncomingMessage | ChunkError>;
 }
 
-/** Keeps connections by the name of a member, which is passed as the host. */
+/** Pools connections by member name, which is passed as the host. */
 class PeerAgent extends Agent {
   readonly #dial: ChunkClientParts['dial'];
 
@@ -46,23 +46,26 @@ class PeerAgent extends Agent {
   }
 
   override createConnection({ host }: ClientRequestArgs): Socket {
-    return this.#dial(host ?? '')?.setNoDelay(true) ?? new Socket().destroy(new Error('it has no address'));
+    return this.#dial(host ?? '')?.setNoDelay(true) ?? new Socket().destroy(new Error('the member has no address'));
   }
 }
 
 export class ChunkClient {
   readonly #parts: ChunkClientParts;
   readonly #agent: PeerAgent;
+  readonly #senderId: string;
+  #requests = 0;
 
   constructor(parts: ChunkClientParts) {
     this.#parts = parts;
     this.#agent = new PeerAgent(parts.dial);
+    this.#senderId = parts.random.hex(32);
   }
 
   /** Resolves once the peer has synced the chunk. @throws ChunkError, or the error of `blocks` */
   async send(peer: Peer, chunk: Chunk, blocks: AsyncIterable<Block>, signal: AbortSignal): Promise<void> {
     const { request, response } = this.#call('PUT', peer, chunk, allBlocks(chunk));
-    const abort = (): void => void request.destroy(new Error('no response in time'));
+    const abort = (): void => void request.destroy(new Error('timed out'));
     const cancelTimeout = this.#parts.clock.schedule(SEND_MS_MAX, abort);
     signal.addEventListener('abort', abort);
     try {
@@ -83,7 +86,7 @@ export class ChunkClient {
   /** Yields only blocks whose checksums match. @throws ChunkError with the code `unreachable` */
   async *read(peer: Peer, chunk: Chunk, range: BlockRange): AsyncGenerator<Block, void, undefined> {
     const { request, response } = this.#call('GET', peer, chunk, range);
-    const startTimeout = () => this.#parts.clock.schedule(BLOCK_MS_MAX, () => request.destroy(new Error('no response in time')));
+    const startTimeout = () => this.#parts.clock.schedule(BLOCK_MS_MAX, () => request.destroy(new Error('timed out')));
     let [cancelTimeout, isComplete] = [startTimeout(), false];
     try {
       request.end();
@@ -91,7 +94,7 @@ export class ChunkClient {
       if (answer instanceof ChunkError) throw answer;
       const source = new ByteSource(answer);
       for await (const block of parseBlocks(chunk, range, source)) {
-        // Time that our own client takes doesn't count.
+        // The timeout doesn't include the time that our own client takes.
         cancelTimeout();
         yield block;
         cancelTimeout = startTimeout();
@@ -110,10 +113,11 @@ export class ChunkClient {
   }
 
   #call(method: 'GET' | 'PUT', peer: Peer, chunk: Chunk, range: BlockRange): OpenCall {
-    const { clock, random, secret: readSecret } = this.#parts;
+    const { clock, secret: readSecret } = this.#parts;
     const secret = readSecret();
     if (secret === null) throw new ChunkError('unreachable', 'this member cannot read its peer secret');
-    const [path, nonce] = [pathOfCall({ memberId: peer.id, chunk, range }), `${Math.floor(clock.wallMs())}-${random.hex(32)}`];
+    const path = pathOfCall({ memberId: peer.id, chunk, range });
+    const nonce = `${Math.floor(clock.wallMs())}-${this.#senderId}-${(this.#requests += 1)}`;
     const headers = {
       [NONCE_HEADER]: nonce,
       [PROOF_HEADER]: proofOf(secret, nonce, `${method} ${path}`),
@@ -127,7 +131,8 @@ export class ChunkClient {
       request.on('close', () => fail('the connection was closed'));
       request.on('response', (answer) => {
         answer.on('error', () => request.destroy());
-        if (!isProof(answer.headers[PROOF_HEADER], proofOf(secret, nonce, 'response'))) fail('the secrets or the clocks differ');
+        if (!isProof(answer.headers[PROOF_HEADER], proofOf(secret, nonce, 'response')))
+          fail('authentication failed; check the peer secret and the clocks');
         else if (answer.statusCode === DISK_FULL_STATUS) fail('the disk is full', 'disk-full');
         else if (answer.statusCode === 200) resolve(answer);
         else fail(`status ${answer.statusCode ?? 0}`);

@@ -1,22 +1,20 @@
 /**
- * Members exchange chunks over HTTP on a port of their own, so that they never delay the log (rule S18):
+ * Members exchange chunks over HTTP on a separate port, so that transfers never delay the log (rule S18):
  *
- *     PUT /<member id>/<blob>/<index>/<size>/<from>/<to>    stores the chunk; the response means that it is synced
+ *     PUT /<member id>/<blob>/<index>/<size>/<from>/<to>    stores the chunk, and responds once it is synced
  *     GET /<member id>/<blob>/<index>/<size>/<from>/<to>    returns these blocks
  *
- * Both sides prove that they know the secret of the members (rule S19). The path names the ID of the receiver, so a copy never counts
- * for another disk than the one that has it.
+ * Both sides prove that they know the peer secret (rule S19). The path contains the ID of the receiver, so a copy only counts for the
+ * disk that has it.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { CHUNK_BYTES } from '../objects/records.ts';
 import { allBlocks } from './blocks.ts';
 import type { BlockRange, Chunk } from './blocks.ts';
 
-/** The time of the request and a random number. */
+/** Unique for each request (replay-guard.ts). */
 export const NONCE_HEADER = 'quorate-nonce';
 export const PROOF_HEADER = 'quorate-proof';
-/** Older requests are rejected, so that someone who has seen one in plain text can't repeat it later. */
-export const NONCE_AGE_MS_MAX = 15 * 60_000;
 export const DISK_FULL_STATUS = 507;
 
 export interface ChunkCall {

@@ -1,19 +1,19 @@
-/** Answers the calls of other members (chunk-protocol.ts). */
+/** Serves the requests of other members (chunk-protocol.ts). */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Clock } from '../shared/clock.ts';
 import { ByteSource } from '../system/byte-source.ts';
 import { trustConnection, writePieces } from '../system/streaming-server.ts';
 import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
 import type { Chunk } from './blocks.ts';
-import { DISK_FULL_STATUS, isProof, NONCE_AGE_MS_MAX, NONCE_HEADER, parseCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
+import { DISK_FULL_STATUS, isProof, NONCE_HEADER, parseCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
 import type { ChunkCall } from './chunk-protocol.ts';
 import type { ChunkStore } from './chunk-store.ts';
+import type { ReplayGuard } from './replay-guard.ts';
 
 export interface ChunkServerParts {
-  readonly clock: Clock;
+  readonly replays: ReplayGuard;
   readonly secret: () => string | null;
   /** Null while this member belongs to no cluster. */
-  readonly store: () => Promise<ChunkStore | null>;
+  readonly store: (use: 'read' | 'write') => Promise<ChunkStore | null>;
   readonly onDamage: (chunk: Chunk, message: string) => void;
 }
 
@@ -24,14 +24,14 @@ export async function answerChunkCall(
 ): Promise<void> {
   const { method = '', url = '', headers } = request;
   const [secret, nonce] = [parts.secret(), String(headers[NONCE_HEADER])];
-  const isRecent = Math.abs(Number.parseInt(nonce, 10) - parts.clock.wallMs()) <= NONCE_AGE_MS_MAX;
-  if (secret === null || !isRecent || !isProof(headers[PROOF_HEADER], proofOf(secret, nonce, `${method} ${url}`))) {
+  const isMember = secret !== null && isProof(headers[PROOF_HEADER], proofOf(secret, nonce, `${method} ${url}`));
+  if (!isMember || !parts.replays.accepts(nonce)) {
     response.writeHead(403, { connection: 'close' }).end();
     return;
   }
   trustConnection(request.socket);
   response.setHeader(PROOF_HEADER, proofOf(secret, nonce, 'response'));
-  const [call, store] = [parseCall(url), await parts.store()];
+  const [call, store] = [parseCall(url), await parts.store(method === 'PUT' ? 'write' : 'read')];
   if (call === null || store?.memberId !== call.memberId) {
     response.writeHead(409).end();
     return;
@@ -52,7 +52,7 @@ async function receive(store: ChunkStore, { chunk }: ChunkCall, request: Incomin
   const source = new ByteSource(request.iterator({ destroyOnReturn: false }));
   try {
     const blocks = parseBlocks(chunk, allBlocks(chunk), source);
-    // The proof doesn't cover the body, so a replayed request must not replace an intact chunk.
+    // The proof doesn't cover the body, so no request may replace an intact chunk.
     if (await store.adopt(chunk)) while ((await blocks.next()).done !== true);
     else await store.write(chunk, blocks);
   } finally {

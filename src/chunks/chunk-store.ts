@@ -26,14 +26,14 @@ import type { Block, BlockRange, Chunk } from './blocks.ts';
 
 /** Node.js has four threads for files. One must stay free for the log. */
 const DISK_CALLS_MAX = 3;
-/** Errors that say nothing about the file. */
-const PASSING_ERRORS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
+/** These don't indicate a damaged file. */
+const TRANSIENT_ERRORS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 
 export interface ChunkStoreOptions {
   readonly disk: Disk;
   readonly clusterId: string;
   readonly memberId: string;
-  /** Free space that chunks leave to the log and the snapshots (rule S17). */
+  /** Free space that is reserved for the log and the snapshots (rule S17). */
   readonly reserveBytes: number;
 }
 
@@ -91,7 +91,7 @@ export class ChunkStore {
     return freeBytes - this.#writingBytes - bytes >= this.#options.reserveBytes;
   }
 
-  /** The chunk is durable when this resolves. Otherwise, an earlier file of it is unchanged. @throws ChunkError, DiskError */
+  /** The chunk is durable when this resolves. After a failure, an existing file is unchanged. @throws ChunkError, DiskError */
   async write(chunk: Chunk, blocks: AsyncIterable<Block>): Promise<void> {
     const bytes = storedBytes(chunk, allBlocks(chunk));
     const incoming = `${this.#folder}/incoming/${(this.#writes += 1)}`;
@@ -104,7 +104,7 @@ export class ChunkStore {
       await this.#writeFile(incoming, blocks);
       await this.#install(incoming, chunk);
     } catch (error) {
-      // The subfolder may be what is missing.
+      // The subfolder may have been deleted, so the next write creates it again.
       this.#subfolders.delete(subfolderOf(this.#folder, chunk));
       await this.#calls.run(() => this.#disk.remove(incoming));
       const isFull = error instanceof DiskError && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
@@ -128,7 +128,7 @@ export class ChunkStore {
     }
   }
 
-  /** Moves a synced file to the place of the chunk, if it is elsewhere, and makes that name durable. */
+  /** Moves a synced file into place if necessary, and makes its name durable. */
   async #install(from: string, chunk: Chunk): Promise<void> {
     const [subfolder, path] = [subfolderOf(this.#folder, chunk), pathOf(this.#folder, chunk)];
     await this.#calls.run(async () => {
@@ -158,7 +158,7 @@ export class ChunkStore {
         yield verified(chunk, number, bytes.subarray(0, CHECKSUM_BYTES), [bytes.subarray(CHECKSUM_BYTES)]);
       }
     } catch (error) {
-      if (!(error instanceof DiskError) || PASSING_ERRORS.has(error.code)) throw error;
+      if (!(error instanceof DiskError) || TRANSIENT_ERRORS.has(error.code)) throw error;
       throw new ChunkError('damaged', `failed to read ${nameOf(chunk)}: ${error.code}`, { cause: error });
     } finally {
       await file?.close();
@@ -183,7 +183,7 @@ export class ChunkStore {
     }
   }
 
-  /** True if this member already has an intact file of the chunk. It is then durable in its own folder. @throws DiskError */
+  /** True if this member already has an intact file. The file is then durable in the folder of its current ID. @throws DiskError */
   async adopt(chunk: Chunk): Promise<boolean> {
     if ((await this.damageOf(chunk)) !== null) return false;
     await this.#install(await this.#locate(chunk), chunk);

@@ -27,6 +27,7 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     scrubBytesPerSecond: MIB,
     chunkScrubBytesPerSecond: 8 * MIB,
     garbageGraceMs: 300_000,
+    slowClientGraceMs: 30_000,
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * The life of a blob: an intent, then stored, then garbage. It is in exactly one of these tables, and never goes back. So no chunk
- * is ever deleted because a list lacks it, only because the garbage names it (rule S26).
+ * A blob starts as an intent, may then be stored, and ends as garbage. It is in exactly one of these tables and never moves back. Members
+ * delete a chunk only if the garbage names it, never because it is missing from a list (rule S26).
  */
 import { createHash } from 'node:crypto';
 import { present } from '../shared/assert.ts';
@@ -13,7 +13,7 @@ import type { Blob } from './records.ts';
 export const INTENT_MS = 300_000;
 /** For this long after the archiver has asked for it, the members keep garbage that it may need. */
 export const KEEP_GARBAGE_MS = 3_600_000;
-/** Rows of garbage that one operation drops. More than a member deletes between two reports, so that the list shrinks. */
+/** Rows of garbage that one operation drops. It exceeds what a member deletes between two reports, so the list shrinks. */
 const TRIMMED_MAX = 1024;
 export const GROUP_KEY_LENGTH = 16;
 
@@ -52,11 +52,12 @@ export function expire(space: SpaceWriter, ids: readonly string[]): void {
   for (const id of ids) if ((rowOf(space, 'intents', id)?.expiresMs ?? Infinity) <= space.timeMs) abandon(space, id);
 }
 
-/** The blob of an intent that may be stored now. */
-export function storable(view: SpaceView, { id, epoch }: WrittenBlob): Blob | Rejection {
+/** Checks that the intent can still be stored. */
+export function storable(view: SpaceView, { id, size, epoch }: WrittenBlob): Blob | Rejection {
   const intent = rowOf(view, 'intents', id);
   if (!intent) return 'no-intent';
-  return epoch === epochOf(view) ? { id, size: intent.size } : 'old-epoch';
+  if (size !== undefined && size > intent.size) return 'malformed';
+  return epoch === epochOf(view) ? { id, size: size ?? intent.size } : 'old-epoch';
 }
 
 /** The blob has no references yet; the caller adds one. */
@@ -92,7 +93,7 @@ export function changeHolders(
   }
 }
 
-/** Garbage is forgotten once all members have deleted it. */
+/** Garbage is dropped from the list once all members have deleted it. */
 export function recordSweep(space: SpaceWriter, { member, through, members }: OperationOf<'swept'>): void {
   const sweptBy = (id: string): number => rowOf(space, 'swept', id) ?? 0;
   setRow(space, 'swept', member, Math.max(sweptBy(member), Math.min(through, rowOf(space, 'counters', 'garbage') ?? 0)));

@@ -1,6 +1,6 @@
-/** How many copies the chunks have (rule S26). There are few groups, so these counts take no time. */
+/** Counts the copies of chunks (rule S26). Blobs are grouped by their holders, so counting reads only a few rows. */
 import type { SpaceView } from '../shared/space.ts';
-import { GROUP_KEY_LENGTH } from './blobs.ts';
+import { GROUP_KEY_LENGTH, holdersOf } from './blobs.ts';
 import { rowsOf } from './records.ts';
 import type { Blob, Group } from './records.ts';
 
@@ -17,14 +17,31 @@ export function lackingCopies(view: SpaceView, voters: readonly string[]): numbe
   return sumOver(view, 'chunks', ({ holders }) => !hasMajority(holders, voters));
 }
 
-/** Chunks of this member that no majority of the other voters holds. */
+/**
+ * Chunks that no majority of the other voters holds. They count even if this member isn't one of their holders: it may have the only
+ * intact blocks of a damaged file, or files under its former ID.
+ */
 export function lackingCopiesWithout(view: SpaceView, voters: readonly string[], member: string): number {
   const others = voters.filter((id) => id !== member);
-  return sumOver(view, 'chunks', ({ holders }) => holders.includes(member) && !hasMajority(holders, others));
+  return lackingCopies(view, others);
+}
+
+/** `lost`: no member has an intact copy of one of the blobs. `reduced`: one of them is not on a majority of the voters. */
+export type Redundancy = 'full' | 'reduced' | 'lost';
+
+export function redundancyOf(
+  view: SpaceView,
+  blobs: readonly Blob[],
+  voters: readonly string[],
+  members: readonly string[],
+): Redundancy {
+  const copies = blobs.map(({ id }) => holdersOf(view, id) ?? []);
+  if (copies.some((holders) => !members.some((id) => holders.includes(id)))) return 'lost';
+  return copies.every((holders) => hasMajority(holders, voters)) ? 'full' : 'reduced';
 }
 
 export interface PlacedBlob extends Blob {
-  /** Where `blobsMissingOn` continues after this blob. */
+  /** Pass it to `blobsMissingOn` to continue after this blob. */
   readonly cursor: string;
 }
 

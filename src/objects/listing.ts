@@ -9,7 +9,7 @@ export interface ListRequest {
   readonly prefix: string;
   /** Empty for a flat list. */
   readonly delimiter: string;
-  /** Only what is greater is listed. For uploads: the key, the separator and the ID. */
+  /** The listing starts after this key. For uploads, it consists of the key, the separator and the upload ID. */
   readonly after: string;
   readonly countMax: number;
 }
@@ -28,7 +28,7 @@ export interface ListPage {
   readonly next: Pick<ListedRow, 'key' | 'uploadId'> | null;
 }
 
-/** Takes one lookup for each result, however many keys a common prefix has. */
+/** Needs one lookup per result, no matter how many keys share a common prefix. */
 export function listPage(view: SpaceView, name: 'objects' | 'uploads', request: ListRequest): ListPage {
   const { bucket, prefix, delimiter, after, countMax } = request;
   const table = view.table(name);

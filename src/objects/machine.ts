@@ -1,4 +1,4 @@
-/** Applies the operations of the space `objects`. Each makes all of its checks before its first change. */
+/** Applies the operations of the space `objects`. Each one runs all of its checks before it changes anything. */
 import { createHash } from 'node:crypto';
 import { assertNever } from '../shared/assert.ts';
 import type { SpaceMachine, SpaceView, SpaceWriter } from '../shared/space.ts';
@@ -18,6 +18,7 @@ import {
 import { objectOperation } from './operations.ts';
 import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
 import {
+  blobsIn,
   BUCKETS_MAX,
   deleteRow,
   hasPrefix,
@@ -31,16 +32,17 @@ import {
   setRow,
   uploadKey,
 } from './records.ts';
-import type { Blob, Content, ObjectName, StoredObject, UploadName } from './records.ts';
+import type { Blob, ObjectName, StoredObject, UploadName } from './records.ts';
 
 /** Longer operations are malformed, so that no row exceeds the limit of a table. */
 const OPERATION_BYTES_MAX = 256 * 1024;
-/** About what the rows for one blob take. */
+/** The approximate size of the rows of one blob. */
 const BLOB_ROWS_BYTES = 256;
 
-/** The others free space, or repair. They work while the memory or the disk is full (rule S17). */
+/** The other operations free space or repair data, so they also work while the memory or the disk is full (rule S17). */
 const ADDS_DATA: ReadonlySet<ObjectOperation['type']> = new Set([
   'create-bucket',
+  'configure-bucket',
   'begin',
   'put',
   'copy',
@@ -94,7 +96,9 @@ function refusalOf(space: SpaceWriter, operation: ObjectOperation, bytes: number
 function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null {
   switch (operation.type) {
     case 'create-bucket':
-      return createBucket(space, operation.bucket);
+      return createBucket(space, operation);
+    case 'configure-bucket':
+      return configureBucket(space, operation);
     case 'delete-bucket':
       return deleteBucket(space, operation.bucket);
     case 'begin':
@@ -143,10 +147,17 @@ function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null
   }
 }
 
-function createBucket(space: SpaceWriter, bucket: string): Rejection | null {
+function createBucket(space: SpaceWriter, { bucket, tags }: OperationOf<'create-bucket'>): Rejection | null {
   if (rowOf(space, 'buckets', bucket)) return 'BucketAlreadyOwnedByYou';
   if (space.table('buckets').size >= BUCKETS_MAX) return 'TooManyBuckets';
-  setRow(space, 'buckets', bucket, { createdMs: space.timeMs });
+  setRow(space, 'buckets', bucket, { createdMs: space.timeMs, tags });
+  return null;
+}
+
+function configureBucket(space: SpaceWriter, { bucket, tags, cors }: OperationOf<'configure-bucket'>): Rejection | null {
+  const current = rowOf(space, 'buckets', bucket);
+  if (!current) return 'NoSuchBucket';
+  setRow(space, 'buckets', bucket, { ...current, tags: tags ?? current.tags, cors: cors ?? current.cors });
   return null;
 }
 
@@ -162,10 +173,6 @@ function failedCondition(current: StoredObject | undefined, { ifMatch, ifAbsent 
   if (current === undefined) return ifMatch === undefined ? null : 'NoSuchKey';
   const matches = ifMatch === undefined || ifMatch === '*' || ifMatch === current.head.etag;
   return matches && ifAbsent !== true ? null : 'PreconditionFailed';
-}
-
-function blobsIn(content: Content | undefined): readonly Blob[] {
-  return typeof content === 'object' ? content : [];
 }
 
 /** Adds the new references first, because both objects may contain the same blobs. */
@@ -194,8 +201,12 @@ function put(space: SpaceWriter, operation: OperationOf<'put'>): Rejection | nul
 function copy(space: SpaceWriter, operation: OperationOf<'copy'>): Rejection | null {
   const [source, current] = [objectOf(space, operation.source), objectOf(space, operation)];
   if (source?.head.etag !== operation.source.etag || source.head.modifiedMs !== operation.source.modifiedMs) return 'changed';
-  const { size, etag, checksum } = source.head;
-  const next = { head: { ...operation.description, size, etag, checksum, modifiedMs: space.timeMs }, content: source.content };
+  const { size, etag } = source.head;
+  const checksum = operation.checksum ?? source.head.checksum;
+  // The checksums of the parts only apply to the algorithm of the source.
+  const keepsParts = typeof source.content === 'string' || checksum?.algorithm === source.head.checksum?.algorithm;
+  const content = keepsParts ? source.content : blobsIn(source.content).map((blob) => ({ id: blob.id, size: blob.size }));
+  const next = { head: { ...operation.description, size, etag, checksum, modifiedMs: space.timeMs }, content };
   if (!space.hasRoom(objectRow(next).length)) return 'memory-full';
   return failedCondition(current, operation.conditions) ?? replace(space, operation, current, next);
 }

@@ -4,6 +4,7 @@ import {
   BLOB_BYTES_MAX,
   checksum,
   checksumKind,
+  corsRules,
   description,
   INLINE_BYTES_MAX,
   KEY_BYTES_MAX,
@@ -11,7 +12,7 @@ import {
   PARTS_MAX,
 } from './records.ts';
 
-/** Blobs that one operation of the upkeep changes. */
+/** Blobs that one background operation changes. */
 export const BLOBS_PER_OPERATION_MAX = 256;
 const MEMBERS_MAX = 16;
 
@@ -33,13 +34,21 @@ const partNumber = z.int().min(1).max(PARTS_MAX);
 const conditions = z.object({ ifMatch: z.string().max(256).optional(), ifAbsent: z.boolean().optional() });
 
 /** A blob whose chunks `holders` have synced. They were a majority of the voters when the counter `epoch` had this value. */
-const written = z.object({ id, holders: members, epoch: z.int().min(0) });
+const written = z.object({
+  id,
+  /** If absent, the size of the intent. */
+  size: z.int().min(0).optional(),
+  holders: members,
+  epoch: z.int().min(0),
+});
 
 const variant = <Type extends string, Shape extends z.ZodRawShape>(type: Type, shape: Shape) =>
   z.object({ type: z.literal(type), ...shape });
 
 export const objectOperation = z.discriminatedUnion('type', [
-  variant('create-bucket', { bucket }),
+  variant('create-bucket', { bucket, tags: pairs.optional() }),
+  /** Replaces the settings that it contains. An empty list removes a setting. */
+  variant('configure-bucket', { bucket, tags: pairs.optional(), cors: corsRules.optional() }),
   variant('delete-bucket', { bucket }),
   /** Logged before the first chunk is written, so that the chunks of an interrupted request can be found. */
   variant('begin', { bucket, id, size: z.int().min(0).max(BLOB_BYTES_MAX) }),
@@ -53,8 +62,15 @@ export const objectOperation = z.discriminatedUnion('type', [
     checksum: checksum.optional(),
     content: z.union([z.base64().max(Math.ceil(INLINE_BYTES_MAX / 3) * 4), written]),
   }),
-  /** The copy shares the blobs of its source, which must still be the object that the member has read. */
-  variant('copy', { ...object, description, conditions, source: z.object({ ...object, etag, modifiedMs: z.number() }) }),
+  /** The copy shares the blobs of its source, which must not have changed since the member read it. */
+  variant('copy', {
+    ...object,
+    description,
+    conditions,
+    source: z.object({ ...object, etag, modifiedMs: z.number() }),
+    /** If absent, the checksum of the source. */
+    checksum: checksum.optional(),
+  }),
   variant('tag', { ...object, tags: pairs }),
   variant('delete', { ...object, conditions }),
   variant('create-upload', { ...upload, description, checksum: checksumKind.optional() }),
@@ -69,7 +85,7 @@ export const objectOperation = z.discriminatedUnion('type', [
     checksum: checksum.optional(),
   }),
   variant('abort', upload),
-  /** The member has synced these blobs. Holders outside of `members` were removed. */
+  /** The member has synced these blobs. Holders that are not in `members` have been removed from the cluster. */
   variant('hold', { member, blobs, members }),
   /** The member has found these blobs damaged. */
   variant('release', { member, blobs }),
@@ -99,7 +115,7 @@ export type Rejection =
   | 'memory-full'
   | 'no-intent'
   | 'old-epoch'
-  /** What the member had read is no longer current. */
+  /** The operation is based on an outdated read. */
   | 'changed';
 
 export interface OperationReply {

@@ -18,19 +18,52 @@ export function chunkCount(bytes: number): number {
   return Math.ceil(bytes / CHUNK_BYTES);
 }
 
-export const CHECKSUM_ALGORITHMS = ['crc32', 'crc32c', 'crc64nvme', 'md5', 'sha1', 'sha256', 'sha512'] as const;
+export const CHECKSUM_ALGORITHMS = [
+  'crc32',
+  'crc32c',
+  'crc64nvme',
+  'md5',
+  'sha1',
+  'sha256',
+  'sha512',
+  'xxhash3',
+  'xxhash64',
+  'xxhash128',
+] as const;
 
 export const pairs = z.array(z.tuple([z.string(), z.string()]).readonly()).readonly();
 
 export const checksumKind = z.object({ algorithm: z.enum(CHECKSUM_ALGORITHMS), type: z.enum(['FULL_OBJECT', 'COMPOSITE']) });
 export const checksum = checksumKind.extend({ value: z.string().max(128) });
 
-/** What a client says about an object. `headers` are returned as they were sent. */
+/** The metadata that a client sets. `headers` are returned unchanged. */
 export const description = z.object({ headers: pairs, tags: pairs.optional() });
 
+const texts = z.array(z.string()).readonly();
+/** The fields are named like the XML elements of `PutBucketCors`. */
+export const corsRules = z
+  .array(
+    z.object({
+      ID: z.string().optional(),
+      AllowedHeader: texts,
+      AllowedMethod: texts,
+      AllowedOrigin: texts,
+      ExposeHeader: texts,
+      MaxAgeSeconds: z.int().optional(),
+    }),
+  )
+  .readonly();
+
+export type CorsRule = Readonly<z.output<typeof corsRules>[number]>;
 export type Checksum = Readonly<z.output<typeof checksum>>;
 export type ChecksumKind = Readonly<z.output<typeof checksumKind>>;
 export type Pairs = readonly (readonly [string, string])[];
+
+export interface Bucket {
+  readonly createdMs: number;
+  readonly tags?: Pairs | undefined;
+  readonly cors?: readonly CorsRule[] | undefined;
+}
 
 export interface Description {
   readonly headers: Pairs;
@@ -54,7 +87,7 @@ export interface Blob {
 }
 
 export interface Extent extends Blob {
-  /** Of this part of a multipart upload. */
+  /** The checksum of this part, if the object comes from a multipart upload. */
   readonly checksum?: string | undefined;
 }
 
@@ -83,12 +116,12 @@ export interface Group {
 }
 
 interface Rows {
-  readonly buckets: { readonly createdMs: number };
+  readonly buckets: Bucket;
   /** By `uploadKey`. */
   readonly uploads: Upload;
   /** By `partKey`. */
   readonly parts: Part;
-  /** By blob: those that are being written. */
+  /** By blob: uploads in progress. */
   readonly intents: { readonly size: number; readonly expiresMs: number };
   /** By blob: its size, the number of objects and parts that contain it, and its group. */
   readonly blobs: readonly [size: number, references: number, group: string];
@@ -182,9 +215,17 @@ export function headIn(row: Buffer): ObjectHead {
   return JSON.parse(row.toString('utf8', 0, row.indexOf('\n'))) as ObjectHead;
 }
 
+export function contentIn(row: Buffer): Content {
+  return JSON.parse(row.toString('utf8', row.indexOf('\n'))) as Content;
+}
+
+export function blobsIn(content: Content | undefined): readonly Blob[] {
+  return typeof content === 'object' ? content : [];
+}
+
 export function objectOf(view: SpaceView, name: ObjectName): StoredObject | undefined {
   const row = view.table('objects').get(Buffer.from(objectKey(name)));
-  return row && { head: headIn(row), content: JSON.parse(row.toString('utf8', row.indexOf('\n'))) as Content };
+  return row && { head: headIn(row), content: contentIn(row) };
 }
 
 export function objectRow({ head, content }: StoredObject): Buffer {

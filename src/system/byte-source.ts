@@ -19,31 +19,32 @@ export class ByteSource {
     return piece;
   }
 
-  /** Null if the stream ends earlier. Many tiny pieces are joined, because each has a cost of its own. */
-  async take(bytes: number): Promise<Buffer[] | null> {
+  async isAtEnd(): Promise<boolean> {
+    return (await this.next(0)) === null;
+  }
+
+  /** Returns fewer bytes only at the end of the stream. Joins tiny pieces, because each one has an overhead. */
+  async take(bytes: number): Promise<Buffer[]> {
     let pieces: Buffer[] = [];
     for (let left = bytes; left > 0;) {
       const piece = await this.next(left);
-      if (piece === null) return null;
+      if (piece === null) break;
       if (pieces.push(piece) === PIECES_MAX) pieces = [Buffer.concat(pieces)];
       left -= piece.length;
     }
     return pieces;
   }
 
-  /** The next line without its end; null if the stream ends before it starts, or if it is longer than `bytesMax`. */
-  async line(bytesMax: number): Promise<string | null> {
+  /** The next line, including its line feed. That is missing if the stream ends first, or if the line exceeds `bytesMax`. */
+  async line(bytesMax: number): Promise<string> {
     let text = '';
-    while (text.length <= bytesMax) {
-      const piece = await this.next(Infinity);
-      if (piece === null) return text === '' ? null : text;
-      const end = piece.subarray(0, bytesMax + 2).indexOf('\n');
-      text += piece.toString('latin1', 0, end === -1 ? bytesMax + 1 : end);
-      if (end === -1) continue;
-      this.#rest = piece.subarray(end + 1);
-      return text.replace(/\r$/, '');
+    while (!text.endsWith('\n') && text.length < bytesMax && !(await this.isAtEnd())) {
+      const rest = this.#rest.subarray(0, bytesMax - text.length);
+      const length = rest.indexOf('\n') + 1 || rest.length;
+      text += rest.toString('latin1', 0, length);
+      this.#rest = this.#rest.subarray(length);
     }
-    return null;
+    return text;
   }
 
   /** Ends the iteration of the stream. */
@@ -53,3 +54,7 @@ export class ByteSource {
 }
 
 const PIECES_MAX = 256;
+
+export function lengthOf(pieces: readonly Buffer[]): number {
+  return pieces.reduce((sum, { length }) => sum + length, 0);
+}

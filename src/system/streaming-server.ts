@@ -1,5 +1,5 @@
 /**
- * An HTTP server for long bodies, on a port that unauthenticated clients can reach (rule S19). Until a connection has sent an
+ * An HTTP server for large bodies, on a port that unauthenticated clients can reach (rule S19). Until a connection has sent an
  * authenticated request, it is parsed in small pieces, and it is the first to be closed when there are too many.
  */
 import type { IncomingMessage, OutgoingMessage, Server, ServerResponse } from 'node:http';
@@ -23,7 +23,7 @@ export function trustConnection(socket: Socket): void {
   trustedConnections.add(socket);
 }
 
-/** Waits while the other side is behind. False if the connection is closed. */
+/** Waits while the receiver is behind. False if the connection is closed. */
 export async function writePieces(message: OutgoingMessage, pieces: readonly Buffer[]): Promise<boolean> {
   if (message.destroyed) return false;
   for (const { length } of pieces) countStreamed(length);

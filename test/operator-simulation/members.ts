@@ -40,6 +40,7 @@ const LIMITS: NodeConfig['limits'] = {
   scrubBytesPerSecond: 4 * 1024,
   chunkScrubBytesPerSecond: 1024 * 1024,
   garbageGraceMs: 1000,
+  slowClientGraceMs: 1000,
 };
 
 /** A volume, and the node that runs on it or ran on it last. */

@@ -54,6 +54,7 @@ const LIMITS: NodeConfig['limits'] = {
   scrubBytesPerSecond: 256 * 1024,
   chunkScrubBytesPerSecond: 1024 * 1024,
   garbageGraceMs: 1000,
+  slowClientGraceMs: 1000,
 };
 
 /** How long it takes to create a cluster without faults. */

@@ -2,8 +2,8 @@
  * Stores the body of a request as a blob (rule S26): logs an intent, writes the chunks to the disk of this member, sends them from there
  * to the other voters, and commits the blob once a majority has synced all of them.
  */
-import { allBlocks, ChunkError, chunksOf, sealBlocks } from '../../chunks/blocks.ts';
-import type { Chunk } from '../../chunks/blocks.ts';
+import { allBlocks, ChunkError, chunksOf, sealBlocksUpTo } from '../../chunks/blocks.ts';
+import type { Block, Chunk } from '../../chunks/blocks.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
 import type { ChunkStore } from '../../chunks/chunk-store.ts';
 import { epochOf, INTENT_MS } from '../../objects/blobs.ts';
@@ -11,7 +11,7 @@ import { hasMajority } from '../../objects/copies.ts';
 import type { ObjectOperation, OperationReply, WrittenBlob } from '../../objects/operations.ts';
 import type { Blob } from '../../objects/records.ts';
 import { errorMessage } from '../../shared/error-message.ts';
-import { ByteSource } from '../../system/byte-source.ts';
+import { ByteSource, lengthOf } from '../../system/byte-source.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
 
@@ -19,17 +19,18 @@ import { ObjectsError } from './object-space.ts';
 const CHUNKS_AHEAD_MAX = 2;
 /** How long an upload waits for a majority to sync its next chunk. */
 export const MAJORITY_MS_MAX = 15_000;
-/** How long it waits for the other voters after that. They copy the blob later, which costs more. */
+/** How long it then waits for the remaining voters. Those that miss it copy the blob later, which costs more. */
 export const STRAGGLER_MS_MAX = 1000;
 const RESEND_MS = 200;
 const RENEW_MS = INTENT_MS / 5;
-/** How often an intent or a commit is tried, if that is safe. */
+/** Attempts to log an intent or a commit, as long as a retry is safe. */
 const ATTEMPTS_MAX = 4;
 
 export interface BlobRequest {
   readonly bucket: string;
+  /** An upper bound: the size of a file in an HTML form is only known at its end. */
   readonly size: number;
-  /** May throw at its end, to reject the body. */
+  /** Throws at its end if the body is incomplete or invalid. */
   readonly body: AsyncIterable<Buffer>;
   /** The operation that uses the blob. Called after the end of the body. */
   readonly commit: (blob: WrittenBlob) => ObjectOperation;
@@ -42,7 +43,7 @@ export async function writeBlob(copies: ChunkCopies, request: BlobRequest): Prom
   const { bucket, size } = request;
   if (!(await store.hasRoom(size)))
     throw new ObjectsError('full', `the disk of ${copies.node.config.name} has no room for ${size} bytes`);
-  // Each attempt has its own ID, so that a delayed one can't bring back an intent that has become garbage.
+  // Each attempt has its own ID, so that a delayed one can't revive an intent that has become garbage.
   const { id, reply } = await repeating(['unavailable', 'unknown'], async () => {
     const id = copies.node.ports.random.hex(32);
     return { id, reply: await copies.space.write({ type: 'begin', bucket, id, size }) };
@@ -78,9 +79,9 @@ async function repeating<Value>(codes: readonly ObjectsError['code'][], attempt:
 
 interface Receiver {
   readonly peer: Peer;
-  /** It has synced this many chunks, from the first on. */
+  /** The number of chunks that it has synced, in order. */
   synced: number;
-  /** Of the last attempt. */
+  /** Null if the last attempt succeeded. */
   error: unknown;
   sending: Promise<void> | null;
   retryAtMs: number;
@@ -90,25 +91,25 @@ class BlobWriter {
   readonly #copies: ChunkCopies;
   readonly #store: ChunkStore;
   readonly #blob: Blob;
-  readonly #chunks: readonly Chunk[];
+  /** The chunks that this member has synced. */
+  readonly #chunks: Chunk[] = [];
   readonly #receivers = new Map<string, Receiver>();
   readonly #stopping = new AbortController();
-  #written = 0;
   #renewedAtMs: number;
   #wake: () => void = () => undefined;
 
   constructor(copies: ChunkCopies, store: ChunkStore, blob: Blob) {
-    [this.#copies, this.#store, this.#blob, this.#chunks] = [copies, store, blob, chunksOf(blob)];
+    [this.#copies, this.#store, this.#blob] = [copies, store, blob];
     this.#renewedAtMs = copies.clock.monotonicMs();
   }
 
   async receive(body: AsyncIterable<Buffer>): Promise<void> {
     const source = new ByteSource(this.#renewing(body));
     try {
-      for (const chunk of this.#chunks) {
-        await this.#store.write(chunk, sealBlocks(chunk, source));
-        this.#written += 1;
-        await this.#replicate(this.#written - CHUNKS_AHEAD_MAX);
+      for (const chunk of chunksOf(this.#blob)) {
+        if (await source.isAtEnd()) break;
+        await this.#write(chunk, source);
+        await this.#replicate(this.#chunks.length - CHUNKS_AHEAD_MAX);
       }
       // The body checks its length and its checksums at its end.
       await source.next(1);
@@ -117,16 +118,29 @@ class BlobWriter {
     }
   }
 
+  async #write(chunk: Chunk, source: ByteSource): Promise<void> {
+    let size = 0;
+    async function* blocks(): AsyncGenerator<Block, void, undefined> {
+      for await (const block of sealBlocksUpTo(chunk, source)) {
+        size += lengthOf(block.content);
+        yield block;
+      }
+    }
+    await this.#store.write(chunk, blocks());
+    this.#chunks.push({ ...chunk, size });
+  }
+
   async commit(operationOf: BlobRequest['commit']): Promise<OperationReply> {
     const { space } = this.#copies;
+    const blob = { id: this.#blob.id, size: this.#chunks.reduce((sum, { size }) => sum + size, 0) };
     for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
       const { holders, epoch } = await this.#replicate(this.#chunks.length);
-      const reply = await repeating(['unavailable'], () => space.write(operationOf({ id: this.#blob.id, holders, epoch })));
+      const reply = await repeating(['unavailable'], () => space.write(operationOf({ ...blob, holders, epoch })));
       if (reply.rejection !== 'old-epoch') return reply;
       // A member is being removed. Count again, with the current voters.
       await space.read(() => null);
     }
-    throw new ObjectsError('unavailable', 'the members are changing');
+    throw new ObjectsError('unavailable', 'the membership is changing');
   }
 
   async stop(): Promise<void> {
@@ -150,7 +164,7 @@ class BlobWriter {
   }
 
   /** Waits until a majority has this many chunks, and a little longer for the other voters. */
-  async #replicate(count: number): Promise<Omit<WrittenBlob, 'id'>> {
+  async #replicate(count: number): Promise<Pick<WrittenBlob, 'holders' | 'epoch'>> {
     const { clock, space } = this.#copies;
     let [progress, deadlineMs, hadMajority] = [-1, 0, false];
     for (;;) {
@@ -187,11 +201,11 @@ class BlobWriter {
     const reasons = behind.map(({ peer, error }) => (error === null ? `${peer.name}: no response` : errorMessage(error)));
     throw new ObjectsError(
       isFull ? 'full' : 'unavailable',
-      `no majority of the members has stored the content: ${reasons.join('; ')}`,
+      `failed to store the content on a majority of the members: ${reasons.join('; ')}`,
     );
   }
 
-  /** Voters that join during the upload get it from the first chunk on. */
+  /** Voters that join during the upload start with the first chunk. */
   #currentReceivers(): readonly Receiver[] {
     return this.#copies.peers
       .filter(({ role }) => role === 'voter')
@@ -205,7 +219,7 @@ class BlobWriter {
   #maybeSend(receiver: Receiver): void {
     const { client, clock } = this.#copies;
     const { signal } = this.#stopping;
-    const chunk = receiver.synced < this.#written ? this.#chunks[receiver.synced] : undefined;
+    const chunk = this.#chunks[receiver.synced];
     if (!chunk || receiver.sending || signal.aborted || clock.monotonicMs() < receiver.retryAtMs) return;
     const settle = (error: unknown): void => {
       [receiver.sending, receiver.error] = [null, error];

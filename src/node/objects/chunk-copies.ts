@@ -1,4 +1,4 @@
-/** The chunks of this member and its access to those of the others. */
+/** Gives access to the chunks of this member and of the other members. */
 import { connect } from 'node:net';
 import { PORTS } from '../../api/constants.ts';
 import { volumeBytesMin } from '../../api/sizing.ts';
@@ -8,6 +8,7 @@ import { ChunkClient } from '../../chunks/chunk-client.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
 import { answerChunkCall } from '../../chunks/chunk-server.ts';
 import { ChunkStore } from '../../chunks/chunk-store.ts';
+import { ReplayGuard } from '../../chunks/replay-guard.ts';
 import { holdersOf } from '../../objects/blobs.ts';
 import { CHUNK_BYTES } from '../../objects/records.ts';
 import type { Content } from '../../objects/records.ts';
@@ -22,9 +23,9 @@ import type { StorageNode } from '../storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
 
-/** Damaged blobs that wait to be reported. The scrubber finds further ones again. */
+/** Damaged blobs that wait to be reported. If there are more, the next scrub finds them again. */
 export const DAMAGED_BLOBS_MAX = 4096;
-/** For this long after a member has failed or was slow, uploads don't wait for it, and reads ask it last. */
+/** For this long after a member has failed or was slow, uploads don't wait for it, and reads try it last. */
 const SUSPECT_MS = 5000;
 
 export class ChunkCopies {
@@ -53,7 +54,12 @@ export class ChunkCopies {
       return address && (tls?.dial(name, address) ?? connect(address));
     };
     this.client = new ChunkClient({ clock, random, secret, dial });
-    const serverParts = { clock, secret, store: () => this.store(), onDamage: this.reportDamage.bind(this) };
+    const serverParts = {
+      replays: new ReplayGuard(clock),
+      secret,
+      store: this.store.bind(this),
+      onDamage: this.reportDamage.bind(this),
+    };
     this.#server = new StreamingServer(
       (request, response) => answerChunkCall(serverParts, request, response),
       (error) => this.reportFailure(error),
@@ -71,11 +77,14 @@ export class ChunkCopies {
     await this.#server.close(0);
   }
 
-  /** Null while this member belongs to no cluster. @throws DiskError */
-  async store(): Promise<ChunkStore | null> {
+  /**
+   * Null while this member belongs to no cluster. A halted member still serves reads: it may have the last copy of a chunk, and the
+   * checksums show whether that is intact. @throws DiskError
+   */
+  async store(use: 'read' | 'write' = 'write'): Promise<ChunkStore | null> {
     const { dataFolder, ports, config } = this.node;
     const { memberId, membership } = dataFolder.identity;
-    if (membership === null || this.node.halt !== null) return null;
+    if (membership === null || (this.node.halt !== null && use === 'write')) return null;
     if (this.#opened?.memberId !== memberId) {
       const reserveBytes = volumeBytesMin(config.limits.dataBytesMax);
       this.#opened = {
@@ -109,7 +118,7 @@ export class ChunkCopies {
     return local && holdersOf(local, blob);
   }
 
-  /** Does nothing unless this member counts as a holder: otherwise, it is normal that the file is missing. */
+  /** Ignores chunks that this member doesn't hold, because their files are expected to be missing. */
   reportDamage({ blob }: Chunk, error: string): void {
     const isHolder = this.holdersOf(blob)?.includes(this.node.dataFolder.identity.memberId) === true;
     if (!isHolder || this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
@@ -154,8 +163,8 @@ export class ChunkCopies {
   }
 
   /**
-   * Reads each block from the first member that has it intact: this one, then the holders, then the others. So a chunk is readable
-   * even if every copy is damaged, in different blocks. @throws ObjectsError
+   * Reads each block from the first member that has it intact: this one, then the holders, then the others. A chunk stays readable
+   * as long as each of its blocks is intact somewhere. @throws ObjectsError
    */
   async *readBlocks(chunk: Chunk, range: BlockRange): AsyncGenerator<Block, void, undefined> {
     const store = await this.store();

@@ -1,7 +1,7 @@
 /** The Prometheus metrics of objects; docs/reference/metrics.md lists them. */
 import type { NodeObjects } from '../../api/node-status.ts';
 
-/** What this process has done since its start. */
+/** Counters since the start of this process. */
 export class ObjectActivity {
   receivedBytes = 0;
   sentBytes = 0;

@@ -5,7 +5,7 @@ import type { SpaceView } from '../../shared/space.ts';
 import { SpaceService } from '../spaces/space-service.ts';
 import type { StorageNode } from '../storage-node.ts';
 
-/** Why a request about objects failed, although it was valid. */
+/** A valid request failed because of the state of the cluster. */
 export class ObjectsError extends Error {
   override readonly name = 'ObjectsError';
   /** `unknown`: the change may have taken effect (rule S14). */
@@ -51,7 +51,7 @@ export class ObjectSpace {
     if (outcome.type === 'refused') throw new ObjectsError(outcome.code === 'OOM' ? 'full' : 'unavailable', outcome.message);
     const reply = JSON.parse(outcome.reply.toString()) as OperationReply;
     if (reply.rejection === 'memory-full')
-      throw new ObjectsError('full', 'the memory for names and keys is full (limits.dataBytesMax)');
+      throw new ObjectsError('full', 'the data has reached its memory limit (limits.dataBytesMax)');
     return reply;
   }
 }

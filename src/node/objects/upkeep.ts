@@ -12,6 +12,7 @@ import type { Blob } from '../../objects/records.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import { mapConcurrently } from '../../shared/semaphore.ts';
 import type { SpaceView } from '../../shared/space.ts';
+import { DiskError } from '../../wal/disk.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
@@ -22,16 +23,16 @@ export const UPKEEP_MS = 500;
 export const UPLOAD_MS_MAX = 7 * 86_400_000;
 export const CHUNK_SCRUB_PAUSE_MS = 86_400_000;
 const COPIES_RUNNING_MAX = 4;
-/** Blobs that are copied before the member reports them. */
+/** The member logs its new copies in batches of this size. */
 const COPIED_AT_ONCE_MAX = 32;
-/** A blob that can't be copied may be read again and again. That may take a tenth of the time, with pauses of at most a minute. */
+/** Retries of blobs that can't be copied may use a tenth of the time. The pause between them is at most a minute. */
 const FAILED_COPY_PAUSE = { factor: 10, msMax: 60_000 };
 /** A problem that persists is logged this often. */
 const PROBLEM_LOG_MS = 60_000;
 /** Opening a file costs about as much as reading this many bytes. */
 const SCRUB_FILE_BYTES = 32 * 1024;
 
-/** Resolves with whether there is more to do at once. Don't use `view` after an `await`. */
+/** Resolves with true if more work is waiting. Don't use `view` after an `await`. */
 type Task = (store: ChunkStore, view: SpaceView) => Promise<boolean>;
 
 export class Upkeep {
@@ -61,7 +62,7 @@ export class Upkeep {
     for (const task of tasks) void this.#repeat(task);
   }
 
-  /** Doesn't wait for the tasks: a crash may interrupt them anywhere, too. */
+  /** Doesn't wait for the tasks, which must tolerate a crash at any point anyway. */
   stop(): void {
     this.#isStopped = true;
     for (const wake of this.#sleepers) wake();
@@ -128,6 +129,7 @@ export class Upkeep {
     return true;
   }
 
+  /** Resolves with false if it fails, so that one bad blob or file doesn't hold up the rest of the batch. */
   async #copy(store: ChunkStore, blob: Blob): Promise<boolean> {
     const copies = this.#copies;
     const startedMs = copies.clock.monotonicMs();
@@ -141,14 +143,14 @@ export class Upkeep {
       }
       return true;
     } catch (error) {
-      if (!(error instanceof ChunkError || error instanceof ObjectsError)) throw error;
+      if (!(error instanceof ChunkError || error instanceof ObjectsError || error instanceof DiskError)) throw error;
       this.#failedCopies.spentMs += copies.clock.monotonicMs() - startedMs;
       if (copies.holdersOf(blob.id) !== null) this.#report(error);
       return false;
     }
   }
 
-  /** Deletes garbage after a grace period, in which downloads that have started can finish. */
+  /** Deletes garbage after a grace period, which lets running downloads finish. */
   async #sweep(store: ChunkStore, view: SpaceView): Promise<boolean> {
     const { space, node, activity } = this.#copies;
     const nowMs = space.service.timeMs ?? 0;
@@ -159,7 +161,7 @@ export class Upkeep {
     // Log time never goes backwards, so these are the first rows.
     const due = rows.filter(([, { sinceMs }]) => sinceMs <= dueMs);
     const [blobs, last] = [due.map(([, blob]) => blob), due.at(-1)?.[0]];
-    // After a member was removed, the garbage that only it had not deleted is still listed.
+    // Garbage can stay listed only because a member that has since been removed never deleted it.
     const [oldest] = firstOf(rowsOf(view, 'garbage'), 1);
     const sweptByAll = Math.min(...space.memberIds.map((id) => rowOf(view, 'swept', id) ?? 0));
     const isLeftOver = space.service.isLeader && oldest !== undefined && oldest[0] <= sequenceKey(sweptByAll);
@@ -206,7 +208,7 @@ export class Upkeep {
     return true;
   }
 
-  /** The leader ends the requests of members that have crashed, and the multipart uploads that clients have forgotten. */
+  /** The leader expires the intents of crashed members, and aborts abandoned multipart uploads. */
   async #expire(view: SpaceView): Promise<boolean> {
     const { space } = this.#copies;
     if (!space.service.isLeader) return false;

@@ -1,5 +1,5 @@
 /**
- * The users of the S3 API are those of the Redis protocol (rule S19). The access key is the name of a user, and the secret key is the
+ * The S3 API has the same users as the Redis protocol (rule S19). The access key is the name of a user, and the secret key is the
  * SHA-256 of its password. A request needs the permission to run GET, SET or DEL on the key `s3://<bucket>/<key>`.
  */
 import { DEFAULT_USER } from '../../acl/users-file.ts';
@@ -7,16 +7,19 @@ import { commandTable } from '../../keyspace/command-table.ts';
 import type { ObjectName } from '../../objects/records.ts';
 import { present } from '../../shared/assert.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
+import { ANY_SIZE, checkPolicy, signatureOfForm } from '../../wire/s3/form-policy.ts';
+import type { SizeRange } from '../../wire/s3/form-policy.ts';
 import type { S3Request } from '../../wire/s3/request.ts';
 import { claimOf, verify } from '../../wire/s3/signature.ts';
-import type { Claim, SignatureChain } from '../../wire/s3/signature.ts';
+import type { SignatureChain } from '../../wire/s3/signature.ts';
 import { claimV2Of, verifyV2 } from '../../wire/s3/signature-v2.ts';
-import type { ClaimV2 } from '../../wire/s3/signature-v2.ts';
 import type { User } from '../users/user.ts';
 
 export type Access = 'get' | 'set' | 'del';
 
-/** Stands for any end of a key: in practice, only `*` matches it. */
+type FindUser = (name: string) => User | undefined;
+
+/** Stands for the rest of any key. In practice, only `*` matches it. */
 const ANY_KEY = '\0'.repeat(64);
 
 export interface Caller {
@@ -27,23 +30,41 @@ export interface Caller {
 }
 
 /** @throws S3Error */
-export function authenticate(request: S3Request, findUser: (name: string) => User | undefined, nowMs: number): Caller {
+export function authenticate(request: S3Request, findUser: FindUser, nowMs: number): Caller {
   const everyone = findUser(DEFAULT_USER);
   const unsigned = { chain: null, payloadHash: request.headers.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD' };
   if (everyone?.passwordHashes === null) return { user: everyone, ...unsigned };
-  const claim = anyClaimOf(request, nowMs);
+  const claimV2 = claimV2Of(request, nowMs);
+  if (claimV2 !== null) {
+    const user = userOf(claimV2.accessKey, findUser);
+    if (user.passwordHashes) verifyV2(request, claimV2, user.passwordHashes);
+    return { user, ...unsigned };
+  }
+  const claim = claimOf(request, nowMs);
   if (claim === null) throw new S3Error('AccessDenied', 'the request must be signed');
-  const user = findUser(claim.accessKey);
-  if (!user?.isEnabled) throw new S3Error('InvalidAccessKeyId', 'the access key must be the name of a user');
-  const { passwordHashes } = user;
-  if ('signedHeaders' in claim)
-    return { user, chain: passwordHashes && verify(request, claim, passwordHashes), payloadHash: claim.payloadHash };
-  if (passwordHashes) verifyV2(request, claim, passwordHashes);
-  return { user, ...unsigned };
+  const user = userOf(claim.accessKey, findUser);
+  return { user, chain: user.passwordHashes && verify(request, claim, user.passwordHashes), payloadHash: claim.payloadHash };
 }
 
-function anyClaimOf(request: S3Request, nowMs: number): Claim | ClaimV2 | null {
-  return claimV2Of(request, nowMs) ?? claimOf(request, nowMs);
+/** Returns the user that has signed the policy of an HTML form. @throws S3Error */
+export function authenticateForm(
+  fields: ReadonlyMap<string, string>,
+  findUser: FindUser,
+  nowMs: number,
+): { readonly user: User; readonly sizes: SizeRange } {
+  const [everyone, signature] = [findUser(DEFAULT_USER), signatureOfForm(fields)];
+  if (everyone?.passwordHashes === null) return { user: everyone, sizes: signature ? checkPolicy(fields, nowMs) : ANY_SIZE };
+  if (signature === null) throw new S3Error('AccessDenied', 'the form must have a signed policy');
+  const user = userOf(signature.accessKey, findUser);
+  if (user.passwordHashes?.some(signature.isSignedBy) === false)
+    throw new S3Error('SignatureDoesNotMatch', 'the signature does not match the policy; check the secret key');
+  return { user, sizes: checkPolicy(fields, nowMs) };
+}
+
+function userOf(accessKey: string, findUser: FindUser): User {
+  const user = findUser(accessKey);
+  if (!user?.isEnabled) throw new S3Error('InvalidAccessKeyId', 'the access key must be the name of a user');
+  return user;
 }
 
 export function isAllowed({ permissions }: User, access: Access, { bucket, key }: ObjectName): boolean {

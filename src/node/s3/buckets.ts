@@ -1,11 +1,15 @@
 /** Creates, deletes and lists buckets, and lists their objects. */
+import { lackingCopies, redundancyOf } from '../../objects/copies.ts';
+import type { Redundancy } from '../../objects/copies.ts';
 import { LISTED_MAX, listPage } from '../../objects/listing.ts';
 import type { ListPage, ListRequest } from '../../objects/listing.ts';
-import { hasPrefix, headIn, rowsOf, SEPARATOR } from '../../objects/records.ts';
+import { blobsIn, contentIn, hasPrefix, headIn, rowsOf, SEPARATOR } from '../../objects/records.ts';
 import { mapConcurrently } from '../../shared/semaphore.ts';
+import type { SpaceView } from '../../shared/space.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { S3ErrorCode } from '../../wire/s3/errors.ts';
 import { uriEncodePath } from '../../wire/s3/request.ts';
+import { parseXml } from '../../wire/s3/xml.ts';
 import type { XmlFields } from '../../wire/s3/xml.ts';
 import { authorize, isAllowed, keysUnder } from './access.ts';
 import {
@@ -13,28 +17,41 @@ import {
   errorOf,
   isoTime,
   NO_CONTENT,
-  OWNER,
+  ownerOf,
   parseCount,
   quoted,
   readBucket,
+  REGION,
   untilUnchanged,
   write,
   XML_BYTES_MAX,
   xmlAnswer,
 } from './call.ts';
 import type { Answer, Call, Handler } from './call.ts';
+import { tagsIn } from './tags.ts';
 
 /** Changes that one request sends to the log at once. */
 export const WRITES_PER_REQUEST_MAX = 32;
 
-export const listBuckets: Handler = async ({ copies, user, query }) => {
+/** As in Amazon S3. */
+const BUCKETS_LISTED_MAX = 10_000;
+/** Listings show the redundancy as the storage class, so that any S3 client can find the objects that lack copies. */
+const STORAGE_CLASSES: Readonly<Record<Redundancy, string>> = { full: 'STANDARD', reduced: 'REDUCED_REDUNDANCY', lost: 'LOST' };
+
+export const listBuckets: Handler = async (call) => {
+  const { copies, user, query } = call;
   const [prefix, after = ''] = [query.get('prefix'), query.get('continuation-token')];
+  const countMax = parseCount('max-buckets', query.get('max-buckets')) ?? BUCKETS_LISTED_MAX;
+  if (countMax < 1 || countMax > BUCKETS_LISTED_MAX)
+    throw new S3Error('InvalidArgument', `max-buckets must be 1 to ${BUCKETS_LISTED_MAX} (got ${countMax})`);
   const all = await copies.space.read((view) => [...rowsOf(view, 'buckets', prefix)]);
   const visible = all.filter(([bucket]) => bucket > after && isAllowed(user, 'get', { bucket, key: '' }));
-  const listed = visible.slice(0, parseCount('max-buckets', query.get('max-buckets')));
+  const listed = visible.slice(0, countMax);
   return xmlAnswer('ListAllMyBucketsResult', {
-    Owner: { ID: user.name, DisplayName: user.name },
-    Buckets: { Bucket: listed.map(([Name, { createdMs }]) => ({ Name, CreationDate: isoTime(createdMs) })) },
+    Owner: ownerOf(call),
+    Buckets: {
+      Bucket: listed.map(([Name, { createdMs }]) => ({ Name, CreationDate: isoTime(createdMs), BucketRegion: REGION })),
+    },
     Prefix: prefix,
     ContinuationToken: listed.length < visible.length ? listed.at(-1)?.[0] : undefined,
   });
@@ -42,12 +59,13 @@ export const listBuckets: Handler = async ({ copies, user, query }) => {
 
 export const createBucket: Handler = async (call) => {
   if (call.headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() === 'true')
-    throw new S3Error('NotImplemented', 'object locks are not supported');
-  // The body may name a region, and every region is accepted.
-  if ((await call.openBody().read(XML_BYTES_MAX)).includes('<Tag>'))
-    throw new S3Error('NotImplemented', 'buckets cannot have tags');
-  await write(call, { type: 'create-bucket', bucket: call.bucket });
-  return { headers: { location: `/${call.bucket}` } };
+    throw new S3Error('NotImplemented', 'Object Lock is not supported');
+  const { bucket } = call;
+  // The body may also contain a region. Every region is accepted.
+  const text = (await call.openBody().read(XML_BYTES_MAX)).toString();
+  const tags = text.includes('Tag') ? tagsIn(parseXml(text, 'CreateBucketConfiguration'), 'bucket') : undefined;
+  await write(call, { type: 'create-bucket', bucket, tags });
+  return { headers: { location: `/${bucket}`, 'x-amz-bucket-arn': `arn:aws:s3:::${bucket}` } };
 };
 
 /** Aborts its multipart uploads, as Amazon S3 does. */
@@ -73,7 +91,7 @@ export function withBucket(answer: Answer): Handler {
   return (call) => readBucket(call, call.bucket, () => answer);
 }
 
-/** For settings that no bucket has. */
+/** For settings that can't be configured. */
 export function withoutSetting(code: S3ErrorCode): Handler {
   return (call) =>
     readBucket(call, call.bucket, () => {
@@ -83,9 +101,11 @@ export function withoutSetting(code: S3ErrorCode): Handler {
 
 export interface Listing extends ListPage {
   readonly countMax: number;
-  /** Encodes a key as the client asked. */
+  /** For each row of objects; empty while all chunks have enough copies. */
+  readonly redundancies: readonly Redundancy[];
+  /** Applies `encoding-type` to a key. */
   readonly encode: (text: string | undefined) => string | undefined;
-  /** What all kinds of listings return. */
+  /** The elements that all kinds of listings have. */
   readonly fields: XmlFields;
 }
 
@@ -97,7 +117,10 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
   const limit = table === 'objects' ? 'max-keys' : 'max-uploads';
   const countMax = Math.min(LISTED_MAX, parseCount(limit, query.get(limit)) ?? LISTED_MAX);
   const request: ListRequest = { bucket, prefix, delimiter, after, countMax };
-  const page = await readBucket(call, bucket, (view) => listPage(view, table, request));
+  const page = await readBucket(call, bucket, (view) => {
+    const found = listPage(view, table, request);
+    return { ...found, redundancies: table === 'objects' ? redundanciesOf(call, view, found) : [] };
+  });
   const encode = (text: string | undefined) => (encoding === undefined || text === undefined ? text : uriEncodePath(text));
   const fields = {
     Prefix: encode(prefix),
@@ -109,15 +132,21 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
   return { ...page, countMax, encode, fields };
 }
 
-function entriesOf({ rows, encode }: Listing, further: XmlFields): readonly XmlFields[] {
-  return rows.map(({ key, value }) => {
+function redundanciesOf({ copies }: Call, view: SpaceView, { rows }: ListPage): readonly Redundancy[] {
+  const { voterIds, memberIds } = copies.space;
+  if (lackingCopies(view, voterIds) === 0) return [];
+  return rows.map(({ value }) => redundancyOf(view, blobsIn(contentIn(value)), voterIds, memberIds));
+}
+
+function entriesOf({ rows, redundancies, encode }: Listing, further: XmlFields): readonly XmlFields[] {
+  return rows.map(({ key, value }, at) => {
     const { modifiedMs, etag, size, checksum } = headIn(value);
     return {
       Key: encode(key),
       LastModified: isoTime(modifiedMs),
       ETag: quoted(etag),
       Size: size,
-      StorageClass: 'STANDARD',
+      StorageClass: STORAGE_CLASSES[redundancies[at] ?? 'full'],
       ChecksumAlgorithm: checksum?.algorithm.toUpperCase(),
       ChecksumType: checksum?.type,
       ...further,
@@ -136,7 +165,7 @@ export const listObjects: Handler = async (call) => {
     NextMarker: encode(next?.key),
     MaxKeys: countMax,
     ...fields,
-    Contents: entriesOf(listing, { Owner: OWNER }),
+    Contents: entriesOf(listing, { Owner: ownerOf(call) }),
   });
 };
 
@@ -155,11 +184,11 @@ const listObjectsV2: Handler = async (call) => {
     KeyCount: rows.length + prefixes.length,
     MaxKeys: countMax,
     ...fields,
-    Contents: entriesOf(listing, { Owner: call.query.get('fetch-owner') === 'true' ? OWNER : undefined }),
+    Contents: entriesOf(listing, { Owner: call.query.get('fetch-owner') === 'true' ? ownerOf(call) : undefined }),
   });
 };
 
-/** Without versioning, each object has the one version `null`. Tools use this call to empty a bucket. */
+/** Without versioning, each object has a single version, `null`. Tools use this call to empty a bucket. */
 export const listVersions: Handler = async (call) => {
   const marker = call.query.get('key-marker') ?? '';
   const listing = await list(call, 'objects', marker);
@@ -171,6 +200,6 @@ export const listVersions: Handler = async (call) => {
     NextVersionIdMarker: next ? 'null' : undefined,
     MaxKeys: countMax,
     ...fields,
-    Version: entriesOf(listing, { VersionId: 'null', IsLatest: true, Owner: OWNER }),
+    Version: entriesOf(listing, { VersionId: 'null', IsLatest: true, Owner: ownerOf(call) }),
   });
 };

@@ -1,12 +1,13 @@
-/** What the handlers of the S3 API share. */
+/** Types and functions that the handlers of the S3 API share. */
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { ObjectOperation, OperationReply, Rejection } from '../../objects/operations.ts';
-import { KEY_BYTES_MAX, objectOf, rowOf } from '../../objects/records.ts';
-import type { ObjectName, StoredObject } from '../../objects/records.ts';
+import { BUCKETS_MAX, KEY_BYTES_MAX, objectOf, rowOf } from '../../objects/records.ts';
+import type { Bucket, ObjectName, StoredObject } from '../../objects/records.ts';
 import type { SpaceView } from '../../shared/space.ts';
 import type { RequestBody } from '../../wire/s3/body.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { S3ErrorCode } from '../../wire/s3/errors.ts';
+import { uriEncodePath } from '../../wire/s3/request.ts';
 import type { S3Request } from '../../wire/s3/request.ts';
 import { parseXml, xmlDocument } from '../../wire/s3/xml.ts';
 import type { XmlElement, XmlFields } from '../../wire/s3/xml.ts';
@@ -15,10 +16,9 @@ import type { User } from '../users/user.ts';
 
 /** Enough for 10,000 parts with checksums. */
 export const XML_BYTES_MAX = 3 * 1024 * 1024;
-/** How often a request starts again because what it had read has changed. */
+/** How often a request restarts because a concurrent write made its read outdated. */
 const RESTARTS_MAX = 5;
-/** Buckets and objects have no owners, but clients expect one. */
-export const OWNER = { ID: 'quorate', DisplayName: 'quorate' } as const;
+export const REGION = 'us-east-1';
 
 export interface Call extends S3Request {
   /** The scheme and the host that the client has used. */
@@ -41,6 +41,15 @@ export type Handler = (call: Call) => Promise<Answer>;
 
 export const NO_CONTENT: Answer = { status: 204 };
 
+/** Buckets and objects have no owners, but clients expect one. Every user sees itself as the owner. */
+export function ownerOf({ user }: Call): XmlFields {
+  return { ID: user.name, DisplayName: user.name };
+}
+
+export function locationOf({ origin, bucket, key }: Call): string {
+  return `${origin}/${bucket}/${uriEncodePath(key)}`;
+}
+
 export function xmlAnswer(root: string, content: XmlFields | string, headers: OutgoingHttpHeaders = {}): Answer {
   return { headers: { ...headers, 'content-type': 'application/xml' }, body: xmlDocument(root, content) };
 }
@@ -51,16 +60,16 @@ export async function readXml(body: RequestBody, root: string): Promise<XmlEleme
 
 const REJECTIONS: Readonly<Record<Rejection, readonly [S3ErrorCode, string]>> = {
   BucketAlreadyOwnedByYou: ['BucketAlreadyOwnedByYou', 'the bucket already exists'],
-  BucketNotEmpty: ['BucketNotEmpty', 'the bucket still has objects'],
+  BucketNotEmpty: ['BucketNotEmpty', 'the bucket is not empty'],
   NoSuchBucket: ['NoSuchBucket', 'the bucket does not exist'],
   NoSuchKey: ['NoSuchKey', 'the object does not exist'],
   NoSuchUpload: ['NoSuchUpload', 'the multipart upload does not exist; it may have been completed or aborted'],
-  PreconditionFailed: ['PreconditionFailed', 'a condition of the request does not hold'],
-  TooManyBuckets: ['TooManyBuckets', 'the cluster has the maximum number of buckets'],
+  PreconditionFailed: ['PreconditionFailed', 'a precondition of the request failed'],
+  TooManyBuckets: ['TooManyBuckets', `a cluster can have at most ${BUCKETS_MAX} buckets`],
   malformed: ['InvalidRequest', 'the request exceeds a limit'],
-  'memory-full': ['InsufficientStorage', 'the memory is full'],
+  'memory-full': ['InsufficientStorage', 'the data has reached its memory limit'],
   'no-intent': ['ServiceUnavailable', 'the upload was interrupted for too long; try again'],
-  'old-epoch': ['ServiceUnavailable', 'the members are changing; try again'],
+  'old-epoch': ['ServiceUnavailable', 'the membership is changing; try again'],
   changed: ['ServiceUnavailable', 'other requests keep changing the same object; try again'],
 };
 
@@ -88,10 +97,15 @@ export async function untilUnchanged(attempt: () => Promise<Answer | null>): Pro
 }
 
 /** A linearizable read of a bucket that must exist. */
-export function readBucket<Value>({ copies }: Call, bucket: string, read: (view: SpaceView) => Value): Promise<Value> {
+export function readBucket<Value>(
+  { copies }: Call,
+  bucket: string,
+  read: (view: SpaceView, row: Bucket) => Value,
+): Promise<Value> {
   return copies.space.read((view) => {
-    if (!rowOf(view, 'buckets', bucket)) throw errorOf('NoSuchBucket');
-    return read(view);
+    const row = rowOf(view, 'buckets', bucket);
+    if (!row) throw errorOf('NoSuchBucket');
+    return read(view, row);
   });
 }
 
@@ -105,14 +119,17 @@ export function nameOf({ bucket, key }: ObjectName): ObjectName {
   return { bucket, key };
 }
 
+export function isBucketName(text: string): boolean {
+  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(text) && !/\.\.|^\d+(\.\d+){3}$/.test(text);
+}
+
 /** @throws S3Error */
 export function checkName({ bucket, key }: ObjectName): void {
-  const isValid = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucket) && !/\.\.|^\d+(\.\d+){3}$/.test(bucket);
-  if (!isValid)
-    throw new S3Error('InvalidBucketName', 'the name of a bucket must have 3 to 63 lower-case letters, digits, "." and "-"');
+  if (!isBucketName(bucket))
+    throw new S3Error('InvalidBucketName', 'a bucket name must be 3 to 63 lower-case letters, digits, dots and hyphens');
   if (Buffer.byteLength(key) > KEY_BYTES_MAX)
-    throw new S3Error('KeyTooLongError', `a key must have at most ${KEY_BYTES_MAX} bytes`);
-  if (key.includes('\0')) throw new S3Error('InvalidArgument', 'a key must not contain the character NUL');
+    throw new S3Error('KeyTooLongError', `a key must be at most ${KEY_BYTES_MAX} bytes`);
+  if (key.includes('\0')) throw new S3Error('InvalidArgument', 'a key must not contain NUL');
 }
 
 /** Undefined if the text is absent or empty. @throws S3Error */

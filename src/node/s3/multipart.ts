@@ -5,10 +5,9 @@ import { digestOf } from '../../objects/machine.ts';
 import { firstOf, objectOf, partKey, PARTS_MAX, rowOf, rowsOf, SEPARATOR, uploadKey } from '../../objects/records.ts';
 import type { Checksum, ChecksumKind, ObjectHead, Part, Upload, UploadName } from '../../objects/records.ts';
 import type { SpaceView } from '../../shared/space.ts';
-import { CHECKSUM_HEADER, parseAlgorithm, RequestBody } from '../../wire/s3/body.ts';
-import { ALGORITHMS, CrcCombiner, digesterOf, isCrc } from '../../wire/s3/checksums.ts';
+import { checkFormat, CHECKSUM_HEADER, checksumAlgorithmIn, isDigest, parseAlgorithm, RequestBody } from '../../wire/s3/body.ts';
+import { ALGORITHMS, DIGEST_BYTES, isCrc } from '../../wire/s3/checksums.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
-import { uriEncodePath } from '../../wire/s3/request.ts';
 import type { XmlElement } from '../../wire/s3/xml.ts';
 import { writeBlob } from '../objects/blob-writer.ts';
 import { list } from './buckets.ts';
@@ -16,9 +15,10 @@ import {
   accepted,
   errorOf,
   isoTime,
+  locationOf,
   nameOf,
   NO_CONTENT,
-  OWNER,
+  ownerOf,
   parseCount,
   quoted,
   readBucket,
@@ -29,16 +29,17 @@ import {
   xmlAnswer,
 } from './call.ts';
 import type { Answer, Call, Handler } from './call.ts';
+import { combineChecksums } from './object-checksums.ts';
 import { checksumField, conditionsOf, descriptionOf } from './object-headers.ts';
 import { parsePartNumber } from './object-reads.ts';
-import { checksumOf, COPY_SOURCE, readSource, sizeOf } from './object-writes.ts';
+import { checksumOf, COPY_SOURCE, readSource, sizeMaxOf } from './object-writes.ts';
 
 /** As in Amazon S3; the last part may be shorter. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
 
 function uploadNameOf(call: Call): UploadName {
   const uploadId = call.query.get('uploadId') ?? '';
-  // No upload has this ID. If the bucket is missing too, that is the error.
+  // A malformed ID becomes one that no upload has, so that NoSuchBucket takes precedence over NoSuchUpload.
   return { ...nameOf(call), uploadId: /^[0-9a-f]{32}$/.test(uploadId) ? uploadId : '0'.repeat(32) };
 }
 
@@ -78,10 +79,13 @@ export const putPart: Handler = async (call) => {
   const body = isCopy ? await copiedBody(call) : call.openBody();
   body.algorithm ??= kind?.algorithm;
   if (kind && body.algorithm !== kind.algorithm)
-    throw new S3Error('InvalidRequest', `the parts of this upload need the checksum ${kind.algorithm.toUpperCase()}`);
+    throw new S3Error(
+      'InvalidRequest',
+      `the parts of this upload must use the checksum algorithm ${kind.algorithm.toUpperCase()}`,
+    );
   const reply = await writeBlob(call.copies, {
     bucket: name.bucket,
-    size: sizeOf(body),
+    size: sizeMaxOf(body),
     body,
     commit: (content) => ({ type: 'put-part', ...name, number, etag: body.digests.etag, checksum: checksumOf(body), content }),
   });
@@ -110,17 +114,20 @@ async function copiedBody(call: Call): Promise<RequestBody> {
 
 export const completeUpload: Handler = async (call) => {
   const [name, conditions] = [uploadNameOf(call), conditionsOf(call.headers)];
-  // These headers have the checksum of the object, not that of the body.
+  const expected = expectedChecksum(call);
+  // These headers describe the whole object, not the body of this request.
   const listed = (await readXml(call.openBody(/^x-amz-checksum-/), 'CompleteMultipartUpload')).all('Part');
   if (listed.length === 0 || listed.length > PARTS_MAX)
     throw new S3Error('MalformedXML', `an object must have 1 to ${PARTS_MAX} parts`);
+  if (listed.some((part) => part.textOf('PartNumber') === undefined || part.textOf('ETag') === undefined))
+    throw new S3Error('MalformedXML', 'each Part must have a PartNumber and an ETag');
   const numbers = listed.map((part) => parsePartNumber(part.textOf('PartNumber')?.trim()));
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0)))
     throw new S3Error('InvalidPartOrder', 'the parts must be in ascending order');
   return untilUnchanged(async () => {
     const found = await readBucket(call, name.bucket, (view) => {
       const head = objectOf(view, name)?.head;
-      // The client has not received the first response.
+      // This is a retry: the upload is already complete.
       if (head?.uploadId === name.uploadId) return head;
       return {
         upload: uploadIn(view, name),
@@ -130,11 +137,12 @@ export const completeUpload: Handler = async (call) => {
     if ('etag' in found) return completed(call, found);
     const parts = listed.map((element, at) => checkPart(element, found.stored[at], at === listed.length - 1));
     const md5 = createHash('md5').update(parts.map((part) => part.etag).join(''), 'hex');
+    const extents = parts.map((part) => ({ ...part, checksum: part.checksum?.value }));
     const head = {
       etag: `${md5.digest('hex')}-${parts.length}`,
-      checksum: found.upload.checksum && combine(found.upload.checksum, parts),
+      checksum: found.upload.checksum && (await combineChecksums(found.upload.checksum, extents)),
     };
-    checkWhole(call, parts, head.checksum);
+    checkWhole(call, parts, head.checksum, expected);
     const reply = await call.copies.space.write({
       type: 'complete',
       ...name,
@@ -150,47 +158,48 @@ export const completeUpload: Handler = async (call) => {
 };
 
 function checkPart(listed: XmlElement, part: Part | undefined, isLast: boolean): Part {
-  const hasChecksums = ALGORITHMS.every((algorithm) => {
+  const number = listed.textOf('PartNumber') ?? '';
+  const [given, second] = ALGORITHMS.flatMap((algorithm) => {
     const value = listed.textOf(`Checksum${algorithm.toUpperCase()}`);
-    return !value || (part?.checksum?.algorithm === algorithm && part.checksum.value === value);
+    return value ? [{ algorithm, value }] : [];
   });
-  if (part?.etag !== unquoted(listed.textOf('ETag') ?? '') || !hasChecksums)
-    throw new S3Error('InvalidPart', `part ${listed.textOf('PartNumber') ?? ''} does not exist, or has another ETag or checksum`);
+  if (second || (given && !isDigest(given.value, DIGEST_BYTES[given.algorithm])))
+    throw new S3Error('InvalidArgument', `part ${number} must have at most one checksum, in Base64`);
+  if (given && part?.checksum && given.algorithm !== part.checksum.algorithm)
+    throw new S3Error('BadDigest', `part ${number} was uploaded with a ${part.checksum.algorithm.toUpperCase()} checksum`);
+  if (part?.etag !== unquoted(listed.textOf('ETag') ?? '') || (given && given.value !== part.checksum?.value))
+    throw new S3Error('InvalidPart', `part ${number} does not exist, or its ETag or checksum does not match`);
   if (part.size < PART_BYTES_MIN && !isLast)
-    throw new S3Error('EntityTooSmall', `part ${part.number} has less than 5 MiB, and is not the last`);
+    throw new S3Error('EntityTooSmall', `part ${number} is smaller than 5 MiB; only the last part may be`);
   return part;
 }
 
-function combine(kind: ChecksumKind, parts: readonly Part[]): Checksum {
-  const digestOfPart = (part: Part): Buffer => Buffer.from(part.checksum?.value ?? '', 'base64');
-  if (kind.type === 'FULL_OBJECT' && isCrc(kind.algorithm)) {
-    const combiner = new CrcCombiner(kind.algorithm);
-    for (const part of parts) combiner.add(digestOfPart(part), part.size);
-    return { ...kind, value: combiner.digest().toString('base64') };
-  }
-  const digester = digesterOf(kind.algorithm);
-  digester.update(Buffer.concat(parts.map(digestOfPart)));
-  return { ...kind, value: `${digester.digest().toString('base64')}-${parts.length}` };
+type ExpectedChecksum = Pick<Checksum, 'algorithm' | 'value'> | undefined;
+
+function expectedChecksum({ headers }: Call): ExpectedChecksum {
+  const algorithm = checksumAlgorithmIn(headers);
+  const value = algorithm && headers.get(CHECKSUM_HEADER + algorithm);
+  if (algorithm === undefined || value === undefined) return undefined;
+  checkFormat(algorithm, value.replace(/-\d+$/, ''));
+  return { algorithm, value };
 }
 
-function checkWhole({ headers }: Call, parts: readonly Part[], checksum: Checksum | undefined): void {
+function checkWhole({ headers }: Call, parts: readonly Part[], checksum: Checksum | undefined, expected: ExpectedChecksum): void {
   const [size, given] = [parts.reduce((sum, part) => sum + part.size, 0), headers.get('x-amz-mp-object-size')];
   if (given !== undefined && Number(given) !== size)
-    throw new S3Error('InvalidRequest', `the parts have ${size} bytes, not ${given}`);
-  const type = headers.get(`${CHECKSUM_HEADER}type`);
-  if (checksum && type !== undefined && type.toUpperCase() !== checksum.type)
+    throw new S3Error('InvalidRequest', `x-amz-mp-object-size must be ${size}, the total size of the parts (got ${given})`);
+  // An upload that was created without an algorithm has no checksum to compare.
+  if (checksum === undefined) return;
+  if ((headers.get(`${CHECKSUM_HEADER}type`)?.toUpperCase() ?? checksum.type) !== checksum.type)
     throw new S3Error('InvalidRequest', `the upload was created with the checksum type ${checksum.type}`);
-  for (const algorithm of ALGORITHMS) {
-    const value = headers.get(CHECKSUM_HEADER + algorithm);
-    // An upload that named no algorithm has no checksum to compare with.
-    if (value === undefined || checksum === undefined) continue;
-    if (checksum.algorithm !== algorithm || ![value, `${value}-${parts.length}`].includes(checksum.value))
-      throw new S3Error('BadDigest', `the parts do not match ${CHECKSUM_HEADER}${algorithm}`);
-  }
+  if (expected === undefined) return;
+  const { algorithm, value } = expected;
+  if (checksum.algorithm !== algorithm || ![value, `${value}-${parts.length}`].includes(checksum.value))
+    throw new S3Error('BadDigest', `the parts do not match ${CHECKSUM_HEADER}${algorithm}`);
 }
 
-function completed({ bucket, key, origin }: Call, { etag, checksum }: Pick<ObjectHead, 'etag' | 'checksum'>): Answer {
-  const result = { Location: `${origin}/${bucket}/${uriEncodePath(key)}`, Bucket: bucket, Key: key, ETag: quoted(etag) };
+function completed(call: Call, { etag, checksum }: Pick<ObjectHead, 'etag' | 'checksum'>): Answer {
+  const result = { Location: locationOf(call), Bucket: call.bucket, Key: call.key, ETag: quoted(etag) };
   return xmlAnswer('CompleteMultipartUploadResult', { ...result, ...checksumField(checksum), ChecksumType: checksum?.type });
 }
 
@@ -210,7 +219,7 @@ export const listParts: Handler = async (call) => {
   const parts = rows.slice(0, countMax).map(([, part]) => part);
   return xmlAnswer('ListPartsResult', {
     Bucket: name.bucket,
-    ...describeUpload(name.key, name.uploadId, upload),
+    ...describeUpload(call, name.key, name.uploadId, upload),
     PartNumberMarker: after,
     NextPartNumberMarker: parts.at(-1)?.number ?? after,
     MaxParts: countMax,
@@ -243,12 +252,12 @@ export const listUploads: Handler = async (call) => {
     ...fields,
     Upload: rows.map((row) => {
       const upload = JSON.parse(row.value.toString()) as Upload;
-      return { ...describeUpload(encode(row.key), row.uploadId, upload), Initiated: isoTime(upload.createdMs) };
+      return { ...describeUpload(call, encode(row.key), row.uploadId, upload), Initiated: isoTime(upload.createdMs) };
     }),
   });
 };
 
-function describeUpload(Key: string | undefined, UploadId: string, { checksum }: Upload) {
+function describeUpload(call: Call, Key: string | undefined, UploadId: string, { checksum }: Upload) {
   const kind = { ChecksumAlgorithm: checksum?.algorithm.toUpperCase(), ChecksumType: checksum?.type };
-  return { Key, UploadId, Initiator: OWNER, Owner: OWNER, StorageClass: 'STANDARD', ...kind };
+  return { Key, UploadId, Initiator: ownerOf(call), Owner: ownerOf(call), StorageClass: 'STANDARD', ...kind };
 }

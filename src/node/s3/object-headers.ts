@@ -1,13 +1,13 @@
 /** The headers that describe an object, set conditions, or select a range. */
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { Conditions } from '../../objects/operations.ts';
-import type { Checksum, Description, ObjectHead, Pairs } from '../../objects/records.ts';
+import type { Checksum, Description, ObjectHead } from '../../objects/records.ts';
 import { CHECKSUM_HEADER } from '../../wire/s3/body.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
-import { splitAt, uriDecode } from '../../wire/s3/request.ts';
 import type { S3Request } from '../../wire/s3/request.ts';
 import type { XmlFields } from '../../wire/s3/xml.ts';
 import { errorOf, unquoted } from './call.ts';
+import { parseTags } from './tags.ts';
 
 type Headers = S3Request['headers'];
 
@@ -22,46 +22,30 @@ export const STORED_HEADERS = [
 const METADATA_HEADER = 'x-amz-meta-';
 /** As in Amazon S3. */
 export const METADATA_BYTES_MAX = 2048;
-const TAGS_MAX = 10;
+/** It is only stored and returned, because buckets can't be websites. */
+export const REDIRECT_HEADER = 'x-amz-website-redirect-location';
 
 /** @throws S3Error */
-export function descriptionOf({ headers, parameters }: S3Request): Description {
-  // Presigned URLs have the metadata in their query.
-  const inQuery = parameters.map(([name, value]) => [name.toLowerCase(), Buffer.from(value).toString('latin1')] as const);
-  const metadata = [...new Map([...inQuery, ...headers])].filter(([name]) => name.startsWith(METADATA_HEADER));
+export function descriptionOf({ headers }: S3Request): Description {
+  const metadata = [...headers].filter(([name]) => name.startsWith(METADATA_HEADER));
   if (metadata.reduce((sum, [name, value]) => sum + name.length - METADATA_HEADER.length + value.length, 0) > METADATA_BYTES_MAX)
-    throw new S3Error(
-      'MetadataTooLarge',
-      `the headers ${METADATA_HEADER}… must have at most ${METADATA_BYTES_MAX} bytes together`,
-    );
-  if (!metadata.every(([name, value]) => /^[!#-'*+.0-9^-z|~-]+$/.test(name) && isHeaderValue(value)))
-    throw new S3Error('InvalidArgument', 'metadata must be valid as HTTP headers');
-  const standard = [...STORED_HEADERS, 'x-amz-website-redirect-location'].map((name) => {
+    throw new S3Error('MetadataTooLarge', `the ${METADATA_HEADER}* headers must be at most ${METADATA_BYTES_MAX} bytes in total`);
+  const standard = [...STORED_HEADERS, REDIRECT_HEADER].map((name) => {
     const value = headers.get(name) ?? '';
     return [name, name === 'content-encoding' ? value.replace(/^aws-chunked\s*(,\s*|$)|,\s*aws-chunked$/, '') : value] as const;
   });
-  const tags = (headers.get('x-amz-tagging') ?? '')
-    .split('&')
-    .filter((tag) => tag !== '')
-    .map((tag) => splitAt(tag.replaceAll('+', ' '), '='))
-    .map(([name, value]) => [uriDecode(name), uriDecode(value)] as const);
-  return {
-    headers: [...standard.filter(([, value]) => value !== ''), ...metadata],
-    tags: tags.length === 0 ? undefined : checkTags(tags),
-  };
+  const stored = [...standard.filter(([, value]) => value !== ''), ...metadata];
+  // Those from a form or a query have not passed the HTTP parser.
+  if (!stored.every(([name, value]) => /^[!#-'*+.0-9^-z|~-]+$/.test(name) && isHeaderValue(value)))
+    throw new S3Error('InvalidArgument', 'metadata must be valid HTTP headers');
+  if (!/^($|\/|https?:\/\/)/.test(headers.get(REDIRECT_HEADER) ?? ''))
+    throw new S3Error('InvalidRedirectLocation', `${REDIRECT_HEADER} must start with /, http:// or https://`);
+  const tags = parseTags(headers.get('x-amz-tagging') ?? '');
+  return { headers: stored, tags: tags.length === 0 ? undefined : tags };
 }
 
 export function isHeaderValue(latin1: string): boolean {
   return /^[\t -~\x80-\xff]*$/.test(latin1);
-}
-
-/** @throws S3Error */
-export function checkTags(tags: Pairs): Pairs {
-  if (tags.length > TAGS_MAX) throw new S3Error('InvalidTag', `an object can have at most ${TAGS_MAX} tags`);
-  if (tags.some(([name, value]) => name.length === 0 || name.length > 128 || value.length > 256))
-    throw new S3Error('InvalidTag', 'the key of a tag must have 1 to 128 characters, and its value at most 256');
-  if (new Map(tags).size < tags.length) throw new S3Error('InvalidTag', 'the keys of tags must be unique');
-  return tags;
 }
 
 /** The conditions of a write, which are checked when it is applied. @throws S3Error */
@@ -77,7 +61,7 @@ export function conditionsOf(headers: Headers): Conditions {
 
 /**
  * The conditions of a read (RFC 9110, 13.2.2).
- * @param prefix of the names of the headers
+ * @param prefix precedes the header names, as in `x-amz-copy-source-if-match`
  * @throws S3Error
  */
 export function isNotModified(headers: Headers, prefix: string, { etag, modifiedMs }: ObjectHead): boolean {
@@ -104,7 +88,7 @@ export function rangeOf(header: string | undefined, size: number): ByteRange | n
   if (last === '' ? first === '' : Number(last) < Number(first)) return null;
   if (size === 0 && first === '' && Number(last) > 0) return null;
   const start = first === '' ? Math.max(0, size - Number(last)) : Number(first);
-  if (start >= size) throw new S3Error('InvalidRange', `the range is outside of the object, which has ${size} bytes`);
+  if (start >= size) throw new S3Error('InvalidRange', `the range is outside the object (${size} bytes)`);
   return { start, end: first === '' || last === '' ? size : Math.min(size, Number(last) + 1) };
 }
 

@@ -1,4 +1,4 @@
-/** Returns objects, and what is known about them. */
+/** Returns objects and their attributes. */
 import type { OutgoingHttpHeaders } from 'node:http';
 import { PARTS_MAX } from '../../objects/records.ts';
 import type { Checksum, Extent, StoredObject } from '../../objects/records.ts';
@@ -13,7 +13,7 @@ const PARTS_LISTED_MAX = 1000;
 
 export function parsePartNumber(text: string | undefined): number {
   if (!/^[1-9]\d{0,4}$/.test(text ?? '') || Number(text) > PARTS_MAX)
-    throw new S3Error('InvalidArgument', `the number of a part must be 1 to ${PARTS_MAX}`);
+    throw new S3Error('InvalidArgument', `a part number must be 1 to ${PARTS_MAX}`);
   return Number(text);
 }
 
@@ -28,11 +28,12 @@ function checksumOfPart({ head }: StoredObject, { checksum }: Extent): Checksum 
 
 /** Also answers HEAD. */
 export const getObject: Handler = async (call) => {
+  const partNumber = call.query.has('partNumber') ? parsePartNumber(call.query.get('partNumber')) : null;
   const stored = await readObject(call, call);
   const { head, content } = stored;
   const identity = { etag: quoted(head.etag), 'last-modified': new Date(head.modifiedMs).toUTCString() };
   if (isNotModified(call.headers, '', head)) return { status: 304, headers: identity };
-  const { range, checksum, partCount } = select(call, stored);
+  const { range, checksum, partCount } = select(call, stored, partNumber);
   const { start, end } = range ?? { start: 0, end: head.size };
   const headers: OutgoingHttpHeaders = {
     'content-type': 'binary/octet-stream',
@@ -40,6 +41,7 @@ export const getObject: Handler = async (call) => {
     ...overriddenHeaders(call),
     ...identity,
     'accept-ranges': 'bytes',
+    'x-amz-storage-class': 'STANDARD',
     'content-length': end - start,
     ...(range ? { 'content-range': `bytes ${start}-${end - 1}/${head.size}` } : {}),
     ...(partCount === undefined ? {} : { 'x-amz-mp-parts-count': partCount }),
@@ -55,19 +57,19 @@ export const getObject: Handler = async (call) => {
 
 interface Selection {
   readonly range: ByteRange | null;
-  /** Of the selected bytes. */
+  /** The checksum of the selected bytes, if it is known. */
   readonly checksum: Checksum | undefined;
   readonly partCount?: number;
 }
 
-function select({ headers, query }: Call, stored: StoredObject): Selection {
+function select({ headers }: Call, stored: StoredObject, number: number | null): Selection {
   const { size, checksum, etag } = stored.head;
-  if (!query.has('partNumber')) {
+  if (number === null) {
     const range = (headers.get('if-range') ?? quoted(etag)) === quoted(etag) ? rangeOf(headers.get('range'), size) : null;
     return { range, checksum: range === null || range.end - range.start === size ? checksum : undefined };
   }
   if (headers.has('range')) throw new S3Error('InvalidRequest', 'a request cannot have both Range and partNumber');
-  const [number, parts] = [parsePartNumber(query.get('partNumber')), partsOf(stored)];
+  const parts = partsOf(stored);
   if (parts === null && number === 1) return { range: size === 0 ? null : { start: 0, end: size }, checksum };
   const part = parts?.[number - 1];
   if (!parts || !part) throw new S3Error('InvalidPartNumber', `the object has no part ${number}`);
@@ -84,21 +86,24 @@ function overriddenHeaders({ query }: Call): OutgoingHttpHeaders {
     (name) => [name, Buffer.from(query.get(`response-${name}`) ?? '').toString('latin1')] as const,
   );
   if (!overridden.every(([, value]) => isHeaderValue(value)))
-    throw new S3Error('InvalidArgument', 'the parameters response-… must be valid as HTTP headers');
+    throw new S3Error('InvalidArgument', 'response-* parameters must be valid HTTP headers');
   return Object.fromEntries(overridden);
 }
 
-export const getTags: Handler = async (call) => {
-  const { tags = [] } = (await readObject(call, call)).head;
-  return xmlAnswer('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } });
-};
+const ATTRIBUTES = ['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'ObjectSize'];
 
 export const getAttributes: Handler = async (call) => {
+  const header = call.headers.get('x-amz-object-attributes') ?? '';
+  const names = header.split(',').map((name) => name.trim());
+  if (!names.every((name) => ATTRIBUTES.includes(name))) {
+    const message = `x-amz-object-attributes must list one or more of ${ATTRIBUTES.join(', ')}`;
+    throw new S3Error(header === '' ? 'InvalidRequest' : 'InvalidArgument', message);
+  }
   const stored = await readObject(call, call);
   const { etag, size, checksum, modifiedMs } = stored.head;
   const all: XmlFields = {
     ETag: etag,
-    // Here, Amazon S3 leaves out the number of parts.
+    // In this response, Amazon S3 omits the suffix with the number of parts.
     Checksum: checksum && {
       ...checksumField({ ...checksum, value: checksum.value.replace(/-\d+$/, '') }),
       ChecksumType: checksum.type,
@@ -107,9 +112,6 @@ export const getAttributes: Handler = async (call) => {
     StorageClass: 'STANDARD',
     ObjectSize: size,
   };
-  const names = (call.headers.get('x-amz-object-attributes') ?? '').split(',').map((name) => name.trim());
-  if (!names.every((name) => Object.hasOwn(all, name)))
-    throw new S3Error('InvalidArgument', `x-amz-object-attributes must name some of ${Object.keys(all).join(', ')}`);
   const wanted = Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
   return xmlAnswer('GetObjectAttributesResponse', wanted, { 'last-modified': new Date(modifiedMs).toUTCString() });
 };

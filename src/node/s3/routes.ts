@@ -1,13 +1,15 @@
-/** Finds the handler of a request. Features that we lack are rejected, never ignored. */
+/** Finds the handler of a request. Unsupported features are rejected, never ignored. */
 import { S3Error } from '../../wire/s3/errors.ts';
 import { authorize } from './access.ts';
 import type { Access } from './access.ts';
 import { createBucket, deleteBucket, listBuckets, listObjects, listVersions, withBucket, withoutSetting } from './buckets.ts';
-import { checkName, xmlAnswer } from './call.ts';
+import { checkName, REGION, xmlAnswer } from './call.ts';
 import type { Answer, Call, Handler } from './call.ts';
+import { deleteCors, getCors, putCors } from './cors.ts';
 import { abortUpload, completeUpload, createUpload, listParts, listUploads, putPart } from './multipart.ts';
-import { getAttributes, getObject, getTags } from './object-reads.ts';
-import { checkVersion, deleteObject, deleteObjects, deleteTags, putObject, putTags } from './object-writes.ts';
+import { getAttributes, getObject } from './object-reads.ts';
+import { checkVersion, deleteObject, deleteObjects, putObject } from './object-writes.ts';
+import { deleteBucketTags, deleteTags, getBucketTags, getTags, putBucketTags, putTags } from './tags.ts';
 
 /** The permission that a request needs for its bucket or object; null if the handler checks that, or if every user may send it. */
 type Route = readonly [Access | null, Handler];
@@ -18,11 +20,16 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
     'GET service': [null, listBuckets],
     'PUT bucket': ['set', createBucket],
     'DELETE bucket': ['del', deleteBucket],
-    'HEAD bucket': [null, withBucket({ headers: { 'x-amz-bucket-region': 'us-east-1' } })],
+    'HEAD bucket': [null, withBucket({ headers: { 'x-amz-bucket-region': REGION } })],
     'GET bucket location': [null, withBucket(xmlAnswer('LocationConstraint', ''))],
     'GET bucket versioning': [null, withBucket(xmlAnswer('VersioningConfiguration', ''))],
     'GET bucket policy': [null, withoutSetting('NoSuchBucketPolicy')],
-    'GET bucket cors': [null, withoutSetting('NoSuchCORSConfiguration')],
+    'GET bucket cors': ['get', getCors],
+    'PUT bucket cors': ['set', putCors],
+    'DELETE bucket cors': ['set', deleteCors],
+    'GET bucket tagging': ['get', getBucketTags],
+    'PUT bucket tagging': ['set', putBucketTags],
+    'DELETE bucket tagging': ['set', deleteBucketTags],
     'GET bucket lifecycle': [null, withoutSetting('NoSuchLifecycleConfiguration')],
     'GET bucket object-lock': [null, withoutSetting('ObjectLockConfigurationNotFoundError')],
     'GET bucket': [null, listObjects],
@@ -46,15 +53,14 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
 );
 
 /**
- * Parameters that select an operation. Amazon S3 adds new ones, and they have no value. So every unknown parameter without a value
- * counts as one: otherwise, such a request would overwrite or delete its object.
+ * Parameters that select an operation. They have no value, and Amazon S3 keeps adding new ones. Every unknown parameter without a
+ * value therefore counts as an operation: otherwise, such a request would overwrite or delete its object.
  */
-const OPERATION = /^(uploadId|uploads|versions|location|delete|tagging|attributes|acl|policy|retention|legal-hold)$/;
+const OPERATION = /^(uploadId|uploads|versions|location|delete|tagging|cors|attributes|acl|policy|retention|legal-hold)$/;
 const MAY_BE_EMPTY =
   /^(prefix|delimiter|start-after|versionId|partNumber|encoding-type|max-.*|.*marker|.*token|response-.*|x-.*)$/i;
 
-const UNSUPPORTED_HEADERS =
-  /^x-amz-(server-side-encryption|copy-source-server-side|object-lock-|grant-|(source-)?expected-bucket-owner|write-offset|if-match-)/;
+const UNSUPPORTED_HEADERS = /^x-amz-(server-side-encryption|copy-source-server-side|object-lock-|grant-|write-offset|if-match-)/;
 
 function routeOf({ method, bucket, key, parameters }: Call) {
   const target = key === '' ? (bucket === '' ? 'service' : 'bucket') : 'object';
@@ -81,13 +87,15 @@ export function answerCall(call: Call): Promise<Answer> {
   return handler(call);
 }
 
-function checkFeatures({ headers, query }: Call, route: string): void {
+function checkFeatures({ headers, query, user }: Call, route: string): void {
   checkVersion(query.get('versionId'));
   if (route === 'PUT object' && query.has('partNumber')) throw new S3Error('InvalidArgument', 'partNumber requires uploadId');
   const unsupported = [...headers.keys(), ...query.keys()].find((name) => UNSUPPORTED_HEADERS.test(name.toLowerCase()));
   if (unsupported !== undefined) throw new S3Error('NotImplemented', `the header ${unsupported} is not supported`);
+  for (const name of ['x-amz-expected-bucket-owner', 'x-amz-source-expected-bucket-owner'])
+    if ((headers.get(name) ?? user.name) !== user.name) throw new S3Error('AccessDenied', `${name} must be the name of the user`);
   if (!['', 'private', 'bucket-owner-full-control'].includes(headers.get('x-amz-acl') ?? ''))
-    throw new S3Error('NotImplemented', 'access control lists are not supported; permissions are in the rules of users');
+    throw new S3Error('NotImplemented', 'ACLs are not supported; set permissions in the rules of users');
   if (!['', 'STANDARD'].includes(headers.get('x-amz-storage-class') ?? ''))
     throw new S3Error('InvalidStorageClass', 'the only storage class is STANDARD');
 }

@@ -1,26 +1,36 @@
-/** The S3 API of a member, and the work behind it: the port for chunks and their upkeep. */
+/** Starts the S3 API of a member, its port for chunks, and its background tasks. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { Semaphore } from '../../shared/semaphore.ts';
-import { StreamingServer, trustConnection, writePieces } from '../../system/streaming-server.ts';
+import { lengthOf } from '../../system/byte-source.ts';
+import { IDLE_CONNECTION_MS, StreamingServer, trustConnection, writePieces } from '../../system/streaming-server.ts';
+import { TransferPace } from '../../system/transfer-pace.ts';
 import { RequestBody } from '../../wire/s3/body.ts';
 import { S3_ERROR_STATUS, S3Error } from '../../wire/s3/errors.ts';
+import { readForm } from '../../wire/s3/form.ts';
 import { parseRequest, withQueryHeaders } from '../../wire/s3/request.ts';
+import type { S3Request } from '../../wire/s3/request.ts';
 import { xmlDocument } from '../../wire/s3/xml.ts';
 import type { InterfaceParts, RunningInterface } from '../interfaces.ts';
 import { ChunkCopies } from '../objects/chunk-copies.ts';
 import { ObjectsError } from '../objects/object-space.ts';
 import { Upkeep } from '../objects/upkeep.ts';
-import { authenticate } from './access.ts';
+import type { User } from '../users/user.ts';
+import { authenticate, authenticateForm } from './access.ts';
 import { xmlAnswer } from './call.ts';
 import type { Answer, Call } from './call.ts';
+import { corsHeaders } from './cors.ts';
+import { isFormUpload, uploadForm } from './form-upload.ts';
 import { COPY_SOURCE } from './object-writes.ts';
 import { answerCall, operationOf } from './routes.ts';
 
 /** Each holds up to about 1 MiB. Further requests wait, without reading their bodies. */
 export const S3_REQUESTS_MAX = 128;
-/** Anyone may have a presigned URL, and use it slowly. */
+/** Presigned URLs and forms are given to strangers, who must not be able to take all slots. */
 const PRESIGNED_REQUESTS_MAX = 64;
+
+/** A shorter response fits into the buffer of the socket, so sending it never waits for the client. */
+const UNPACED_BYTES_MAX = 16 * 1024;
 
 const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this server requires TLS; connect with https://' });
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
@@ -45,6 +55,15 @@ export async function startS3(parts: InterfaceParts): Promise<RunningInterface> 
   };
 }
 
+interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly pace: TransferPace;
+  /** The label for metrics, once the request is authenticated. */
+  operation: string;
+  readonly body: AsyncGenerator<Buffer, void, undefined>;
+}
+
 class S3Api {
   readonly #parts: InterfaceParts;
   readonly #copies: ChunkCopies;
@@ -57,69 +76,116 @@ class S3Api {
   }
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [{ clock }, { socket }] = [this.#copies, request];
+    const [{ clock, node, space }, { socket }] = [this.#copies, request];
+    const pace = new TransferPace(clock, node.config.limits.slowClientGraceMs, () => socket.destroy());
+    const exchange = { request, response, pace, operation: 'other', body: this.#receive(request, response, pace) };
     const startedMs = clock.monotonicMs();
-    let [operation, outcome] = ['other', 'cancelled'];
+    let outcome = 'cancelled';
     try {
-      const call = this.#open(request, response);
-      operation = operationOf(call) ?? operation;
-      const run = (): Promise<void> =>
-        this.#running.run(async () => {
-          if (!response.destroyed) await this.#send(response, await answerCall(call));
-        });
-      await (call.headers.has('authorization') ? run() : this.#presigned.run(run));
+      const head = parseRequest(request.method ?? '', request.url ?? '', request.rawHeaders);
+      for (const [name, value] of Object.entries(corsHeaders(space.local, head))) response.setHeader(name, value);
+      if (head.method === 'OPTIONS') await this.#send(exchange, {});
+      else if (isFormUpload(head)) await this.#serveForm(exchange, head);
+      else await this.#serve(exchange, head);
       if (response.writableEnded) outcome = String(response.statusCode);
     } catch (error) {
       if (socket.destroyed) return;
       const { code, message } = this.#s3ErrorOf(error);
       outcome = String(S3_ERROR_STATUS[code]);
-      // The client notices that the body is shorter than announced.
+      // Closing the connection tells the client that the body is incomplete.
       if (response.headersSent) response.destroy();
-      else await this.#send(response, { ...xmlAnswer('Error', { Code: code, Message: message }), status: S3_ERROR_STATUS[code] });
+      else await this.#send(exchange, { ...xmlAnswer('Error', { Code: code, Message: message }), status: S3_ERROR_STATUS[code] });
     } finally {
-      this.#parts.requests.s3.record(operation, outcome, clock.monotonicMs() - startedMs);
-      // Most clients only read the response after they have sent the whole body.
-      request.resume();
+      this.#parts.requests.s3.record(exchange.operation, outcome, clock.monotonicMs() - startedMs);
+      await exchange.body.return();
+      this.#discardRest(request);
     }
   }
 
-  #open(request: IncomingMessage, response: ServerResponse): Call {
-    const [{ node, findUser }, copies] = [this.#parts, this.#copies];
-    const signed = parseRequest(request.method ?? '', request.url ?? '', request.rawHeaders);
-    const { user, chain, payloadHash } = authenticate(signed, findUser, node.ports.clock.wallMs());
+  async #serve(exchange: Exchange, signed: S3Request): Promise<void> {
+    const { user, chain, payloadHash } = authenticate(signed, this.#parts.findUser, this.#copies.clock.wallMs());
     const head = withQueryHeaders(signed);
-    trustConnection(request.socket);
-    if (node.serving?.replica.protocol.isAsynchronous === true)
-      throw new S3Error('ServiceUnavailable', 'the S3 API cannot be used with the protocol PrimaryReplica');
-    // The connection is idle while a long part is copied.
-    if (head.headers.has(COPY_SOURCE)) request.socket.setTimeout(0);
-    async function* stream(): AsyncGenerator<Buffer, void, undefined> {
-      if (head.headers.get('expect')?.toLowerCase() === '100-continue') response.writeContinue();
-      for await (const piece of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-        copies.activity.receivedBytes += piece.length;
-        yield piece;
-      }
-    }
+    // The connection is idle while a large object is copied.
+    if (head.headers.has(COPY_SOURCE)) exchange.request.socket.setTimeout(0);
     const openBody = (ignored?: RegExp): RequestBody => {
       const headers = ignored ? new Map([...head.headers].filter(([name]) => !ignored.test(name))) : head.headers;
-      return new RequestBody({ headers, payloadHash, chain, stream: stream() });
+      return new RequestBody({ headers, payloadHash, chain, stream: exchange.body });
     };
-    const origin = `${request.socket instanceof TLSSocket ? 'https' : 'http'}://${head.headers.get('host') ?? ''}`;
-    return { ...head, origin, user, copies, openBody };
+    const call = { ...this.#admit(exchange, head, user), openBody };
+    exchange.operation = operationOf(call) ?? exchange.operation;
+    const run = (): Promise<void> => this.#run(exchange, () => answerCall(call));
+    await (head.headers.has('authorization') ? run() : this.#presigned.run(run));
   }
 
-  /** The head is only sent with the first bytes of a stream, so that an object that can't be read at all gets an error. */
-  async #send(response: ServerResponse, { status = 200, headers = {}, body = '' }: Answer): Promise<void> {
+  async #serveForm(exchange: Exchange, head: S3Request): Promise<void> {
+    const form = await readForm(head.headers, exchange.body);
+    const fields = new Map([...form.fields, ['bucket', head.bucket]]);
+    const { user, sizes } = authenticateForm(fields, this.#parts.findUser, this.#copies.clock.wallMs());
+    const call = this.#admit(exchange, head, user);
+    exchange.operation = 'PUT object';
+    await this.#presigned.run(() => this.#run(exchange, () => uploadForm(call, form, sizes)));
+  }
+
+  /** Call it once the request is authenticated. */
+  #admit({ request: { socket } }: Exchange, head: S3Request, user: User): Omit<Call, 'openBody'> {
+    trustConnection(socket);
+    if (this.#parts.node.serving?.replica.protocol.isAsynchronous === true)
+      throw new S3Error('ServiceUnavailable', 'the S3 API cannot be used with the protocol PrimaryReplica');
+    const origin = `${socket instanceof TLSSocket ? 'https' : 'http'}://${head.headers.get('host') ?? ''}`;
+    return { ...head, origin, user, copies: this.#copies };
+  }
+
+  #run(exchange: Exchange, answer: () => Promise<Answer>): Promise<void> {
+    return this.#running.run(async () => {
+      if (!exchange.response.destroyed) await this.#send(exchange, await answer());
+    });
+  }
+
+  async *#receive(request: IncomingMessage, response: ServerResponse, pace: TransferPace): Exchange['body'] {
+    if (request.headers.expect?.toLowerCase() === '100-continue') response.writeContinue();
+    const pieces = request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>;
+    try {
+      for (let next = await pace.wait(pieces.next()); next.done !== true; next = await pace.wait(pieces.next())) {
+        pace.count(next.value.length);
+        this.#copies.activity.receivedBytes += next.value.length;
+        yield next.value;
+      }
+    } finally {
+      await pieces.return?.();
+    }
+  }
+
+  /** Most clients only read the response after they have sent the whole body, even if the request was rejected. */
+  #discardRest(request: IncomingMessage): void {
+    const { socket } = request;
+    request.resume();
+    if (request.complete || request.destroyed || socket.destroyed) return;
+    const cancel = this.#copies.clock.schedule(IDLE_CONNECTION_MS, () => socket.destroy());
+    socket.once('close', cancel);
+    request.once('end', () => {
+      socket.off('close', cancel);
+      cancel();
+    });
+  }
+
+  /** The head of a stream is sent with its first bytes, so that an unreadable object gets a proper error response. */
+  async #send({ response, pace }: Exchange, { status = 200, headers = {}, body = '' }: Answer): Promise<void> {
+    const write = async (pieces: readonly Buffer[]): Promise<boolean> => {
+      pace.count(lengthOf(pieces));
+      return pace.wait(writePieces(response, pieces));
+    };
     if (typeof body === 'string') {
-      const length = status === 204 || status === 304 ? {} : { 'content-length': Buffer.byteLength(body) };
       // With a string, Node.js would encode the headers like the body.
-      response.writeHead(status, { ...length, ...headers }).end(Buffer.from(body));
+      const bytes = Buffer.from(body);
+      response.writeHead(status, { ...(status === 204 || status === 304 ? {} : { 'content-length': bytes.length }), ...headers });
+      if (bytes.length <= UNPACED_BYTES_MAX) response.end(bytes);
+      else if (await write([bytes])) response.end();
       return;
     }
     for await (const pieces of body) {
       if (!response.headersSent) response.writeHead(status, headers);
-      for (const { length } of pieces) this.#copies.activity.sentBytes += length;
-      if (!(await writePieces(response, pieces))) return;
+      this.#copies.activity.sentBytes += lengthOf(pieces);
+      if (!(await write(pieces))) return;
     }
     if (!response.headersSent) response.writeHead(status, headers);
     response.end();

@@ -5,16 +5,18 @@ import { ALGORITHMS, DIGEST_BYTES, digesterOf } from './checksums.ts';
 import type { Algorithm } from './checksums.ts';
 import { S3Error } from './errors.ts';
 import { splitAt } from './request.ts';
+import { checkPayloadHash, STREAMING } from './signature.ts';
 import type { SignatureChain } from './signature.ts';
 
 export const CHECKSUM_HEADER = 'x-amz-checksum-';
 const LINE_BYTES_MAX = 256;
 const TRAILER_LINES_MAX = 8;
-const STREAMING = /^STREAMING-(UNSIGNED-PAYLOAD-TRAILER|AWS4-HMAC-SHA256-PAYLOAD(-TRAILER)?)$/;
+const PIECE_HEADER = /^([0-9a-fA-F]{1,10})(?:;chunk-signature=([0-9a-f]{64}))?\r\n$/;
 
 type Headers = ReadonlyMap<string, string>;
 
 export interface BodyDigests {
+  readonly size: number;
   /** MD5 in hex. */
   readonly etag: string;
   /** In Base64. */
@@ -28,10 +30,11 @@ export interface BodySource {
   /** Null if signatures are not checked. */
   readonly chain: SignatureChain | null;
   readonly stream: AsyncIterable<Buffer>;
+  /** An upper bound, if the headers have no length. */
+  readonly sizeMax?: number;
 }
 
 export function parseAlgorithm(name: string): Algorithm {
-  if (/^xxhash(3|64|128)$/i.test(name)) throw new S3Error('NotImplemented', `the checksum algorithm ${name} is not supported`);
   const algorithm = ALGORITHMS.find((each) => each === name.toLowerCase());
   if (!algorithm)
     throw new S3Error('InvalidRequest', `the checksum algorithm must be one of ${ALGORITHMS.join(', ').toUpperCase()}`);
@@ -43,28 +46,29 @@ export function isDigest(text: string, bytes: number): boolean {
   return digest.length === bytes && digest.toString('base64') === text;
 }
 
-/** Iterate once. The iteration throws an S3Error at its end if the body is not what the client announced. */
+/** Iterate once. The iteration throws an S3Error at its end if the body differs from what the client declared. */
 export class RequestBody implements AsyncIterable<Buffer> {
-  /** Without the framing of `aws-chunked`; null if the client didn't say. */
+  /** Excludes the framing of `aws-chunked`. Null if the client sent no length. */
   readonly size: number | null;
-  /** The checksum that the client sent. Set it before the iteration to compute one anyway. */
+  readonly sizeMax: number | null;
+  /** The algorithm of the checksum that the client sent. If it sent none, set this before the iteration to compute one. */
   algorithm: Algorithm | undefined;
   readonly #source: BodySource;
   readonly #isSent: boolean;
-  readonly #trailers = new Map<string, string>();
+  #trailer: string | undefined;
   #digests: BodyDigests | null = null;
 
   /** @throws S3Error if the headers are invalid */
   constructor(source: BodySource) {
     const { headers, payloadHash } = source;
     this.#source = source;
-    const isStreaming = STREAMING.test(payloadHash);
-    if (!isStreaming && !/^([0-9a-f]{64}|UNSIGNED-PAYLOAD)$/.test(payloadHash))
-      throw new S3Error('InvalidArgument', 'x-amz-content-sha256 must be a SHA-256 in hex, UNSIGNED-PAYLOAD or STREAMING-…');
-    const size = headers.get(isStreaming ? 'x-amz-decoded-content-length' : 'content-length') ?? '';
+    checkPayloadHash(payloadHash);
+    const size = headers.get(STREAMING.test(payloadHash) ? 'x-amz-decoded-content-length' : 'content-length') ?? '';
     this.size = /^\d{1,15}$/.test(size) ? Number(size) : null;
+    this.sizeMax = this.size ?? source.sizeMax ?? null;
     const md5 = headers.get('content-md5');
-    if (md5 !== undefined && !isDigest(md5, 16)) throw new S3Error('InvalidDigest', 'Content-MD5 must be 16 bytes in Base64');
+    if (md5 !== undefined && !/^[\w+/]{22}==$/.test(md5))
+      throw new S3Error('InvalidDigest', 'Content-MD5 must be 16 bytes in Base64');
     this.algorithm = sentAlgorithm(headers);
     this.#isSent = this.algorithm !== undefined;
   }
@@ -79,7 +83,7 @@ export class RequestBody implements AsyncIterable<Buffer> {
     const { algorithm } = this;
     const md5 = createHash('md5');
     const sha256 = payloadHash.length === 64 ? createHash('sha256') : null;
-    const digester = algorithm && digesterOf(algorithm);
+    const digester = algorithm && (await digesterOf(algorithm));
     let bytes = 0;
     for await (const piece of STREAMING.test(payloadHash) ? this.#decode() : stream) {
       bytes += piece.length;
@@ -88,31 +92,32 @@ export class RequestBody implements AsyncIterable<Buffer> {
       yield piece;
     }
     if (bytes !== (this.size ?? bytes))
-      throw new S3Error('IncompleteBody', `the body does not have the announced ${this.size} bytes`);
+      throw new S3Error('IncompleteBody', `the length of the body differs from the declared ${this.size} bytes`);
     if (sha256 && sha256.digest('hex') !== payloadHash)
       throw new S3Error('XAmzContentSHA256Mismatch', 'the body does not match x-amz-content-sha256');
     const etag = md5.digest();
-    if ((headers.get('content-md5') ?? etag.toString('base64')) !== etag.toString('base64'))
+    if (headers.has('content-md5') && !etag.equals(Buffer.from(headers.get('content-md5') ?? '', 'base64')))
       throw new S3Error('BadDigest', 'the body does not match Content-MD5');
     const checksum = algorithm && digester && { algorithm, value: digester.digest().toString('base64') };
     if (this.#isSent && checksum) this.#compare(checksum.algorithm, checksum.value);
-    this.#digests = { etag: etag.toString('hex'), checksum };
+    this.#digests = { size: bytes, etag: etag.toString('hex'), checksum };
   }
 
   #compare(algorithm: Algorithm, value: string): void {
     const name = CHECKSUM_HEADER + algorithm;
-    const sent = this.#source.headers.get(name) ?? this.#trailers.get(name);
-    if (sent === undefined) throw new S3Error('MalformedTrailerError', `the announced trailer ${name} is missing`);
+    const sent = this.#source.headers.get(name) ?? this.#trailer;
+    if (sent === undefined) throw missingTrailer(name);
     checkFormat(algorithm, sent);
     if (sent !== value) throw new S3Error('BadDigest', `the body does not match ${name}`);
   }
 
   /** @throws S3Error if it is longer than `bytesMax` */
   async read(bytesMax: number): Promise<Buffer> {
-    const whole = Buffer.allocUnsafe(Math.min(this.size ?? bytesMax, bytesMax));
+    const whole = Buffer.allocUnsafe(Math.min(this.sizeMax ?? bytesMax, bytesMax));
     let bytes = 0;
     for await (const piece of this) {
-      if (bytes + piece.length > bytesMax) throw new S3Error('EntityTooLarge', `this body must have at most ${bytesMax} bytes`);
+      if (bytes + piece.length > bytesMax)
+        throw new S3Error('EntityTooLarge', `the body of this request must be at most ${bytesMax} bytes`);
       bytes += piece.copy(whole, bytes);
     }
     return whole.subarray(0, bytes);
@@ -123,24 +128,23 @@ export class RequestBody implements AsyncIterable<Buffer> {
     const { payloadHash, stream } = this.#source;
     const chain = payloadHash.includes('HMAC') ? this.#source.chain : null;
     const source = new ByteSource(stream);
-    const malformed = new S3Error('IncompleteBody', 'the aws-chunked body is malformed or incomplete');
     try {
       for (let isLast = false; !isLast;) {
-        const header = /^([0-9a-fA-F]{1,10})(?:;chunk-signature=(.*))?$/.exec((await source.line(LINE_BYTES_MAX)) ?? '');
-        if (header === null) throw malformed;
+        const header = PIECE_HEADER.exec(await source.line(LINE_BYTES_MAX));
+        if (header === null || (chain && header[2] === undefined)) throw malformed();
         const hash = chain && createHash('sha256');
         let left = Number.parseInt(header[1] ?? '', 16);
         isLast = left === 0;
         while (left > 0) {
           const piece = await source.next(left);
-          if (piece === null) throw malformed;
+          if (piece === null) throw malformed();
           left -= piece.length;
           hash?.update(piece);
           yield piece;
         }
         if (hash && !chain.signsPiece(header[2] ?? '', hash.digest('hex')))
-          throw new S3Error('SignatureDoesNotMatch', 'the signature of a piece of the body does not match');
-        if (!isLast && (await source.line(LINE_BYTES_MAX)) !== '') throw malformed;
+          throw new S3Error('SignatureDoesNotMatch', 'the signature of a chunk of the body does not match');
+        if (!isLast && (await source.line(LINE_BYTES_MAX)) !== '\r\n') throw malformed();
       }
       await this.#readTrailers(source, payloadHash.endsWith('TRAILER') ? chain : null);
     } finally {
@@ -148,32 +152,49 @@ export class RequestBody implements AsyncIterable<Buffer> {
     }
   }
 
-  /** Clients differ in how they end lines, and in how many empty ones they send. */
+  /** Clients differ in how they end these lines, and in how many empty lines they send. */
   async #readTrailers(source: ByteSource, chain: SignatureChain | null): Promise<void> {
-    let [signed, signature] = ['', ''];
-    for (let count = 0; count < TRAILER_LINES_MAX; count += 1) {
+    const lines: string[] = [];
+    while (!(await source.isAtEnd())) {
       const line = await source.line(LINE_BYTES_MAX);
-      if (line === null) break;
-      const [name = '', value = ''] = splitAt(line, ':').map((part) => part.trim());
-      if (name === 'x-amz-trailer-signature') signature = value;
-      else if (name !== '') {
-        if (this.#source.headers.get('x-amz-trailer')?.toLowerCase() !== name.toLowerCase())
-          throw new S3Error('MalformedTrailerError', 'a trailer must be announced in x-amz-trailer');
-        this.#trailers.set(name.toLowerCase(), value);
-        signed += `${name.toLowerCase()}:${value}\n`;
-      }
+      if (!/^[^\r\n]*\r?\n$/.test(line) || lines.push(line.trim()) > TRAILER_LINES_MAX) throw malformed();
     }
-    if (chain && !chain.signsTrailer(signature, signed))
+    if (lines.at(-1) !== '') throw malformed();
+    const declared = this.#source.headers.get('x-amz-trailer')?.toLowerCase();
+    let signature = '';
+    for (const line of lines.filter((each) => each !== '')) {
+      const [name, value] = splitAt(line, ':');
+      if (/^x-amz-trailer-signature: ?[0-9a-f]{64}$/.test(line)) signature = value.trim();
+      else if (this.#trailer !== undefined) throw malformed();
+      else if (name.toLowerCase() === declared) this.#trailer = value.trim();
+      else throw new S3Error('MalformedTrailerError', 'a trailer must be declared in x-amz-trailer');
+    }
+    if (declared !== undefined && this.#trailer === undefined) throw missingTrailer(declared);
+    if (chain && !chain.signsTrailer(signature, declared === undefined ? '' : `${declared}:${this.#trailer}\n`))
       throw new S3Error('SignatureDoesNotMatch', 'the signature of the trailer does not match');
   }
 }
 
-function sentAlgorithm(headers: Headers): Algorithm | undefined {
+function malformed(): S3Error {
+  return new S3Error('IncompleteBody', 'the aws-chunked body is malformed or incomplete');
+}
+
+function missingTrailer(name: string): S3Error {
+  return new S3Error('MalformedTrailerError', `the declared trailer ${name} is missing`);
+}
+
+/** The algorithm of the checksum in the headers or the trailer. @throws S3Error if there are several */
+export function checksumAlgorithmIn(headers: Headers): Algorithm | undefined {
   const trailers = headers.get('x-amz-trailer')?.toLowerCase().split(',') ?? [];
-  const [algorithm, second] = [...new Set([...headers.keys(), ...trailers])]
+  const [algorithm, second] = [...headers.keys(), ...trailers]
     .filter((name) => name.startsWith(CHECKSUM_HEADER) && !/-(mode|type|algorithm)$/.test(name))
     .map((name) => parseAlgorithm(name.slice(CHECKSUM_HEADER.length)));
-  if (second) throw new S3Error('InvalidRequest', `a request can have only one header ${CHECKSUM_HEADER}…`);
+  if (second) throw new S3Error('InvalidRequest', `a request can have only one ${CHECKSUM_HEADER}* header`);
+  return algorithm;
+}
+
+function sentAlgorithm(headers: Headers): Algorithm | undefined {
+  const algorithm = checksumAlgorithmIn(headers);
   const value = algorithm && headers.get(CHECKSUM_HEADER + algorithm);
   if (algorithm && value !== undefined) checkFormat(algorithm, value);
   const announced = headers.get('x-amz-sdk-checksum-algorithm');
@@ -182,7 +203,8 @@ function sentAlgorithm(headers: Headers): Algorithm | undefined {
   return algorithm;
 }
 
-function checkFormat(algorithm: Algorithm, value: string): void {
+/** @throws S3Error */
+export function checkFormat(algorithm: Algorithm, value: string): void {
   if (!isDigest(value, DIGEST_BYTES[algorithm]))
     throw new S3Error('InvalidRequest', `${CHECKSUM_HEADER}${algorithm} must be ${DIGEST_BYTES[algorithm]} bytes in Base64`);
 }

@@ -1,8 +1,19 @@
-/** The checksums of the headers `x-amz-checksum-…`. Node.js has all but CRC-32C and CRC-64/NVME. */
+/** The checksums of the headers `x-amz-checksum-…`. Node.js lacks CRC-32C, CRC-64/NVME and xxHash. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
-export const ALGORITHMS = ['crc32', 'crc32c', 'crc64nvme', 'md5', 'sha1', 'sha256', 'sha512'] as const;
+export const ALGORITHMS = [
+  'crc32',
+  'crc32c',
+  'crc64nvme',
+  'md5',
+  'sha1',
+  'sha256',
+  'sha512',
+  'xxhash3',
+  'xxhash64',
+  'xxhash128',
+] as const;
 export type Algorithm = (typeof ALGORITHMS)[number];
 export type CrcAlgorithm = Extract<Algorithm, `crc${string}`>;
 
@@ -14,8 +25,11 @@ export const DIGEST_BYTES: Readonly<Record<Algorithm, number>> = {
   sha1: 20,
   sha256: 32,
   sha512: 64,
+  xxhash3: 8,
+  xxhash64: 8,
+  xxhash128: 16,
 };
-/** With the lowest bit first. */
+/** In reflected form: the lowest bit comes first. */
 const POLYNOMIALS: Readonly<Record<CrcAlgorithm, bigint>> = {
   crc32: 0xedb88320n,
   crc32c: 0x82f63b78n,
@@ -31,7 +45,8 @@ export function isCrc(algorithm: Algorithm): algorithm is CrcAlgorithm {
   return algorithm in POLYNOMIALS;
 }
 
-export function digesterOf(algorithm: Algorithm): Digester {
+export async function digesterOf(algorithm: Algorithm): Promise<Digester> {
+  if (algorithm === 'xxhash3' || algorithm === 'xxhash64' || algorithm === 'xxhash128') return xxHash(algorithm);
   if (!isCrc(algorithm)) return createHash(algorithm);
   if (algorithm !== 'crc32') return new TableCrc(algorithm);
   let value = 0;
@@ -39,6 +54,13 @@ export function digesterOf(algorithm: Algorithm): Digester {
     update: (bytes) => (value = bytes.length === 0 ? value : crc32(bytes, value)),
     digest: () => bytesOf(BigInt(value), algorithm),
   };
+}
+
+/** Few clients use xxHash, so its library is loaded on first use. */
+async function xxHash(algorithm: Extract<Algorithm, `xx${string}`>): Promise<Digester> {
+  const { createXXHash3, createXXHash64, createXXHash128 } = await import('hash-wasm');
+  const hasher = await { xxhash3: createXXHash3, xxhash64: createXXHash64, xxhash128: createXXHash128 }[algorithm]();
+  return { update: (bytes) => hasher.update(bytes), digest: () => Buffer.from(hasher.digest('binary')) };
 }
 
 const tables = new Map<CrcAlgorithm, Int32Array>();
@@ -57,7 +79,7 @@ function tableOf(algorithm: CrcAlgorithm): Int32Array {
   return table;
 }
 
-/** Takes eight bytes in each step ("slicing by 8"). The high half of a 32-bit CRC stays 0. */
+/** Processes eight bytes per step ("slicing by 8"). The high half of a 32-bit CRC stays 0. */
 class TableCrc implements Digester {
   readonly #algorithm: CrcAlgorithm;
   readonly #table: Int32Array;

@@ -1,13 +1,14 @@
 /** The head of a request to the S3 API. The bucket is the first part of the path, never a part of the host name. */
 import { S3Error } from './errors.ts';
+import type { S3ErrorCode } from './errors.ts';
 
 export interface S3Request {
   readonly method: string;
   /** As it was sent, without the query. */
   readonly rawPath: string;
-  /** Empty if the request is about all buckets. */
+  /** Empty for requests to the service, such as `ListBuckets`. */
   readonly bucket: string;
-  /** Empty if the request is about a bucket. */
+  /** Empty for requests to a bucket. */
   readonly key: string;
   readonly parameters: readonly (readonly [string, string])[];
   readonly query: ReadonlyMap<string, string>;
@@ -36,7 +37,7 @@ export function parseRequest(method: string, url: string, rawHeaders: readonly s
 
 const SIGNING_PARAMETER =
   /^x-amz-(algorithm|credential|date|expires|signedheaders|signature|content-sha256|sdk-checksum-algorithm)$/;
-/** The SDK for JavaScript presigns uploads with the checksum of an empty body, whatever is sent later. */
+/** The SDK for JavaScript presigns uploads with the checksum of an empty body, regardless of the actual body. */
 const EMPTY_CHECKSUM = 'x-amz-checksum-crc32=AAAAAA==';
 
 /** Presigning moves headers into the query, where both signature versions cover them. Call it after the signature is verified. */
@@ -48,7 +49,7 @@ export function withQueryHeaders(request: S3Request): S3Request {
     );
   // Metadata is returned as headers.
   if (moved.some(([name, value]) => !/^[\w.-]+$/.test(name) || /[^\t -~\x80-\xff]/.test(value)))
-    throw new S3Error('InvalidArgument', 'parameters that start with x-amz- must be valid as headers');
+    throw new S3Error('InvalidArgument', 'x-amz-* parameters must be valid HTTP headers');
   return moved.length === 0 ? request : { ...request, headers: new Map([...moved, ...request.headers]) };
 }
 
@@ -58,11 +59,12 @@ export function splitAt(text: string, separator: string): readonly [string, stri
   return at === -1 ? [text, ''] : [text.slice(0, at), text.slice(at + separator.length)];
 }
 
-export function uriDecode(text: string): string {
+/** @throws S3Error with this code */
+export function uriDecode(text: string, code: S3ErrorCode = 'InvalidURI'): string {
   try {
     return decodeURIComponent(text);
   } catch (error) {
-    throw new S3Error('InvalidURI', 'the URL must be percent-encoded UTF-8', { cause: error });
+    throw new S3Error(code, 'the request contains invalid percent-encoded UTF-8', { cause: error });
   }
 }
 

@@ -15,7 +15,7 @@ const SUBRESOURCE =
 export interface ClaimV2 {
   readonly accessKey: string;
   readonly signature: string;
-  /** The line of the signed text that has the time. */
+  /** The time, as it appears in the signed text. */
   readonly time: string;
 }
 
@@ -27,7 +27,7 @@ export function claimV2Of({ headers, query }: S3Request, nowMs: number): ClaimV2
     if (!(Math.abs(timeMs - nowMs) <= CLOCK_SKEW_MS_MAX))
       throw new S3Error(
         'RequestTimeTooSkewed',
-        'the time of the request is missing, or more than 15 minutes from that of the server',
+        'the time of the request is missing, or differs from the server time by more than 15 minutes',
       );
     const [name, signature] = splitAt(authorization.slice('AWS '.length), ':');
     return { accessKey: name, signature, time: headers.has('x-amz-date') ? '' : (headers.get('date') ?? '') };
@@ -40,15 +40,18 @@ export function claimV2Of({ headers, query }: S3Request, nowMs: number): ClaimV2
 
 /** @throws S3Error unless one of the secret keys has signed the request */
 export function verifyV2(request: S3Request, claim: ClaimV2, secretKeys: readonly string[]): void {
-  const given = Buffer.from(claim.signature, 'base64');
   const { rawPath, bucket } = request;
   // boto3 signs the path of a bucket with a slash, but sends it without.
   const texts = (rawPath === `/${bucket}` && bucket !== '' ? [rawPath, `${rawPath}/`] : [rawPath]).map((path) =>
     signedText(request, claim, path),
   );
-  const expected = secretKeys.flatMap((key) => texts.map((text) => createHmac('sha1', key).update(text, 'latin1').digest()));
-  if (!expected.some((each) => each.length === given.length && timingSafeEqual(each, given)))
+  if (!secretKeys.some((key) => texts.some((text) => isSignatureV2(claim.signature, key, text))))
     throw new S3Error('SignatureDoesNotMatch', 'the signature does not match the request; check the secret key');
+}
+
+export function isSignatureV2(signature: string, secretKey: string, text: string): boolean {
+  const [given, expected] = [Buffer.from(signature, 'base64'), createHmac('sha1', secretKey).update(text, 'latin1').digest()];
+  return given.length === expected.length && timingSafeEqual(expected, given);
 }
 
 function signedText({ method, headers, parameters }: S3Request, { time }: ClaimV2, path: string): string {

@@ -11,9 +11,10 @@ import type { S3Request } from './request.ts';
 const ALGORITHM = 'AWS4-HMAC-SHA256';
 export const CLOCK_SKEW_MS_MAX = 15 * 60_000;
 const PRESIGNED_SECONDS_MAX = 7 * 86_400;
+export const STREAMING = /^STREAMING-(UNSIGNED-PAYLOAD-TRAILER|AWS4-HMAC-SHA256-PAYLOAD(-TRAILER)?)$/;
 const EMPTY_SHA256 = sha256('');
 
-/** What a request says about its signature. */
+/** The signature of a request and its parameters, before they are verified. */
 export interface Claim {
   readonly accessKey: string;
   /** Day, region, service and `aws4_request`. */
@@ -30,8 +31,22 @@ export function claimOf(request: S3Request, nowMs: number): Claim | null {
   const authorization = headers.get('authorization');
   if (authorization?.startsWith(`${ALGORITHM} `) === true) return headerClaim(request, authorization, nowMs);
   if (authorization !== undefined)
-    throw new S3Error('InvalidArgument', `this kind of signature is not supported; use ${ALGORITHM} (Signature Version 4)`);
+    throw new S3Error('InvalidArgument', `this authorization type is not supported; use ${ALGORITHM} (Signature Version 4)`);
   return query.has('X-Amz-Algorithm') || query.has('X-Amz-Credential') ? queryClaim(request, nowMs) : null;
+}
+
+/** @throws S3Error */
+export function checkPayloadHash(payloadHash: string): void {
+  if (!STREAMING.test(payloadHash) && !/^([0-9a-f]{64}|UNSIGNED-PAYLOAD)$/.test(payloadHash))
+    throw new S3Error('InvalidArgument', 'x-amz-content-sha256 must be a SHA-256 in hex, UNSIGNED-PAYLOAD or STREAMING-*');
+}
+
+/** The claim in the fields of an HTML form, whose names are in lower case. @throws S3Error */
+export function formClaimOf(fields: ReadonlyMap<string, string>): Claim {
+  const [code, time] = ['InvalidArgument' as const, fields.get('x-amz-date') ?? ''];
+  if (fields.get('x-amz-algorithm') !== ALGORITHM) throw new S3Error(code, `x-amz-algorithm must be ${ALGORITHM}`);
+  if (Number.isNaN(parseTime(time))) throw new S3Error(code, 'x-amz-date must be a time such as 20260102T150405Z');
+  return claimFrom((name) => (name === 'SignedHeaders' ? '' : fields.get(`x-amz-${name.toLowerCase()}`)), time, '', code);
 }
 
 function headerClaim({ headers }: S3Request, authorization: string, nowMs: number): Claim {
@@ -39,14 +54,15 @@ function headerClaim({ headers }: S3Request, authorization: string, nowMs: numbe
   const fields = new Map(parts.map((part) => splitAt(part.trim(), '=')));
   const time = headers.get('x-amz-date') ?? compactTime(headers.get('date') ?? '');
   const timeMs = parseTime(time);
-  if (Number.isNaN(timeMs)) throw new S3Error('AccessDenied', 'a signed request needs a valid header x-amz-date or Date');
+  if (Number.isNaN(timeMs)) throw new S3Error('AccessDenied', 'a signed request needs a valid x-amz-date or Date header');
   const payloadHash = headers.get('x-amz-content-sha256');
   const claim = claimFrom((name) => fields.get(name), time, payloadHash ?? '', 'AuthorizationHeaderMalformed');
   if (payloadHash === undefined) throw new S3Error('InvalidRequest', 'the header x-amz-content-sha256 is missing');
+  checkPayloadHash(payloadHash);
   if (Math.abs(timeMs - nowMs) > CLOCK_SKEW_MS_MAX)
     throw new S3Error(
       'RequestTimeTooSkewed',
-      `the time of the request (${time}) is more than 15 minutes from that of the server`,
+      `the time of the request (${time}) differs from the server time by more than 15 minutes`,
     );
   return claim;
 }
@@ -75,7 +91,7 @@ function claimFrom(field: (name: string) => string | undefined, time: string, pa
     throw new S3Error(code, `Credential must be ACCESS_KEY/${time.slice(0, 8)}/REGION/s3/aws4_request`);
   const names = signedHeaders.split(';');
   // Each repetition would add the whole header to the signed text.
-  if (new Set(names).size < names.length) throw new S3Error(code, 'SignedHeaders names a header twice');
+  if (new Set(names).size < names.length) throw new S3Error(code, 'SignedHeaders contains a header twice');
   return { accessKey, scope, time, signedHeaders: names, signature, payloadHash };
 }
 
@@ -134,6 +150,10 @@ export class SignatureChain {
     return this.#matches(this.#claim.signature, ALGORITHM, [requestHash]);
   }
 
+  signsPolicy(policy: string): boolean {
+    return isSignature(this.#claim.signature, hmac(this.#key, policy));
+  }
+
   signsPiece(signature: string, pieceHash: string): boolean {
     return this.#matches(signature, `${ALGORITHM}-PAYLOAD`, [this.#previous, EMPTY_SHA256, pieceHash]);
   }
@@ -146,8 +166,12 @@ export class SignatureChain {
     const { time, scope } = this.#claim;
     const expected = hmac(this.#key, [algorithm, time, scope.join('/'), ...lines].join('\n'));
     this.#previous = signature;
-    return /^[0-9a-f]{64}$/.test(signature) && timingSafeEqual(Buffer.from(signature, 'hex'), expected);
+    return isSignature(signature, expected);
   }
+}
+
+function isSignature(given: string, expected: Buffer): boolean {
+  return /^[0-9a-f]{64}$/.test(given) && timingSafeEqual(Buffer.from(given, 'hex'), expected);
 }
 
 function hmac(key: Buffer, text: string): Buffer {

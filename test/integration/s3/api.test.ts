@@ -1,5 +1,5 @@
 /** The S3 API on three members. Each test writes through one member and reads through another. */
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash, createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { get } from 'node:https';
 import type { IncomingMessage } from 'node:http';
@@ -11,6 +11,7 @@ import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import { responseOf, S3_KEYS, S3Client } from '../../support/s3-client.ts';
+import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
 
 const MIB = 1024 * 1024;
@@ -31,7 +32,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-test.each([0, 1024, 1025, 256 * 1024, 4 * MIB + 1])('an object of %i bytes comes back with its metadata', async (size) => {
+test.each([0, 1024, 1025, 256 * 1024, 4 * MIB + 1])('an object of %i bytes is returned with its metadata', async (size) => {
   const content = randomBytes(size);
   const headers = { 'content-type': 'image/png', 'x-amz-meta-colour': 'red' };
   expect((await writer.ask(`PUT /files/a%20%2B%C3%A4/${size}`, content, headers)).headers.get('etag')).toBe(`"${md5(content)}"`);
@@ -59,7 +60,7 @@ test('a multipart upload joins its parts, and ranges may span parts, chunks and 
     return writer.ask(`POST ${upload}`, `<CompleteMultipartUpload>${listed.join('')}</CompleteMultipartUpload>`);
   };
   expect((await complete([md5('other')])).outcome).toBe('InvalidPart');
-  // The second call is that of a client that has lost the first response.
+  // The second call is the retry of a client that has lost the first response.
   for (const _ of [1, 2]) expect((await complete(parts.map(md5))).all('ChecksumCRC32')).toEqual([crcOf(whole)]);
   for (const [start, end] of [
     [0, 1],
@@ -127,7 +128,7 @@ test('a body that does not match its checksum or its trailer stores nothing', as
   expect((await reader.ask('GET /files/sum')).bytes).toEqual(content);
 });
 
-test('features that are not supported are rejected, and change nothing', async () => {
+test('unsupported features are rejected and change nothing', async () => {
   await writer.ask('PUT /files/kept', 'kept');
   for (const line of ['PUT /files/kept?acl', 'DELETE /files/kept?someNewFeature', 'PUT /files?versioning'])
     expect((await writer.ask(line, '<a/>')).outcome).toBe('NotImplemented');
@@ -182,7 +183,7 @@ test('a presigned URL allows only its own request, also over TLS', async () => {
   expect((await responseOf(await fetch(url, { headers: { 'x-amz-copy-source': 'a/b' } }))).outcome).toBe('AccessDenied');
 });
 
-test('headers in the query of a presigned URL count', async () => {
+test('headers in the query of a presigned URL take effect', async () => {
   const put = async (query: string, body = ''): Promise<string | number> => {
     const { url } = await writer.signer.sign(`${writer.endpoint}/files/moved?${query}`, {
       method: 'PUT',
@@ -195,6 +196,91 @@ test('headers in the query of a presigned URL count', async () => {
   expect(await put('x-amz-checksum-crc32=AAAAAQ%3D%3D', 'other')).toBe('BadDigest');
   const { url } = await writer.signer.sign(`${writer.endpoint}/files/moved`, { aws: { signQuery: true } });
   expect(await (await fetch(url)).text()).toBe('kept');
+});
+
+test('a copy can get another checksum, and never has a composite one', async () => {
+  const content = randomBytes(5000);
+  const created = await writer.ask('POST /files/parts?uploads', null, { 'x-amz-checksum-algorithm': 'CRC32' });
+  const upload = `/files/parts?uploadId=${created.all('UploadId').join()}`;
+  await writer.ask(`PUT ${upload}&partNumber=1`, content);
+  const part = `<Part><PartNumber>1</PartNumber><ETag>${md5(content)}</ETag></Part>`;
+  const completed = await writer.ask(`POST ${upload}`, `<CompleteMultipartUpload>${part}</CompleteMultipartUpload>`);
+  expect(completed.all('ChecksumType')).toEqual(['COMPOSITE']);
+  const copy = async (headers: Record<string, string>, name: string) => {
+    await writer.ask('PUT /files/summed', null, { 'x-amz-copy-source': 'files/parts', ...headers });
+    return (await reader.ask('HEAD /files/summed', null, { 'x-amz-checksum-mode': 'ENABLED' })).headers.get(name);
+  };
+  expect(await copy({}, 'x-amz-checksum-crc32')).toBe(crcOf(content));
+  expect(await copy({ 'x-amz-checksum-algorithm': 'SHA256' }, 'x-amz-checksum-sha256')).toBe(
+    createHash('sha256').update(content).digest('base64'),
+  );
+});
+
+async function postForm(key: string, content: Buffer, keys = S3_KEYS): Promise<string | number> {
+  const conditions = [{ bucket: 'files' }, ['starts-with', '$key', 'forms/'], ['content-length-range', 0, 4 * MIB + 1]];
+  const policy = Buffer.from(JSON.stringify({ expiration: '2999-01-01T00:00:00Z', conditions })).toString('base64');
+  const signature = createHmac('sha1', keys.secretAccessKey).update(policy).digest('base64');
+  const body = new FormData();
+  for (const [name, value] of Object.entries({ key, policy, signature, AWSAccessKeyId: keys.accessKeyId })) body.set(name, value);
+  body.set('file', new Blob([content]));
+  // Makes the file much shorter than the rest of the body.
+  body.set('ignored', 'x'.repeat(300_000));
+  return (await responseOf(await fetch(`${writer.endpoint}/files`, { method: 'POST', body }))).outcome;
+}
+
+test.each([0, 5000, 4 * MIB, 4 * MIB + 1])('an HTML form uploads a file of %i bytes', async (size) => {
+  const content = randomBytes(size);
+  expect(await postForm(`forms/${size}`, content)).toBe(204);
+  const read = await reader.ask(`GET /files/forms/${size}`);
+  expect([read.status, md5(read.bytes)]).toEqual([200, md5(content)]);
+});
+
+test('a form can only upload what its policy and its signer allow (S19)', async () => {
+  const content = Buffer.from('text');
+  expect(await postForm('forms/a', Buffer.alloc(4 * MIB + 2))).toBe('EntityTooLarge');
+  expect(await postForm('other', content)).toBe('AccessDenied');
+  expect(await postForm('forms/a', content, { ...S3_KEYS, secretAccessKey: 'guess' })).toBe('SignatureDoesNotMatch');
+  expect(await postForm('forms/a', content, { accessKeyId: 'app', secretAccessKey: passwordHash('secret') })).toBe(
+    'AccessDenied',
+  );
+  expect((await reader.ask('GET /files/forms/a')).outcome).toBe('NoSuchKey');
+});
+
+test('a bucket keeps its tags and CORS rules, and only matching origins pass a preflight request', async () => {
+  const preflight = async (origin: string) => {
+    const headers = { origin, 'access-control-request-method': 'PUT' };
+    const response = await responseOf(await fetch(`${writer.endpoint}/files/a`, { method: 'OPTIONS', headers }));
+    return [response.outcome, response.headers.get('access-control-allow-origin')];
+  };
+  const rule = '<AllowedOrigin>https://*.example.com</AllowedOrigin><AllowedMethod>PUT</AllowedMethod>';
+  await writer.ask('PUT /files?cors', `<CORSConfiguration><CORSRule>${rule}</CORSRule></CORSConfiguration>`);
+  await writer.ask('PUT /files?tagging', '<Tagging><TagSet><Tag><Key>team</Key><Value>shop</Value></Tag></TagSet></Tagging>');
+  expect(await preflight('https://a.example.com')).toEqual([200, 'https://a.example.com']);
+  expect(await preflight('https://a.example.com.evil')).toEqual(['AccessForbidden', null]);
+  await writer.ask('DELETE /files?cors');
+  expect(await preflight('https://a.example.com')).toEqual(['AccessForbidden', null]);
+  expect((await reader.ask('GET /files?tagging')).all('Value')).toEqual(['shop']);
+});
+
+test('a client that trickles its upload is disconnected', async () => {
+  const limits = { slowClientGraceMs: 300 };
+  const single = await LocalCluster.create({
+    program: buildProgram(),
+    members: 1,
+    interfaces: ['s3'],
+    hasPassword: false,
+    limits,
+  });
+  const socket = connect(single.members[0]!.s3Port, '127.0.0.1').on('error', () => undefined);
+  socket.resume().write('PUT /files HTTP/1.1\r\ncontent-length: 999999\r\n\r\n');
+  const trickle = setInterval(() => socket.write('x'), 20);
+  try {
+    await eventually('the member closes the connection', () => socket.destroyed, 30_000);
+    expect(socket.bytesRead).toBe(0);
+  } finally {
+    clearInterval(trickle);
+    await single.stop();
+  }
 });
 
 test('clients that disconnect, pipeline or send garbage harm no member', async () => {

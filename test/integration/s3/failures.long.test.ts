@@ -1,7 +1,7 @@
 /** Rule S26 on real processes: kills, damaged and lost disks, full disks and garbage. The tests build on each other. */
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
@@ -52,10 +52,12 @@ async function restart(member: LocalMember, disk: 'full' | 'free'): Promise<void
   await untilServes(member);
 }
 
-async function remove(id: string): Promise<unknown> {
+async function remove(id: string, override = {}): Promise<unknown> {
   const leader = await cluster.leader();
   const expectedIndex = (await cluster.status(leader))?.replication?.committedConfiguration.index;
-  return (await cluster.admin(leader, ADMIN_PATHS.changeConfiguration, { change: { type: 'remove', id }, expectedIndex })).body;
+  return (
+    await cluster.admin(leader, ADMIN_PATHS.changeConfiguration, { change: { type: 'remove', id }, expectedIndex, ...override })
+  ).body;
 }
 
 async function roles(): Promise<readonly [LocalMember, LocalMember, LocalMember]> {
@@ -71,7 +73,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-test('deleted, overwritten and rejected content leaves every disk, even one that was offline', async () => {
+test('deleted, overwritten and rejected content is removed from every disk, even an offline one', async () => {
   const [leader, first, second] = await roles();
   const client = new S3Client(leader);
   for (const key of ['deleted', 'large']) await put(leader, key, 5_000_000);
@@ -84,7 +86,7 @@ test('deleted, overwritten and rejected content leaves every disk, even one that
   await eventually('the others have deleted the garbage', () => chunkFiles(leader).length + chunkFiles(first).length === 4);
   await cluster.start(second);
   await untilAllHoldAll();
-  await eventually('the garbage is forgotten', async () => (await cluster.status(leader))?.objects?.garbageBlobs === 0);
+  await eventually('the garbage list is empty', async () => (await cluster.status(leader))?.objects?.garbageBlobs === 0);
   expect(cluster.members.map((member) => chunkFiles(member).length)).toEqual([2, 2, 2]);
   await expectAllOn(second);
 });
@@ -122,7 +124,7 @@ test('damage is never served, and is repaired even if every copy has some', asyn
   await untilAllHoldAll();
 });
 
-test('the scrubber finds files that are lost, although nobody reads them', async () => {
+test('the scrubber finds lost files that nobody reads', async () => {
   const [, first] = await roles();
   const count = chunkFiles(first).length;
   await cluster.kill(first);
@@ -133,7 +135,67 @@ test('the scrubber finds files that are lost, although nobody reads them', async
   await untilAllHoldAll();
 });
 
-test('a member stays while another one has no room for its chunks, and a lost disk is rebuilt', async () => {
+test('a file that cannot be written does not keep a member from copying the others', async () => {
+  const [leader, first] = await roles();
+  const [before, folder] = [chunkFiles(leader), dirname(dirname(chunkFiles(first)[0]!))];
+  await cluster.kill(first);
+  for (const number of [1, 2, 3, 4]) await put(leader, `missed-${number}`, 9000);
+  const name = basename(chunkFiles(leader).find((path) => !before.includes(path))!);
+  const obstacle = join(folder, name.slice(0, 2), name);
+  mkdirSync(obstacle, { recursive: true });
+  await cluster.start(first);
+  await untilServes(first);
+  await eventually('only one chunk is missing', async () => (await cluster.status(first))?.objects?.missingChunks === 1, 30_000);
+  rmSync(obstacle, { recursive: true });
+  await untilAllHoldAll();
+});
+
+test('a halted member serves its chunks; lost objects are listed, and block a removal until overridden', async () => {
+  const [leader, first, second] = await roles();
+  const [client, before] = [new S3Client(leader), chunkFiles(leader).map((path) => basename(path))];
+  const { memberId } = (await cluster.status(first))!;
+  for (const key of ['z-saved', 'z-lost']) await put(leader, key, key === 'z-lost' ? 9000 : 8000);
+  await untilAllHoldAll();
+  // An outdated copy of its volume makes a member halt (S12).
+  await cluster.kill(first, 'SIGTERM');
+  cpSync(first.folder, `${first.folder}-copy`, { recursive: true });
+  await cluster.start(first);
+  for (let count = 0; count < 20; count += 1) {
+    await untilServes(first);
+    await put(first, 'inline', 9);
+  }
+  await cluster.kill(first);
+  rmSync(first.folder, { recursive: true });
+  renameSync(`${first.folder}-copy`, first.folder);
+  for (const member of cluster.members)
+    for (const path of chunkFiles(member).filter((each) => !before.includes(basename(each))))
+      if (member !== first || readFileSync(path).length > 9000) rmSync(path);
+  await cluster.start(first);
+  await eventually('the member halts', async () => (await cluster.status(first))?.halt?.reason === 'OutdatedVolume');
+  for (const member of [leader, second]) {
+    expect(md5((await new S3Client(member).ask('GET /files/z-saved')).bytes)).toBe(stored.get('z-saved'));
+    expect((await new S3Client(member).ask('GET /files/z-lost')).outcome).toBe('ServiceUnavailable');
+  }
+  const untilListed = (classes: string) =>
+    eventually(classes, async () => (await client.ask('GET /files?prefix=z-')).all('StorageClass').join() === classes);
+  await untilListed('REDUCED_REDUNDANCY,STANDARD');
+  expect(await remove(memberId)).toMatchObject({ code: 'chunks-lack-copies' });
+  await eventually(
+    'the other copies are repaired',
+    async () =>
+      (await cluster.status(leader))?.objects?.needed.every(({ id, chunks }) => id !== memberId || chunks === 1) === true,
+  );
+  expect(await remove(memberId, { ignoresChunkCopies: true })).toHaveProperty('index');
+  await untilListed('LOST,STANDARD');
+  await client.ask('DELETE /files/z-lost');
+  stored.delete('z-lost');
+  await cluster.kill(first);
+  rmSync(first.folder, { recursive: true });
+  await cluster.join(leader, first);
+  await untilAllHoldAll();
+});
+
+test('a member is kept while another has no room for its chunks, and a lost disk is rebuilt', async () => {
   const [leader, first, second] = await roles();
   await restart(second, 'full');
   expect(await put(second, 'rejected', 9000)).toBe('InsufficientStorage');

@@ -1,5 +1,6 @@
 /** Chunks on a simulated disk, and between two members. */
 import { randomBytes } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
@@ -8,12 +9,14 @@ import type { Block, Chunk } from '../../../src/chunks/blocks.ts';
 import { ChunkClient } from '../../../src/chunks/chunk-client.ts';
 import { answerChunkCall } from '../../../src/chunks/chunk-server.ts';
 import { ChunkStore } from '../../../src/chunks/chunk-store.ts';
+import { NONCE_AGE_MS_MAX, NONCES_PER_SENDER_MAX, ReplayGuard } from '../../../src/chunks/replay-guard.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { ByteSource } from '../../../src/system/byte-source.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { StreamingServer } from '../../../src/system/streaming-server.ts';
 import { freePorts } from '../../support/local-cluster.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { VirtualTime } from '../../support/virtual-time.ts';
 
 const [ID, NEXT_ID] = ['a'.repeat(16), 'b'.repeat(16)];
 const content = randomBytes(BLOCK_BYTES + 100);
@@ -42,7 +45,7 @@ test('a chunk survives a power failure as soon as its write has resolved (S26)',
   expect(await hasContent(after.read(chunk, allBlocks(chunk)))).toBe(true);
 });
 
-test('a write that is cut off keeps the earlier file, and leaves nothing behind', async () => {
+test('an interrupted write keeps the existing file and leaves nothing behind', async () => {
   const { disk, store } = await stored();
   const before = disk.listing();
   await expect(store.write(chunk, blocksOf(chunk, content.subarray(1)))).rejects.toMatchObject({ code: 'incomplete' });
@@ -60,7 +63,7 @@ test.each<[string, (disk: SimulatedDisk, store: ChunkStore) => unknown]>([
       await disk.rename(PATH.replace(/0$/, '1'), PATH);
     },
   ],
-])('%s is damage', async (_, damage) => {
+])('%s is detected as damage', async (_, damage) => {
   const { disk, store } = await stored();
   await damage(disk, store);
   await expect(hasContent(store.read(chunk, allBlocks(chunk)))).rejects.toMatchObject({ code: 'damaged' });
@@ -78,7 +81,7 @@ test('concurrent writes never use the reserve of the log (S17)', async () => {
   expect(disk.usedBytes).toBeLessThanOrEqual(capacityBytes - reserveBytes);
 });
 
-test('a damaged chunk is repaired although only the reserve is free', async () => {
+test('a damaged chunk is repaired even if only the reserve is free', async () => {
   const { disk } = await stored();
   const store = await open(disk, ID, Number.MAX_SAFE_INTEGER);
   disk.flipBit(PATH, 50, 3);
@@ -105,38 +108,68 @@ test('a member with a new ID keeps the chunks that it adopts, and drops the othe
 });
 
 describe('between members', () => {
-  test.each([
-    ['the right secret and ID', 'secret', ID, true],
-    ['another secret (S19)', 'guess', ID, false],
-    ['the ID of a former member', 'secret', NEXT_ID, false],
-  ])('with %s, chunks are stored and returned: %#', async (_, secret, id, succeeds) => {
+  async function twoMembers(secret: string) {
     const { store } = await stored();
-    const parts = { clock: systemClock, secret: () => 'secret', store: () => Promise.resolve(store), onDamage: () => undefined };
-    const errors: unknown[] = [];
+    const parts = {
+      replays: new ReplayGuard(systemClock),
+      secret: () => 'secret',
+      store: () => Promise.resolve(store),
+      onDamage: () => undefined,
+    };
+    const [errors, requests]: [unknown[], IncomingMessage[]] = [[], []];
     const server = new StreamingServer(
-      (request, response) => answerChunkCall(parts, request, response),
+      (request, response) => {
+        requests.push(request);
+        return answerChunkCall(parts, request, response);
+      },
       (error) => errors.push(error),
       undefined,
     );
     const [port = 0] = await freePorts(1);
     await server.listen({ host: '127.0.0.1', port }, (error) => errors.push(error));
-    const client = new ChunkClient({
-      ...parts,
-      random: new SeededRandom(1),
-      secret: () => secret,
-      dial: () => connect(port, '127.0.0.1'),
-    });
-    const [peer, second] = [
-      { id, name: 'member' },
-      { ...chunk, index: 1 },
-    ];
+    const dial = () => connect(port, '127.0.0.1');
+    const client = new ChunkClient({ clock: systemClock, random: new SeededRandom(1), secret: () => secret, dial });
+    const close = async (): Promise<void> => {
+      client.close();
+      await server.close(0);
+      expect(errors).toEqual([]);
+    };
+    return { store, client, port, requests, close };
+  }
+
+  test.each([
+    ['succeed with the right secret and ID', 'secret', ID, true],
+    ['fail with a wrong secret (S19)', 'guess', ID, false],
+    ['fail with the ID of another member', 'secret', NEXT_ID, false],
+  ])('transfers %s', async (_, secret, id, succeeds) => {
+    const { store, client, close } = await twoMembers(secret);
+    const peer = { id, name: 'member' };
+    const second = { ...chunk, index: 1 };
     const sent = await client.send(peer, second, blocksOf(second), new AbortController().signal).then(
       () => true,
       () => false,
     );
     const read = await hasContent(client.read(peer, chunk, allBlocks(chunk))).catch(() => false);
-    client.close();
-    await server.close(0);
-    expect([sent, read, (await store.damageOf(second)) === null, errors]).toEqual([succeeds, succeeds, succeeds, []]);
+    await close();
+    expect([sent, read, (await store.damageOf(second)) === null]).toEqual([succeeds, succeeds, succeeds]);
+  });
+
+  test('a recorded request cannot be replayed (S19)', async () => {
+    const { client, port, requests, close } = await twoMembers('secret');
+    const read = await hasContent(client.read({ id: ID, name: 'member' }, chunk, allBlocks(chunk)));
+    const { url, headers } = requests[0]!;
+    const recorded = Object.entries(headers).filter(([name]) => name.startsWith('quorate-')) as [string, string][];
+    const { status } = await fetch(`http://127.0.0.1:${port}${url}`, { headers: recorded });
+    await close();
+    expect([read, recorded.length, status]).toEqual([true, 2, 403]);
+  });
+
+  test('nonces are accepted once and in any order, and stay rejected after they are forgotten', () => {
+    const clock = new VirtualTime();
+    const guard = new ReplayGuard(clock);
+    const accepts = (number: number, sender = 'a', ageMs = 0) => guard.accepts(`${clock.wallMs() - ageMs}-${sender}-${number}`);
+    expect([accepts(2), accepts(1), accepts(2), accepts(2, 'b')]).toEqual([true, true, false, true]);
+    expect(Array.from({ length: NONCES_PER_SENDER_MAX }, (_, at) => accepts(3 + at))).not.toContain(false);
+    expect([accepts(1), accepts(2), accepts(3, 'b', NONCE_AGE_MS_MAX + 1), accepts(3, 'b')]).toEqual([false, false, false, true]);
   });
 });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { archivedThroughMs, epochOf, INTENT_MS, KEEP_GARBAGE_MS } from '../../../src/objects/blobs.ts';
-import { blobsMissingOn, lackingCopies, lackingCopiesWithout, sumOver } from '../../../src/objects/copies.ts';
+import { blobsMissingOn, lackingCopies, lackingCopiesWithout, redundancyOf, sumOver } from '../../../src/objects/copies.ts';
 import { listPage } from '../../../src/objects/listing.ts';
 import { digestOf, objectsMachine } from '../../../src/objects/machine.ts';
 import type { ObjectOperation, OperationReply } from '../../../src/objects/operations.ts';
@@ -50,7 +50,7 @@ test('garbage is kept for the archiver only until its request expires', () => {
   expect([throughAt(KEEP_GARBAGE_MS - 1), throughAt(KEEP_GARBAGE_MS)]).toEqual([99, Infinity]);
 });
 
-test('in any history, a blob is an intent, stored or garbage, and it is stored exactly while something contains it', () => {
+test('every blob is an intent, stored or garbage, and is stored exactly while it is referenced', () => {
   const step = fc.record({ kind: fc.nat(9), key: fc.constantFrom('x', 'y'), other: fc.constantFrom('x', 'y'), pick: fc.nat(20) });
   const check = (steps: readonly { kind: number; key: string; other: string; pick: number }[]): void => {
     const objects = new Objects();
@@ -139,7 +139,30 @@ test('a member is needed until a majority of the others holds its chunks', () =>
   expect([...blobsMissingOn(view, C, first!.cursor)]).toEqual([second]);
   objects.apply({ type: 'hold', member: C, blobs: [idOf(1)], members: voters });
   objects.apply({ type: 'release', member: A, blobs: [idOf(2)] });
-  expect([lackingCopies(view, voters), needed()]).toEqual([2, [0, 2, 0]]);
+  expect([lackingCopies(view, voters), needed()]).toEqual([2, [2, 2, 2]]);
+});
+
+test('a member that is not a holder is needed while its damaged or inherited files may be the last ones', () => {
+  const objects = new Objects();
+  const voters = [A, B, C];
+  const blobs = [{ id: idOf(1), size: 1 }];
+  objects.put('x', 1, voters);
+  const release = (member: string) => {
+    objects.apply({ type: 'release', member, blobs: [idOf(1)] });
+    return [lackingCopiesWithout(objects.view, voters, A), redundancyOf(objects.view, blobs, voters, voters)];
+  };
+  expect(voters.map(release)).toEqual([
+    [0, 'full'],
+    [2, 'reduced'],
+    [2, 'lost'],
+  ]);
+});
+
+test('a blob may be smaller than its intent, but not larger', () => {
+  const objects = new Objects();
+  const begun = objects.begin(1);
+  const put = (size: number) => objects.apply({ type: 'put', ...common, key: 'x', content: { ...begun, size } });
+  expect([put(CHUNK_BYTES + 2), put(5), sumOver(objects.view, 'bytes')]).toEqual(['malformed', null, 5]);
 });
 
 test('with a full memory, objects can be deleted and repaired, but not added (S17)', () => {
@@ -165,7 +188,7 @@ describe('listings', () => {
     fc.string({ unit: fc.constantFrom('a', 'b', '/', '\uffee', '😀'), minLength, maxLength: 4 });
   const byBytes = (left: string, right: string): number => Buffer.compare(Buffer.from(left), Buffer.from(right));
 
-  test('return every key or common prefix once and in byte order, for any size of the pages', () => {
+  test('return every key or common prefix once and in byte order, for any page size', () => {
     const check = (keys: readonly string[], prefix: string, delimiter: string, countMax: number): void => {
       const objects = new Objects();
       objects.apply({ type: 'create-bucket', bucket: `${bucket}2` });

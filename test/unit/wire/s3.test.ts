@@ -3,7 +3,9 @@ import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
 import { RequestBody } from '../../../src/wire/s3/body.ts';
 import { CrcCombiner, digesterOf } from '../../../src/wire/s3/checksums.ts';
-import type { CrcAlgorithm } from '../../../src/wire/s3/checksums.ts';
+import type { Algorithm, CrcAlgorithm } from '../../../src/wire/s3/checksums.ts';
+import { FORM_FIELDS_BYTES_MAX, readForm } from '../../../src/wire/s3/form.ts';
+import { checkPolicy } from '../../../src/wire/s3/form-policy.ts';
 import { parseRequest } from '../../../src/wire/s3/request.ts';
 import { claimOf, verify } from '../../../src/wire/s3/signature.ts';
 import { claimV2Of, verifyV2 } from '../../../src/wire/s3/signature-v2.ts';
@@ -12,6 +14,12 @@ import { parseXml, xmlDocument } from '../../../src/wire/s3/xml.ts';
 const SECRET = 'wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY';
 const CREDENTIAL = 'AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request';
 const NOW_MS = Date.parse('2013-05-24T00:00:00Z');
+
+async function digestOf(algorithm: Algorithm, text: string): Promise<Buffer> {
+  const digester = await digesterOf(algorithm);
+  digester.update(Buffer.from(text));
+  return digester.digest();
+}
 
 describe('a presigned URL', () => {
   const url = `/test.txt?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=${encodeURIComponent(CREDENTIAL)}&X-Amz-Date=20130524T000000Z&X-Amz-Expires=86400&X-Amz-SignedHeaders=host&X-Amz-Signature=aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404`;
@@ -30,7 +38,7 @@ describe('a presigned URL', () => {
   });
 });
 
-test('a signature of version 2 covers the path, the operation and the headers of Amazon', () => {
+test('a version 2 signature covers the path, the operation and the x-amz-* headers', () => {
   const check = (path: string, further: readonly string[] = [], time = '2007-03-27T19:36:42Z') => {
     const headers = [
       'Date',
@@ -82,6 +90,8 @@ describe('a signed aws-chunked body', () => {
     ['a changed byte', pieces.join('').replace('aaaa', 'aaab'), 'SignatureDoesNotMatch'],
     ['pieces in another order', pieces[1] + pieces[0] + pieces[2], 'SignatureDoesNotMatch'],
     ['no last piece', pieces[0] + pieces[1], 'IncompleteBody'],
+    ['no final empty line', pieces.join('').slice(0, -2), 'IncompleteBody'],
+    ['an undeclared trailer', `${pieces.join('').slice(0, -2)}x-amz-checksum-crc32:AAAAAA==\r\n\r\n`, 'MalformedTrailerError'],
     ['an endless line', '1'.repeat(50_000), 'IncompleteBody'],
   ])('with %s is rejected', async (_, text, code) => {
     await expect(read(text)).rejects.toMatchObject({ code });
@@ -96,15 +106,66 @@ test.each<[CrcAlgorithm, string]>([
   ['crc32', 'cbf43926'],
   ['crc32c', 'e3069283'],
   ['crc64nvme', 'ae8b14860a799888'],
-])('%s has its standard check value, also when it is combined from parts', (algorithm, expected) => {
-  const crcOf = (text: string): Buffer => {
-    const digester = digesterOf(algorithm);
-    digester.update(Buffer.from(text));
-    return digester.digest();
-  };
+])('%s matches its standard check value, even if it is combined from parts', async (algorithm, expected) => {
   const combiner = new CrcCombiner(algorithm);
-  for (const part of ['123', '456', '', '78', '9']) combiner.add(crcOf(part), part.length);
-  expect([crcOf('123456789'), combiner.digest()].map((crc) => crc.toString('hex'))).toEqual([expected, expected]);
+  for (const part of ['123', '456', '', '78', '9']) combiner.add(await digestOf(algorithm, part), part.length);
+  expect([await digestOf(algorithm, '123456789'), combiner.digest()].map((crc) => crc.toString('hex'))).toEqual([
+    expected,
+    expected,
+  ]);
+});
+
+test.each<[Algorithm, string]>([
+  ['xxhash3', '2d06800538d394c2'],
+  ['xxhash64', 'ef46db3751d8e999'],
+  ['xxhash128', '99aa06d3014798d86001c324468d497f'],
+])('%s matches its reference value for empty input', async (algorithm, expected) => {
+  expect((await digestOf(algorithm, '')).toString('hex')).toBe(expected);
+});
+
+describe('a form', () => {
+  const part = (parameters: string, value: string) =>
+    `--edge\r\nContent-Disposition: form-data; ${parameters}\r\n\r\n${value}\r\n`;
+  const content = '\r\n--edg\r\n-';
+  const [key, file] = [part('name="Key"', 'ä/${filename}'), part('name="file"; filename="C:\\a.txt"', content)];
+  const read = async (text: string, pieceBytes: number) => {
+    const bytes = Buffer.from(text);
+    const cut = Array.from({ length: Math.ceil(bytes.length / pieceBytes) }, (_, at) =>
+      bytes.subarray(at * pieceBytes, (at + 1) * pieceBytes),
+    );
+    const headers = new Map(
+      Object.entries({ 'content-type': 'multipart/form-data; boundary=edge', 'content-length': `${bytes.length}` }),
+    );
+    const form = await readForm(headers, Readable.from(cut)[Symbol.asyncIterator]());
+    return [[...form.fields], Buffer.concat(await Readable.from(form.file).toArray()).toString(), form.fileBytesMax];
+  };
+
+  test.each([1, 7, 1000])('is parsed from pieces of %i bytes', async (pieceBytes) => {
+    const rest = `${part('name="submit"', 'Upload')}--edge--\r\n`;
+    expect(await read(key + file + rest, pieceBytes)).toEqual([[['key', 'ä/a.txt']], content, `${content}\r\n${rest}`.length]);
+  });
+
+  test.each([
+    ['no file', `${key}--edge--\r\n`, 'MalformedPOSTRequest'],
+    ['a truncated file', key + file, 'MalformedPOSTRequest'],
+    ['a repeated field', `${key}${key}${file}--edge--`, 'MalformedPOSTRequest'],
+    ['an endless field', part('name="a"', 'a'.repeat(2 * FORM_FIELDS_BYTES_MAX)), 'MaxPostPreDataLengthExceededError'],
+  ])('with %s is rejected', async (_, text, code) => {
+    await expect(read(text, 1000)).rejects.toMatchObject({ code });
+  });
+
+  const conditions = [{ bucket: 'b' }, ['starts-with', '$Content-Type', 'image/'], ['content-length-range', 1, '9']];
+  const policy = Buffer.from(JSON.stringify({ expiration: '2013-05-24T00:00:00Z', conditions })).toString('base64');
+  const check = (changes: object, nowMs = NOW_MS) =>
+    checkPolicy(new Map(Object.entries({ policy, bucket: 'b', 'content-type': 'image/png', ...changes })), nowMs);
+
+  test('must satisfy every condition of its policy, and have no other fields', () => {
+    expect(check({ 'x-ignore-this': '' })).toEqual({ min: 1, max: 9 });
+    expect(() => check({ bucket: 'other' })).toThrow('$bucket');
+    expect(() => check({ 'content-type': 'image/png, text/html' })).toThrow('$Content-Type');
+    expect(() => check({ key: 'any' })).toThrow('no condition for key');
+    expect(() => check({}, NOW_MS + 1)).toThrow('expired');
+  });
 });
 
 describe('XML', () => {
@@ -128,5 +189,5 @@ describe('XML', () => {
     '<a>&#x110000;</a>',
     '<!DOCTYPE a [<!ENTITY b "c">]><a/>',
     '<a>'.repeat(200_000),
-  ])('rejects what is malformed: case %#', (text) => expect(() => parseXml(text, 'a')).toThrow('well-formed'));
+  ])('rejects malformed input: case %#', (text) => expect(() => parseXml(text, 'a')).toThrow('well-formed'));
 });
