@@ -220,8 +220,8 @@ etcd-suite: build node go ## run Patroni, etcdctl and Kubernetes on the etcd API
 	@tools=$$(test/etcd-suite/tools.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' TEST='$(TEST)' exec node node_modules/.cache/etcd-suite.mjs dist/quorate.cjs $$tools
 
 .PHONY: s3
-s3: build node go ## test the S3 API with real clients and suites, and measure it (writes a report): ONLY=clients,suites,memory,throughput; GIB=10
-	@tools=$$(test/s3/tools.sh); servers=$$(scripts/s3-servers.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' GIB='$(GIB)' \
+s3: build node go ## test the S3 API with real clients and suites, and measure it (writes a report): ONLY=clients,suites,memory,throughput; GIB=10; TEST=^PutObject
+	@tools=$$(test/s3/tools.sh); servers=$$(scripts/s3-servers.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' GIB='$(GIB)' TEST='$(TEST)' \
 	  exec node test/s3/run.ts dist/quorate.cjs $$tools $$servers
 
 .PHONY: sidekiq

@@ -1,9 +1,9 @@
 """Uploads a folder with boto3, or downloads it again. Usage: up|down ENDPOINT BUCKET FOLDER"""
 import pathlib
 import sys
-import urllib.request
 
 import boto3
+import urllib3
 from botocore.config import Config
 
 direction, endpoint, bucket, folder = sys.argv[1:]
@@ -18,11 +18,10 @@ else:
         for key in (entry["Key"] for entry in page["Contents"]):
             (root / key).parent.mkdir(parents=True, exist_ok=True)
             s3.download_file(bucket, key, str(root / key))
-    for attempt in range(10):
-        try:
-            with urllib.request.urlopen(s3.generate_presigned_url("get_object", Params={"Bucket": bucket, "Key": key})) as response:
-                assert response.read() == (root / key).read_bytes()
-            break
-        except OSError:
-            if attempt == 9:
-                raise
+    # Sends a presigned form and reads the object back with a presigned URL. Neither goes through boto3, so they need their own retries.
+    content = (root / key).read_bytes()
+    form = s3.generate_presigned_post(bucket, "forms/${filename}")
+    url = s3.generate_presigned_url("get_object", Params={"Bucket": bucket, "Key": "forms/a.bin"})
+    retries = urllib3.Retry(total=10, allowed_methods=None, status_forcelist=[503], backoff_factor=0.2)
+    assert urllib3.request("POST", form["url"], fields={**form["fields"], "file": ("a.bin", content)}, retries=retries).status == 204
+    assert urllib3.request("GET", url, retries=retries).data == content

@@ -2,19 +2,18 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceAddress } from '../clients/service-address.ts';
-import type { LocalCluster } from '../support/local-cluster.ts';
 import { table } from '../support/report-page.ts';
 import { S3Client } from '../support/s3-client.ts';
 import { eventually } from '../support/system.ts';
+import { Killer } from './killer.ts';
 import { run, withCluster } from './setup.ts';
 import type { Measured } from './setup.ts';
 
 const KILLS_MIN = 4;
 const SIZES = [0, 40_000_000, 9_000_000, ...Array.from({ length: 47 }, (_, at) => at ** 3 + at)];
 
-/** The commands that copy `source` to `target` by way of a new bucket. */
+/** The commands that copy `source` to `target` through a new bucket. */
 function commandsOf(host: string, bucket: string, source: string, target: string): Readonly<Record<string, string[][]>> {
   const rclone = [
     'rclone',
@@ -64,10 +63,9 @@ export function measureClients(): Promise<Measured> {
       writeFileSync(join(source, at % 2 === 0 ? '' : 'a folder', `ä+${at}&.bin`), randomBytes(size));
     const [rows, problems]: [(string | number)[][], string[]] = [[], []];
     for (const name of Object.keys(commandsOf('', '', '', ''))) {
-      const state = { kills: 0, isOver: false };
-      const killing = killInTurn(cluster, state);
+      const killer = new Killer(cluster, 1500);
       let [rounds, failed, different] = [0, 0, 0];
-      for (; state.kills < KILLS_MIN; rounds += 1) {
+      for (; killer.kills < KILLS_MIN; rounds += 1) {
         const bucket = `${name}-${rounds}`;
         const client = new S3Client({ s3Port: service.port });
         await eventually('the bucket exists', async () => (await client.ask(`PUT /${bucket}`).catch(() => null))?.status === 409);
@@ -77,14 +75,14 @@ export function measureClients(): Promise<Measured> {
         if (failure !== null) [failed, problems[problems.length]] = [failed + 1, `${name}: ${failure}`];
         else if ((await run(['diff', '--recursive', '--brief', source, target])).code !== 0) different += 1;
       }
-      state.isOver = true;
-      await killing;
-      if (different > 0) problems.push(`${name} got other files back`);
-      rows.push([await versionOf(name), state.kills, rounds, failed, different]);
+      const { kills } = killer;
+      await killer.stop();
+      if (different > 0) problems.push(`${name} downloaded files that differ from those it uploaded`);
+      rows.push([await versionOf(name), kills, rounds, failed, different]);
       console.log(rows.at(-1)?.join(' '));
     }
     service.close();
-    return { text: table(['Client', 'Kills', 'Rounds', 'Rounds that failed', 'Rounds with other files'], rows), problems };
+    return { text: table(['Client', 'Kills', 'Rounds', 'Failed rounds', 'Rounds with wrong content'], rows), problems };
   });
 }
 
@@ -102,18 +100,4 @@ async function versionOf(name: string): Promise<string> {
       ? ['python', '-c', 'import boto3; print(boto3.__version__)']
       : [name, name === 's3cmd' ? '--version' : 'version'];
   return `${name} ${/\d+\.\d+\.\d+/.exec((await run(words)).output)?.[0] ?? ''}`;
-}
-
-async function killInTurn(cluster: LocalCluster, state: { kills: number; readonly isOver: boolean }): Promise<void> {
-  const isOver = (): boolean => state.isOver;
-  while (!isOver()) {
-    await sleep(1500);
-    const leader = await cluster.leader();
-    const victim = state.kills % 2 === 0 ? leader : cluster.members.find((member) => member !== leader)!;
-    await cluster.kill(victim);
-    if (!isOver()) state.kills += 1;
-    await sleep(1000);
-    await cluster.start(victim);
-    await eventually(`${victim.name} is ready`, async () => (await cluster.status(victim))?.ready === true);
-  }
 }

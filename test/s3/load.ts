@@ -1,4 +1,4 @@
-/** The memory of the members while long objects stream in and out, and the throughput compared with SeaweedFS. */
+/** Measures the memory of the members while large objects stream in and out, and compares the throughput with SeaweedFS. */
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, statfsSync } from 'node:fs';
@@ -39,7 +39,7 @@ async function transfer(
   return response.headers.etag;
 }
 
-/** No two MiB of it are equal. */
+/** Every MiB is different. */
 function* contentOf(size: number): Generator<Buffer> {
   for (let at = 0; at < size; at += MIB) yield Buffer.concat([randomBytes(8), BLOCK], Math.min(MIB, size - at));
 }

@@ -1,4 +1,4 @@
-/** What the parts of `make s3` share. */
+/** The cluster and the environment that all parts of `make s3` use. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { LocalCluster } from '../support/local-cluster.ts';
@@ -27,8 +27,8 @@ export async function withCluster<Value>(use: (cluster: LocalCluster) => Promise
   }
 }
 
-/** The program gets no settings of this machine, such as proxies or other credentials. */
-export async function run(words: readonly string[], environment: Readonly<Record<string, string>> = {}) {
+/** The program inherits no settings from this machine, such as proxies or other credentials. */
+export async function run(words: readonly string[], environment: Readonly<Record<string, string>> = {}, cwd = '.') {
   const [command = '', ...rest] = words;
   const child = spawn(command, rest, {
     env: {
@@ -38,6 +38,7 @@ export async function run(words: readonly string[], environment: Readonly<Record
       ...AWS_ENVIRONMENT,
       ...environment,
     },
+    cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';

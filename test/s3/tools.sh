@@ -12,7 +12,7 @@ if ! cmp -s test/s3/requirements.txt "$folder/installed"; then
 fi
 command -v restic >/dev/null || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends restic; } >&2
 
-# Changes to a copy of a Go module.
+# Enters a writable copy of a Go module.
 enter() {
   rm -rf "$folder/source"
   cp -r "$(cd / && go mod download -json "$1" | sed -n 's/.*"Dir": "\(.*\)".*/\1/p')" "$folder/source"
@@ -20,14 +20,21 @@ enter() {
   cd "$folder/source"
 }
 
+# The suites are rebuilt when this script or their main programs change.
+version=$(cat test/s3/tools.sh test/s3/*.go | cksum)
+[ "$(cat "$folder/built" 2>/dev/null)" = "$version" ] || rm -f "$folder/bin/minio-go" "$folder/bin/versitygw"
+echo "$version" >"$folder/built"
+
 if [ ! -x "$folder/bin/minio-go" ]; then
   enter github.com/minio/minio-go/v7@v7.4.1
-  go build -buildvcs=false -o "$folder/bin/minio-go" functional_tests.go >&2
+  sed -i -E '/^func main\(\)/,/^}/ s/^(\s+)(test\w+)\(\)$/\1maybeRun("\2", \2)/' functional_tests.go
+  cp "$root/test/s3/minio.go" suite.go
+  go build -buildvcs=false -o "$folder/bin/minio-go" functional_tests.go suite.go >&2
 fi
 if [ ! -x "$folder/bin/versitygw" ]; then
   cd "$root"
   enter github.com/versity/versitygw@v1.7.0
-  # Compare the status and the code of errors, but not their wording and further fields.
+  # Compare the status and the code of errors, but not their message or other fields.
   sed -i -E 's/if (.*) != apiErr\.Description \{/if false \&\& \1 != apiErr.Description {/; s/return compareS3ApiErr\(expected, received\)/return nil/
     s/if false && got := (.*); got/if got := \1; false \&\& got/' tests/integration/utils.go
   cp "$root/test/s3/versitygw.go" suite.go
