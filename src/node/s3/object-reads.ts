@@ -95,11 +95,10 @@ const ATTRIBUTES = ['ETag', 'Checksum', 'ObjectParts', 'StorageClass', 'ObjectSi
 export const getAttributes: Handler = async (call) => {
   const header = call.headers.get('x-amz-object-attributes') ?? '';
   const names = header.split(',').map((name) => name.trim());
-  if (!names.every((name) => ATTRIBUTES.includes(name))) {
-    const message = `x-amz-object-attributes must list one or more of ${ATTRIBUTES.join(', ')}`;
-    throw new S3Error(header === '' ? 'InvalidRequest' : 'InvalidArgument', message);
-  }
+  const message = `x-amz-object-attributes must list one or more of ${ATTRIBUTES.join(', ')}`;
+  if (header !== '' && !names.every((name) => ATTRIBUTES.includes(name))) throw new S3Error('InvalidArgument', message);
   const stored = await readObject(call, call);
+  if (header === '') throw new S3Error('InvalidRequest', message);
   const { etag, size, checksum, modifiedMs } = stored.head;
   const all: XmlFields = {
     ETag: etag,
