@@ -1,4 +1,4 @@
-/** Which blobs a state needs, and which objects need a blob. Backups and recoveries use this; members never scan these tables. */
+/** Lists the blobs of a state and the objects that contain them. This scans whole tables, so don't use it for client requests. */
 import type { SpaceView } from '../shared/space.ts';
 import type { ObjectOperation } from './operations.ts';
 import { firstOf, objectOf, rowsOf, SEPARATOR } from './records.ts';

@@ -55,7 +55,7 @@ export interface NewMemberParts {
   readonly random: Random;
   readonly identity: Identity;
   readonly base: LogBase;
-  /** It is changed: see `restartOperations`. */
+  /** Modified in place by `changes` and `restartOperations`. */
   readonly state: StateMachine;
   /** Applied to the state first. */
   readonly changes?: readonly SpaceOperation[];

@@ -44,7 +44,7 @@ export const QUORUM_UNKNOWN =
   'this member is halted, so it cannot tell whether the other members still have a quorum; ' +
   'use `kubectl quorate recover`, or make sure that none of them has a leader and set "quorumIsLost" to true';
 
-/** If this fails or throws, nothing has changed. @throws DiskError */
+/** If this fails or throws, the member is unchanged, but may have more chunks. @throws DiskError */
 export async function recoverRunningMember(
   { disk, clock, random, path, chunks }: RunningMemberFolder,
   order: RunningMemberRecovery,

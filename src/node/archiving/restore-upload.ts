@@ -1,4 +1,7 @@
-/** Receives restored data in memory. Nothing reaches the disk until all of it has arrived, so a member never has a part of it. */
+/**
+ * Receives a restored state in memory. It reaches the disk only once it is complete, so a member never has a part of it. The chunks of
+ * objects arrive earlier (chunk-calls.ts).
+ */
 import { createHash } from 'node:crypto';
 import type { RestoreDataRequest, RestoreRequest } from '../../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../../consensus/configuration.ts';

@@ -167,6 +167,7 @@ class EtcdServer implements RunningInterface {
     try {
       this.#watch.check(nowMs);
     } catch (error) {
+      // Logs unexpected errors. The client gets its error with its first call.
       errorFor(error, this.#load);
     }
   }
