@@ -204,12 +204,12 @@ export class Archive {
   }
 
   /**
-   * A blob never returns once it is deleted, so the list of the oldest backup would be enough. But a hostile member chooses the index and
-   * the content of a backup, so all of them must agree.
+   * Removes the chunks that every backup lists as unused. A deleted blob is never stored again, so the list of the oldest backup would be
+   * enough, but a hostile member could forge that backup.
    */
   async #removeUnusedChunks(folder: string, backups: readonly Manifest[]): Promise<void> {
     const ids = new Set(backups.map(({ id }) => id));
-    // A further backup only makes the result smaller.
+    // A new backup can't make more chunks removable; only an expired one can.
     if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
     let unused: readonly string[] | null = null;
     for (const backup of backups) {

@@ -51,7 +51,7 @@ export class ArchivedChunks {
     for (const name of listed) if (!this.#names.has(name)) this.#add(name);
   }
 
-  /** @param keyId by default, any key will do */
+  /** @param keyId if omitted, a chunk with any key counts */
   has(folder: string, chunk: Chunk, keyId?: string): boolean {
     return this.#namesOf(folder, chunk, keyId).length > 0;
   }
@@ -73,7 +73,7 @@ export class ArchivedChunks {
   /** The chunk counts as archived only after it was read back. */
   async write(folder: string, chunk: Chunk, keyId: string, bytes: Buffer): Promise<void> {
     const name = chunkName(folder, keyId, chunk);
-    // The ID comes from a member's state, and must not lead to another file.
+    // The ID comes from a member's state, and must not be able to name another file.
     if (parseChunkName(name) === null) throw new Error(`invalid ID of a blob: ${JSON.stringify(chunk.blob)}`);
     await this.#store.put(name, bytes, isCompressible(bytes));
     try {

@@ -14,7 +14,7 @@ import { folderOf } from './timeline.ts';
 
 /** Each takes a few times 4 MiB of memory. */
 export const CHUNKS_IN_TRANSIT_MAX = 4;
-/** Both are shorter than the members' own grace period for garbage. */
+/** Both are shorter than the default of `limits.garbageGraceMs`. */
 const KEEP_GARBAGE_MS = { renew: 120_000, retry: 10_000 } as const;
 
 type Cluster = Omit<SnapshotName, 'id'>;
@@ -41,7 +41,7 @@ export class ChunkLostError extends Error {
 export class ChunkCopier {
   readonly #parts: CopierParts;
   readonly #shipper: LogShipper;
-  /** The one that sent the last chunk is first, so that a member that is down delays only one call. */
+  /** The member that sent the last chunk comes first, so that a member that is down delays only one call. */
   #members: readonly MemberClient[];
   readonly #running = new Map<string, Promise<void>>();
   #neededSinceMs: number | null = null;

@@ -15,13 +15,13 @@ import type { Verifier } from './verifier.ts';
 
 /** How often each chunk is read. */
 export const SCRUB_PERIOD_MS = 7 * 86_400_000;
-/** Between passes, which compare the blobs with the last listing. */
+/** The pause between passes. Each pass compares all blobs with the last listing of the archive. */
 export const SCRUB_PAUSE_MS = 60_000;
 
 export class ChunkScrubber {
   readonly #parts: CopierParts;
   readonly #verifier: Verifier;
-  /** The pass reads the blobs whose turn is between these times. `after` is the last blob that it has checked. */
+  /** The pass reads the blobs that are due between these times. `after` is the last blob that it has checked. */
   #pass: { readonly fromMs: number; readonly toMs: number; after: string | null };
 
   constructor(parts: CopierParts, verifier: Verifier) {

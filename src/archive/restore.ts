@@ -141,7 +141,7 @@ export async function sendChunks(replay: Replay, transfer: ChunkTransfer): Promi
   const { archive, member, cluster, skipsDamaged, sent } = transfer;
   const [{ memberId, clusterId }, { state, objects }] = [cluster, replay];
   if (objects.table('blobs').size === 0) return [];
-  // A member with too little memory should say so before the long transfer.
+  // Fail before the long transfer if the member has too little memory.
   await member.post(ADMIN_PATHS.restoreData, { memberId, dataBytes: state.dataBytes, offset: 0, bytes: '' });
   const damaged = new Set<string>();
   for (const blobs of blobPages(objects)) {

@@ -38,7 +38,7 @@ export class Restorer {
   report(): ArchiverReport {
     // The name of a new member may not resolve yet.
     const graceMs = this.#restoredTime === undefined ? 0 : 4 * FAILING_AFTER_MS;
-    // The retry of a large restore can take hours.
+    // A retry can take hours, so stop reporting the failure once it makes progress.
     if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
     const problem =
       this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure.reason : null;

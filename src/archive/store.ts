@@ -10,7 +10,7 @@ export interface ObjectStore {
   readonly location: string;
   /** Identifies the key that encrypts new objects; undefined without encryption. */
   keyId?(): string | undefined;
-  /** @param isCompressible false saves the attempt to compress the bytes */
+  /** @param isCompressible if false, the bytes are not compressed */
   put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
   /** Null if the object doesn't exist. */
   get(name: string): Promise<Buffer | null>;

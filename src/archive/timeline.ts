@@ -78,7 +78,7 @@ export function runsOf({ segments }: Pick<Timeline, 'segments'>): readonly Span[
   return runs;
 }
 
-/** Without the segments whose chunks may not be archived yet. A backup is only written after its chunks. */
+/** Drops the segments whose chunks may not be archived yet. A backup is only written after its chunks. */
 export function restorablePart(timeline: Timeline): Timeline {
   const { backups, segments, complete = [] } = timeline;
   if (!segments.some(({ hasObjects }) => hasObjects)) return timeline;

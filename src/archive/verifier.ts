@@ -1,6 +1,6 @@
 /**
  * Keeps the archive restorable, and proves it: it restores the newest backup from the storage, and applies each segment as it appears
- * there. A time counts only once the chunks of its objects are archived, too. Whenever that is impossible, it takes a new backup.
+ * there. A time is recoverable only once the chunks of its objects are archived, too. If it can't continue, it takes a new backup.
  */
 import { GAPS_MAX } from '../api/archive-fields.ts';
 import type { Recoverable } from '../api/archive-fields.ts';
@@ -43,12 +43,12 @@ export class Verifier {
     this.copier = new ChunkCopier(parts, shipper);
   }
 
-  /** Null while there is none, as during a backup. */
+  /** The verified state; null before the first backup, during a backup, and after damage. */
   get replay(): Replay | null {
     return this.#replay;
   }
 
-  /** Names the object, and says what to do. */
+  /** Returns an error that names the object and says what to do. */
   explain(cause: ChunkLostError, replay = this.#replay): Error {
     const object = replay ? blobText(replay.objects, cause.blob) : 'an object';
     return new Error(`cannot archive ${object}: ${cause.message}; delete the object, or upload it again`, { cause });

@@ -1,4 +1,4 @@
-/** A snapshot file has the names of objects, but not their chunks. No command may leave those out unless it is told to. */
+/** A snapshot file has the names of objects, but not their chunks. Commands fail instead of omitting them silently. */
 import { Option } from '@commander-js/extra-typings';
 import { objectsWithChunks } from '../keyspace/spaces/offline.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';

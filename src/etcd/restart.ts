@@ -1,14 +1,14 @@
 /**
- * A restore or a recovery takes the keys back, but must not take the revision back: a client with a cache, such as the Kubernetes API
+ * A restore or a recovery rolls back the keys, but must not roll back the revision: a client with a cache, such as the Kubernetes API
  * server, would keep data that no longer exists, and miss new changes with revisions that it has already seen. So the revision jumps ahead
  * and all history counts as compacted, as with `etcdutl snapshot restore --bump-revision --mark-compacted`.
  */
 import { encode } from './api/protobuf.ts';
 import { Operation } from './machine.ts';
 
-/** What the documentation of etcd recommends. Here, it only has to cover wrong clocks. */
+/** The value that etcd's documentation recommends. Here, it only has to cover clock errors. */
 const SKIPPED_REVISIONS_MIN = 1_000_000_000;
-/** More than a cluster can write. So a second restore of the same data also passes every revision of the first. */
+/** More than a cluster can write, so a second restore of the same data starts above every revision of the first. */
 const SKIPPED_REVISIONS_PER_MS = 100;
 /** Revisions have 48 bits, which a clock that is centuries ahead must not use up. */
 const AGE_MS_MAX = 10 * 365 * 86_400_000;

@@ -184,7 +184,7 @@ export class Watches {
       for (const watch of [...this.#ofRanges]) this.#fallBehind(watch, first);
     const { found, through } = pass(store, first, ({ key }) => [this.#ofKeys.get(key.toString('latin1')) ?? [], this.#ofRanges]);
     this.#revision = through ?? this.#revision;
-    // The first event of each watch is free, so that a popular key doesn't make its watches fall behind.
+    // The first event of each watch doesn't count, so that a popular key doesn't make its watches fall behind.
     let sent = 0;
     for (const [watch, events] of found) {
       if (through === null || sent >= SHARED_EVENTS_MAX || watch.stream.output.isBlocked) this.#fallBehind(watch, first);

@@ -12,10 +12,10 @@ import type { Result } from '../shared/result.ts';
 import type { Disk } from '../wal/disk.ts';
 import { writeDurably } from '../wal/durable-file.ts';
 
-/** In the data folder. It lists all of them, one on each line. */
+/** A file in the data folder that lists all lost objects, one per line. */
 export const LOST_OBJECTS_FILE = 'lost-objects.txt';
 const LOST_NAMES_MAX = 20;
-/** Not the folder of a member, which may still be writing to its own. */
+/** Collected chunks get a separate folder, because the member may still be writing to its own. */
 const COLLECTED_FOLDER = 'collected';
 
 /** Reads a chunk from another survivor. @throws ChunkError */
@@ -27,7 +27,7 @@ export interface RecoveredObjects {
   readonly copiedChunks: number;
   /** Objects and multipart uploads with a chunk that no survivor has. */
   readonly lost: number;
-  /** The first of them. */
+  /** The names of the first `LOST_NAMES_MAX` lost objects. */
   readonly lostNames: readonly string[];
 }
 

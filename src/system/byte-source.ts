@@ -35,7 +35,7 @@ export class ByteSource {
     return pieces;
   }
 
-  /** The next line, including its line feed. That is missing if the stream ends first, or if the line exceeds `bytesMax`. */
+  /** The next line, including its line feed. The line feed is missing if the stream ends first, or if the line exceeds `bytesMax`. */
   async line(bytesMax: number): Promise<string> {
     let text = '';
     while (!text.endsWith('\n') && text.length < bytesMax && !(await this.isAtEnd())) {

@@ -5,7 +5,7 @@
 import type { Clock } from '../shared/clock.ts';
 
 export const TRANSFER_BYTES_PER_SECOND_MIN = 4096;
-/** The budget is capped at this multiple of the grace period, so that a fast start doesn't pay for hours of trickling. */
+/** The budget is capped at this multiple of the grace period, so that a fast start doesn't allow hours of slow transfer. */
 const GRACES_MAX = 4;
 
 export class TransferPace {

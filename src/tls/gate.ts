@@ -74,7 +74,7 @@ export class TlsGate {
 
   /** Applies to new connections. Open ones are closed only if they use plain text and that is no longer accepted. */
   configure(settings: TlsSettings, policy: GatePolicy): void {
-    // An empty list trusts nobody, while a missing one would trust the public authorities.
+    // An empty list rejects all certificates. Without a list, Node.js would trust the public authorities.
     const trusted = this.#options.asksForCertificate ? { ca: [...this.#clientAuthorities] } : {};
     this.#tls.setSecureContext({ ...contextOptionsOf(settings), ...trusted });
     this.#policy = policy;

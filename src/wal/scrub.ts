@@ -40,7 +40,7 @@ export async function scrubSegment(
         if (reading.type === 'unknown-format') return `unsupported segment format ${reading.featureLevel}`;
         header = reading.header;
       }
-      // Each batch is checked as soon as it is complete. Checking a whole segment at once stopped a member for 60 ms.
+      // Each batch is checked as soon as it is complete. Checking a whole segment at once would block the member for 60 ms.
       for (; ; batches += 1) {
         const reading = readBatch(loaded, end, header.salt);
         if (reading.type !== 'batch' || reading.header.sequence !== header.follows + batches + 1) break;

@@ -60,7 +60,7 @@ export async function listObjects(
   return { rows, cursor: page.textOf('NextContinuationToken') ?? null };
 }
 
-/** Single spaces are common in the names of objects, so they alone don't cause quotes. */
+/** Single spaces are common in the names of objects, so they are not a reason to quote a name. */
 function shownName(name: string): string {
   const words = name.split(' ');
   return words.every((word) => shownText(Buffer.from(word)) === word) ? name : shownText(Buffer.from(name));
@@ -89,7 +89,7 @@ export async function listEtcdKeys(
   };
   const login = password === null ? { token: '' } : await post('auth/authenticate', { name: DEFAULT_USER, password });
   const { token } = z.object({ token: z.string() }).parse(login);
-  // In etcd, a zero byte stands for the first key, and for no end. UTF-8 has no byte 255, so the last one can always be raised.
+  // In etcd, the range from a zero byte to a zero byte covers all keys. UTF-8 has no byte 255, so the increment can't overflow.
   const start = Buffer.from(prefix || '\0');
   const end = prefix === '' ? start : Buffer.from(start.map((byte, at) => (at === start.length - 1 ? byte + 1 : byte)));
   const key = after === undefined ? start : Buffer.concat([Buffer.from(after, 'base64'), Buffer.of(0)]);

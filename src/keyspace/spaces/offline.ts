@@ -11,7 +11,7 @@ export function applyOffline(state: StateMachine, index: number, operations: rea
     state.apply(index, Buffer.of(0), false, [], { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
 }
 
-/** What every state needs that continues from an earlier point than its clients may have seen. */
+/** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
 export function restartOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
   return spaces.view('etcd').bytes === 0 ? [] : [{ type: 'space', space: 'etcd', payload: restartOperation(nowMs - timeMs) }];
 }
@@ -20,7 +20,7 @@ export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceO
   return owners.map((owner) => ({ type: 'space', space: 'objects', payload: Buffer.from(JSON.stringify(removalOf(owner))) }));
 }
 
-/** The objects and multipart uploads whose content is outside of the state, and so outside of its snapshots. */
+/** The objects and multipart uploads whose content is in chunks, which snapshots don't include. */
 export function objectsWithChunks({ spaces }: StateMachine): readonly BlobOwner[] {
   return ownersOf(spaces.view('objects'), () => true);
 }

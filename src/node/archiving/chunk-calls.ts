@@ -13,7 +13,7 @@ import type { StorageNode } from '../storage-node.ts';
 
 export class ChunkCalls {
   readonly #node: StorageNode;
-  /** One at a time, so that backups leave the threads for files to the log and to clients. */
+  /** One at a time, so that backups leave enough I/O threads for the log and for clients. */
   readonly #turns = new Semaphore(1);
   #receiving: { readonly folder: string; readonly store: ChunkStore } | null = null;
 
@@ -21,7 +21,7 @@ export class ChunkCalls {
     this.#node = node;
   }
 
-  /** Ignores the replicated state: the archiver also needs garbage, and what is left after the loss of a quorum. @throws DiskError */
+  /** Ignores the replicated state: the archiver also needs deleted chunks, and must work without a quorum. @throws DiskError */
   async read({ clusterId, ...chunk }: ChunkRequest): Promise<Result<Buffer, string>> {
     return this.#inTurn(async () => {
       const store = await ChunkStore.inspect(this.#node.ports.disk, clusterId);

@@ -154,14 +154,14 @@ export class Upkeep {
   async #sweep(store: ChunkStore, view: SpaceView): Promise<boolean> {
     const { space, node, activity } = this.#copies;
     const nowMs = space.service.timeMs ?? 0;
-    // On a full disk, uploads come before backups (rule S17).
+    // On a full disk, uploads take precedence over backups (rule S17).
     const dueMs = Math.min(nowMs - node.config.limits.garbageGraceMs, activity.isFull ? nowMs : archivedThroughMs(view, nowMs));
     const from = sequenceKey((rowOf(view, 'swept', store.memberId) ?? 0) + 1);
     const rows = firstOf(rowsOf(view, 'garbage', '', from), BLOBS_PER_OPERATION_MAX);
     // Log time never goes backwards, so these are the first rows.
     const due = rows.filter(([, { sinceMs }]) => sinceMs <= dueMs);
     const [blobs, last] = [due.map(([, blob]) => blob), due.at(-1)?.[0]];
-    // Garbage can stay listed only because a member that has since been removed never deleted it.
+    // A removed member never reports its sweep, so its garbage may still be listed.
     const [oldest] = firstOf(rowsOf(view, 'garbage'), 1);
     const sweptByAll = Math.min(...space.memberIds.map((id) => rowOf(view, 'swept', id) ?? 0));
     const isLeftOver = space.service.isLeader && oldest !== undefined && oldest[0] <= sequenceKey(sweptByAll);

@@ -83,7 +83,7 @@ export function corsHeaders(view: SpaceView | null, { method, bucket, headers }:
       AllowedOrigin.some((pattern) => matches(pattern, origin)) &&
       requested.every((name) => AllowedHeader.some((pattern) => matches(pattern.toLowerCase(), name))),
   );
-  // A missing bucket gets the same error, so that strangers can't find out which buckets exist.
+  // A missing bucket gets the same error, so that unauthenticated clients can't find out which buckets exist.
   if (!rule && isPreflight) throw new S3Error('AccessForbidden', 'no CORS rule of the bucket allows this request');
   if (!rule) return {};
   const isForAll = rule.AllowedOrigin.includes('*');

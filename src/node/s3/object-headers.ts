@@ -35,7 +35,7 @@ export function descriptionOf({ headers }: S3Request): Description {
     return [name, name === 'content-encoding' ? value.replace(/^aws-chunked\s*(,\s*|$)|,\s*aws-chunked$/, '') : value] as const;
   });
   const stored = [...standard.filter(([, value]) => value !== ''), ...metadata];
-  // Those from a form or a query have not passed the HTTP parser.
+  // Headers from a form or a query have not been checked by the HTTP parser.
   if (!stored.every(([name, value]) => /^[!#-'*+.0-9^-z|~-]+$/.test(name) && isHeaderValue(value)))
     throw new S3Error('InvalidArgument', 'metadata must be valid HTTP headers');
   if (!/^($|\/|https?:\/\/)/.test(headers.get(REDIRECT_HEADER) ?? ''))

@@ -26,7 +26,7 @@ import { answerCall, operationOf } from './routes.ts';
 
 /** Each holds up to about 1 MiB. Further requests wait, without reading their bodies. */
 export const S3_REQUESTS_MAX = 128;
-/** Presigned URLs and forms are given to strangers, who must not be able to take all slots. */
+/** Presigned URLs and forms are given to untrusted clients, which must not use up `S3_REQUESTS_MAX`. */
 const PRESIGNED_REQUESTS_MAX = 64;
 
 /** A shorter response fits into the buffer of the socket, so sending it never waits for the client. */

@@ -166,7 +166,7 @@ export class SnapshotSender {
           return;
         }
         transfer.sentBytes += bytes.length;
-        // The frame has a copy. As garbage, the chunks would cause a full collection every second.
+        // The frame has a copy. Leaving these buffers to the garbage collector would cause a full collection every second.
         freeMemory(bytes);
       }
     } catch (error) {

@@ -62,7 +62,7 @@ function whole(number: number): number {
   return Math.min(Math.max(0, Math.round(number)), Number.MAX_SAFE_INTEGER);
 }
 
-/** Whether the difference can wait for the next refresh. An API that appears or disappears can't, nor can missing copies. */
+/** Whether the difference can wait for the next refresh. False if an API, or a problem with copies, has appeared or disappeared. */
 export function differsOnlyInNumbers(previous: Interfaces = {}, next: Interfaces = {}): boolean {
   const stateOf = ({ s3, etcd }: Interfaces): string => [s3, etcd, s3?.chunksLackingCopies, s3?.chunksLost].map(Boolean).join();
   return stateOf(previous) === stateOf(next);

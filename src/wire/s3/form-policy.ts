@@ -74,7 +74,7 @@ export function checkPolicy(fields: Fields, nowMs: number): SizeRange {
     // Browsers use the last type of a list, so each one must match.
     const values = name === 'content-type' ? value.split(',').map((type) => type.trim()) : [value];
     const holds = operator === 'eq' ? value === expected : values.every((each) => each.startsWith(expected));
-    // Clients search for these words of Amazon S3.
+    // Clients match this wording of Amazon S3.
     if (!reference.startsWith('$') || !holds)
       throw new S3Error('AccessDenied', `invalid form: Policy Condition failed: [${condition.join(', ')}]`);
     unchecked.delete(name);

@@ -283,7 +283,7 @@ test('a client that trickles its upload is disconnected', async () => {
   }
 });
 
-test('clients that disconnect, pipeline or send garbage harm no member', async () => {
+test('clients that disconnect, pipeline or send garbage do not affect the members', async () => {
   const { s3Port, chunkPort } = cluster.members[0]!;
   const { url } = await writer.signer.sign(`${writer.endpoint}/files/cut`, { method: 'PUT', aws: { signQuery: true } });
   const cut = `PUT ${url.slice(writer.endpoint.length)} HTTP/1.1\r\nhost: 127.0.0.1:${s3Port}\r\ncontent-length: 9999\r\n\r\nabc`;

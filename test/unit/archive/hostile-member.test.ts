@@ -35,7 +35,7 @@ test('a backdated backup does not make the backups in the recovery window expire
   expect(archive.timeline(folderOf(cluster)).backups.map(({ id }) => id)).toEqual(['20-a', '30-a', '40-a']);
 });
 
-test('a backup that claims to be the oldest and to need no chunks does not cost those of other backups', async () => {
+test('a forged oldest backup that needs no chunks does not delete the chunks of other backups', async () => {
   const archive = await archiveWith({ index: 1 });
   const chunk = { blob: 'a'.repeat(32), index: 0, size: 1 };
   const bytes = await joinBlocks(sealBlocks(chunk, new ByteSource(Readable.from([Buffer.of(1)]))));

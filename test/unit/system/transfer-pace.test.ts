@@ -9,7 +9,7 @@ test.each([
   ['that sends nothing is disconnected after the grace period', 0, 0, 0, 11],
   ['at half the rate is disconnected later', 0, RATE / 2, 0, 20],
   ['gains at most four grace periods from a fast start', 1e9, 0, 0, 42],
-  ['is not blamed for a slow server', 0, RATE, 60_000, null],
+  ['stays connected if the server is slow', 0, RATE, 60_000, null],
 ])('a client %s', async (_, firstBytes, bytesPerSecond, serverMs, expectedSeconds) => {
   const clock = new VirtualTime();
   const state: { second: number; disconnectedIn: number | null } = { second: 0, disconnectedIn: null };

@@ -69,7 +69,7 @@ describe('status', () => {
     expect(statusOf(observed({}, { interfaces: {} }))).not.toHaveProperty('interfaces');
   });
 
-  test('keeps the addresses but no numbers without a leader, after a failed reconcile, or when it is stale (S20)', () => {
+  test('has addresses but no numbers without a leader, after a failed reconcile, or if stale (S20)', () => {
     const unseen = unseenStatus(first, { reason: 'ReconcileFailed', message: 'forbidden' }, 2, NOW_MS);
     const leaderless = statusOf({ ...observed(), leader: null }, first, 1000);
     for (const tree of [treeOf(leaderless), treeOf({ ...first, ...unseen }), treeOf(first, NOW_MS + STALE_AFTER_MS + 1)])
