@@ -79,14 +79,8 @@ export function verified(chunk: Chunk, number: number, checksum: Buffer, content
   return block;
 }
 
-/** Turns the next bytes of a client into the blocks of a chunk. @throws ChunkError */
+/** Turns the next bytes of a client into the blocks of a chunk. The chunk ends early if the stream does. */
 export async function* sealBlocks(chunk: Chunk, source: ByteSource): AsyncGenerator<Block, void, undefined> {
-  for (let number = 0; number < allBlocks(chunk).to; number += 1)
-    yield blockOf(chunk, number, await take(source, contentBytes(chunk, number)));
-}
-
-/** Like `sealBlocks`, but the chunk ends early if the stream does. */
-export async function* sealBlocksUpTo(chunk: Chunk, source: ByteSource): AsyncGenerator<Block, void, undefined> {
   for (let number = 0; number < allBlocks(chunk).to && !(await source.isAtEnd()); number += 1)
     yield blockOf(chunk, number, await source.take(contentBytes(chunk, number)));
 }

@@ -33,7 +33,7 @@ export interface RunningInterface {
 /** Resolves once the server listens. The member may not belong to a cluster yet. */
 type StartInterface = (parts: InterfaceParts) => Promise<RunningInterface>;
 
-const SERVERS: Readonly<Partial<Record<InterfaceName, StartInterface>>> = { s3: startS3, etcd: startEtcdServer };
+const SERVERS: Readonly<Record<InterfaceName, StartInterface>> = { s3: startS3, etcd: startEtcdServer };
 
 export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
   return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);
@@ -53,8 +53,8 @@ export function interfaceProblem(config: NodeConfig): string | null {
 export async function startInterfaces(parts: Omit<InterfaceParts, 'port'>): Promise<RunningInterface> {
   const running: RunningInterface[] = [];
   for (const name of INTERFACE_NAMES) {
-    const [port, start] = [parts.node.config[`${name}Port`], SERVERS[name]];
-    if (port !== undefined && start !== undefined) running.push(await start({ ...parts, port }));
+    const port = parts.node.config[`${name}Port`];
+    if (port !== undefined) running.push(await SERVERS[name]({ ...parts, port }));
   }
   return {
     close: async (drainMsMax) => {

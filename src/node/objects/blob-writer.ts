@@ -2,7 +2,7 @@
  * Stores the body of a request as a blob (rule S26): logs an intent, writes the chunks to the disk of this member, sends them from there
  * to the other voters, and commits the blob once a majority has synced all of them.
  */
-import { allBlocks, ChunkError, chunksOf, sealBlocksUpTo } from '../../chunks/blocks.ts';
+import { allBlocks, ChunkError, chunksOf, sealBlocks } from '../../chunks/blocks.ts';
 import type { Block, Chunk } from '../../chunks/blocks.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
 import type { ChunkStore } from '../../chunks/chunk-store.ts';
@@ -121,7 +121,7 @@ class BlobWriter {
   async #write(chunk: Chunk, source: ByteSource): Promise<void> {
     let size = 0;
     async function* blocks(): AsyncGenerator<Block, void, undefined> {
-      for await (const block of sealBlocksUpTo(chunk, source)) {
+      for await (const block of sealBlocks(chunk, source)) {
         size += lengthOf(block.content);
         yield block;
       }

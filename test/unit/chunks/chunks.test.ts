@@ -10,6 +10,7 @@ import { ChunkClient } from '../../../src/chunks/chunk-client.ts';
 import { answerChunkCall } from '../../../src/chunks/chunk-server.ts';
 import { ChunkStore } from '../../../src/chunks/chunk-store.ts';
 import { NONCE_AGE_MS_MAX, NONCES_PER_SENDER_MAX, ReplayGuard } from '../../../src/chunks/replay-guard.ts';
+import { joinBlocks, splitBlocks } from '../../../src/chunks/whole-chunk.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { ByteSource } from '../../../src/system/byte-source.ts';
 import { systemClock } from '../../../src/system/clock.ts';
@@ -48,7 +49,8 @@ test('a chunk survives a power failure as soon as its write has resolved (S26)',
 test('an interrupted write keeps the existing file and leaves nothing behind', async () => {
   const { disk, store } = await stored();
   const before = disk.listing();
-  await expect(store.write(chunk, blocksOf(chunk, content.subarray(1)))).rejects.toMatchObject({ code: 'incomplete' });
+  const truncated = (await joinBlocks(blocksOf(chunk))).subarray(0, -1);
+  await expect(store.write(chunk, splitBlocks(chunk, truncated))).rejects.toMatchObject({ code: 'incomplete' });
   expect([await store.damageOf(chunk), disk.listing()]).toEqual([null, before]);
 });
 
