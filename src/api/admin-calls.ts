@@ -185,7 +185,8 @@ export type KeepGarbageRequest = DeepReadonly<z.output<typeof keepGarbageRequest
 export const restoreChunkRequest = chunkRequest.extend({ memberId: memberId() });
 export type RestoreChunkRequest = DeepReadonly<z.output<typeof restoreChunkRequest>>;
 
-export const RESTORE_CHUNK_BYTES = 128 * 1024;
+/** Bytes of the state in one call of `restoreData`. */
+export const RESTORE_DATA_BYTES = 128 * 1024;
 
 /** Sent to an empty member: the next bytes of a state, in base64. Offset 0 starts over. `dataBytes` is the size of all its data. */
 export const restoreDataRequest = z.object({

@@ -14,8 +14,8 @@ import { folderOf } from './timeline.ts';
 
 /** Each takes a few times 4 MiB of memory. */
 export const CHUNKS_IN_TRANSIT_MAX = 4;
-/** Both are shorter than the default of `limits.garbageGraceMs`. */
-const KEEP_GARBAGE_MS = { renew: 120_000, retry: 10_000 } as const;
+/** Intervals between calls of `keepGarbage`. Both are shorter than the default of `limits.garbageGraceMs`. */
+const RENEWAL_MS = { renew: 120_000, retry: 10_000 } as const;
 
 type Cluster = Omit<SnapshotName, 'id'>;
 
@@ -90,10 +90,10 @@ export class ChunkCopier {
     const { clock, log } = this.#parts;
     const { leader } = this.#shipper;
     if (this.#neededSinceMs === null || !leader || clock.monotonicMs() < this.#renewAtMs) return;
-    this.#renewAtMs = clock.monotonicMs() + KEEP_GARBAGE_MS.renew;
+    this.#renewAtMs = clock.monotonicMs() + RENEWAL_MS.renew;
     await leader.member.keepGarbage(this.#neededSinceMs).catch((error: unknown) => {
       // Copying must continue: without a quorum, the members that are left still have their chunks.
-      this.#renewAtMs = clock.monotonicMs() + KEEP_GARBAGE_MS.retry;
+      this.#renewAtMs = clock.monotonicMs() + RENEWAL_MS.retry;
       log.warn({ event: 'archiving-failed', reason: errorMessage(error) }, 'failed to delay the deletion of chunks; retrying');
     });
   }

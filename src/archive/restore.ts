@@ -1,6 +1,6 @@
 /** Restores an archive to a time or a backup. It only reads the archive, and fails rather than return anything but the requested data. */
 import { createHash } from 'node:crypto';
-import { ADMIN_PATHS, RESTORE_CHUNK_BYTES } from '../api/admin-calls.ts';
+import { ADMIN_PATHS, RESTORE_DATA_BYTES } from '../api/admin-calls.ts';
 import type { RestoreRequest } from '../api/admin-calls.ts';
 import { chunksOf, nameOf } from '../chunks/blocks.ts';
 import { encodeBatch } from '../keyspace/batch-codec.ts';
@@ -171,8 +171,8 @@ export async function sendToMember({ state, index }: Replay, member: MemberClien
   let offset = 0;
   for (const chunk of state.chunks()) {
     digest.update(chunk);
-    for (let at = 0; at < chunk.length; at += RESTORE_CHUNK_BYTES) {
-      const bytes = chunk.toString('base64', at, at + RESTORE_CHUNK_BYTES);
+    for (let at = 0; at < chunk.length; at += RESTORE_DATA_BYTES) {
+      const bytes = chunk.toString('base64', at, at + RESTORE_DATA_BYTES);
       await member.post(ADMIN_PATHS.restoreData, {
         memberId: cluster.memberId,
         dataBytes: state.dataBytes,

@@ -26,7 +26,7 @@ export const Operation = message({
   expire: optional(7, () => Expiry),
   /** With `txn`: the memory that the client's member has reserved for the keys and values in the response. */
   reservedBytes: integer(8),
-  /** See restart.ts. */
+  /** See revision-jump.ts. */
   skip: optional(15, () => Skip),
 });
 export type Operation = MessageOf<typeof Operation>;

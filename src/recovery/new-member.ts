@@ -7,7 +7,7 @@ import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { REMOVALS_MAX } from '../consensus/core.ts';
 import type { Configuration, HardState, LogBase, LogPosition } from '../consensus/core.ts';
 import type { SpaceOperation } from '../keyspace/operation.ts';
-import { applyOffline, restartOperations } from '../keyspace/spaces/offline.ts';
+import { applyOffline, revisionJumpOperations } from '../keyspace/spaces/offline.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { assert } from '../shared/assert.ts';
 import type { Clock } from '../shared/clock.ts';
@@ -55,7 +55,7 @@ export interface NewMemberParts {
   readonly random: Random;
   readonly identity: Identity;
   readonly base: LogBase;
-  /** Modified in place by `changes` and `restartOperations`. */
+  /** Modified in place by `changes` and `revisionJumpOperations`. */
   readonly state: StateMachine;
   /** Applied to the state first. */
   readonly changes?: readonly SpaceOperation[];
@@ -67,7 +67,7 @@ export interface NewMemberParts {
  */
 export async function writeNewMember(parts: NewMemberParts): Promise<string | null> {
   const { disk, clock, random, identity, base, state, changes = [] } = parts;
-  applyOffline(state, base.index, [...changes, ...restartOperations(state, clock.wallMs())]);
+  applyOffline(state, base.index, [...changes, ...revisionJumpOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async ({ wal, snapshots }) => {
     const files = await openSnapshotFiles({ disk, folder: snapshots });
     await files.write({ base, featureLevel: state.featureLevel }, state.chunks());

@@ -1,5 +1,5 @@
 /** Operations that a restore or a recovery applies to a state before any member runs it. */
-import { restartOperation } from '../../etcd/restart.ts';
+import { revisionJumpOperation } from '../../etcd/revision-jump.ts';
 import { ownersOf, removalOf } from '../../objects/contents.ts';
 import type { BlobOwner } from '../../objects/contents.ts';
 import type { Operation, SpaceOperation } from '../operation.ts';
@@ -12,8 +12,8 @@ export function applyOffline(state: StateMachine, index: number, operations: rea
 }
 
 /** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
-export function restartOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
-  return spaces.view('etcd').bytes === 0 ? [] : [{ type: 'space', space: 'etcd', payload: restartOperation(nowMs - timeMs) }];
+export function revisionJumpOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
+  return spaces.view('etcd').bytes === 0 ? [] : [{ type: 'space', space: 'etcd', payload: revisionJumpOperation(nowMs - timeMs) }];
 }
 
 export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceOperation[] {

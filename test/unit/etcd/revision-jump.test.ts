@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { restartOperation } from '../../../src/etcd/restart.ts';
+import { revisionJumpOperation } from '../../../src/etcd/revision-jump.ts';
 import { EtcdDriver } from './driver.ts';
 
 function restoredAfter(ageMs: number): EtcdDriver {
   const etcd = new EtcdDriver();
   for (const value of 'abc') etcd.put('key', value);
-  etcd.applyBytes(restartOperation(ageMs));
+  etcd.applyBytes(revisionJumpOperation(ageMs));
   return etcd;
 }
 

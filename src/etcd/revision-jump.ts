@@ -14,7 +14,7 @@ const SKIPPED_REVISIONS_PER_MS = 100;
 const AGE_MS_MAX = 10 * 365 * 86_400_000;
 
 /** @param ageMs the time since the last entry of the data */
-export function restartOperation(ageMs: number): Buffer {
+export function revisionJumpOperation(ageMs: number): Buffer {
   const revisions = SKIPPED_REVISIONS_MIN + SKIPPED_REVISIONS_PER_MS * Math.min(AGE_MS_MAX, Math.max(0, Math.floor(ageMs)));
   return encode(Operation, { skip: { revisions } });
 }
