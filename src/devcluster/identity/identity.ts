@@ -2,9 +2,10 @@
  * Authenticates clients of a devcluster. The server has a certificate, the administrator a random token, and each service
  * account a signed token.
  */
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { stringAt } from '../model/json.ts';
 import type { Pod } from '../model/kinds.ts';
 import { ADMIN } from '../model/request.ts';
@@ -52,9 +53,9 @@ export class Identity {
   /** Returns null if the token is missing or invalid. */
   readonly userOf = (authorization: string | undefined): User | null => {
     const [, token = ''] = /^Bearer (\S+)$/.exec(authorization ?? '') ?? [];
-    if (isSame(token, this.#adminToken)) return ADMIN;
+    if (equalsInConstantTime(token, this.#adminToken)) return ADMIN;
     const [claims = '', signature = ''] = token.split('.');
-    if (!isSame(signature, this.#signature(claims))) return null;
+    if (!equalsInConstantTime(signature, this.#signature(claims))) return null;
     const [namespace = '', account = ''] = JSON.parse(Buffer.from(claims, 'base64url').toString('utf8')) as readonly string[];
     return {
       name: `system:serviceaccount:${namespace}:${account}`,
@@ -91,9 +92,4 @@ export function serverCertificate(hosts: readonly string[], nowMs: number): KeyP
   const authority = issueAuthority(nowMs);
   const { certificate, key } = issueCertificate(authority, hosts, nowMs, AUTHORITY_LIFETIME_MS);
   return { certificate: certificate + authority.certificate, key };
-}
-
-function isSame(given: string, right: string): boolean {
-  const [left, other] = [Buffer.from(given), Buffer.from(right)];
-  return left.length === other.length && timingSafeEqual(left, other);
 }

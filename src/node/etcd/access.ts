@@ -3,7 +3,7 @@
  * SET and DEL to its own keys. A token is a signature of a user's name and password, so every member accepts it until that password
  * is removed.
  */
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { READ_ACCESS, WRITE_ACCESS } from '../../acl/commands.ts';
 import { DEFAULT_USER, passwordHash } from '../../acl/users-file.ts';
 import type { TxnRequest } from '../../etcd/api/messages.ts';
@@ -21,6 +21,7 @@ import { covers, prefixRange, rangeOf } from '../../etcd/key-range.ts';
 import type { KeyRange } from '../../etcd/key-range.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import type { Result } from '../../shared/result.ts';
 import { PASSWORD_REUSE_MS } from '../secrets.ts';
 import type { User } from '../users/user.ts';
@@ -68,7 +69,7 @@ export class Access {
     const hashes = this.#find(name)?.passwordHashes;
     const given = passwordHash(password);
     if (hashes === null) return this.#tokenOf(name, '');
-    if (!hashes?.some((hash) => isSame(hash, given))) throw AUTH_FAILED;
+    if (!hashes?.some((hash) => equalsInConstantTime(hash, given))) throw AUTH_FAILED;
     return this.#tokenOf(name, given);
   }
 
@@ -92,7 +93,7 @@ export class Access {
     if (known !== undefined) return known;
     const name = Buffer.from(token.split('.', 1)[0] ?? '', 'base64url').toString();
     const user = this.#find(name);
-    if (!user || !(user.passwordHashes ?? ['']).some((hash) => isSame(this.#tokenOf(name, hash), token))) throw INVALID_TOKEN;
+    if (!user || !(user.passwordHashes ?? ['']).some((hash) => equalsInConstantTime(this.#tokenOf(name, hash), token))) throw INVALID_TOKEN;
     this.#known.tokens.set(token, name);
     return name;
   }
@@ -131,10 +132,4 @@ function includes(pattern: string, range: KeyRange): boolean {
   const bytes = Buffer.from(pattern);
   if (/^[^*?[\\]*\*$/.test(pattern)) return covers(prefixRange(bytes.subarray(0, -1)), range);
   return range.isSingle && matchesGlob(bytes.toString('latin1'), range.from.toString('latin1'));
-}
-
-/** Compares in constant time. */
-function isSame(expected: string, given: string): boolean {
-  const [left, right] = [Buffer.from(expected), Buffer.from(given)];
-  return left.length === right.length && timingSafeEqual(left, right);
 }

@@ -3,7 +3,6 @@
  * Prometheus, and the admin calls of src/api/admin-calls.ts, protected by a bearer token that is read on each request, so that it
  * can be rotated (rule S19).
  */
-import { timingSafeEqual } from 'node:crypto';
 import type { Server } from 'node:http';
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -48,6 +47,7 @@ import type {
 import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
 import { cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../../api/shards.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../../api/shards.ts';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import { createHttpServer } from '../../system/http-server.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -276,9 +276,7 @@ function isAuthorized(request: Request, backend: HttpBackend): boolean {
   if (given === undefined) return false;
   const token = backend.adminToken();
   if (token === null) return false;
-  const left = Buffer.from(given);
-  const right = Buffer.from(token);
-  return token.length > 0 && left.length === right.length && timingSafeEqual(left, right);
+  return token.length > 0 && equalsInConstantTime(given, token);
 }
 
 function refuseCall(response: Response, status: number, code: string, message: string, leader: NodeMember | null = null): void {

@@ -1,5 +1,6 @@
 /** The accepting side of a peer connection: handshake as the acceptor, then incoming frames. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { decodeFrame, FRAME_BYTES_MAX } from './frame.ts';
 import {
   decodeHello,
@@ -10,7 +11,6 @@ import {
   HANDSHAKE_BYTES_MAX,
   isGenerationMismatch,
   proofOf,
-  proofsEqual,
   refusalOf,
   SECRET_UNREADABLE,
 } from './handshake.ts';
@@ -83,7 +83,7 @@ export function acceptPeer(
 
   const onProof = (unit: Buffer, { secret, hello, helloBytes, identity, nonce, refusal }: Pending): void => {
     const { proof, remembered } = decodeRemembered(unit);
-    if (!proofsEqual(proof, proofOf(secret, 'dialer', helloBytes, identity, nonce))) {
+    if (!equalsInConstantTime(proof, proofOf(secret, 'dialer', helloBytes, identity, nonce))) {
       events.onRefused({ name: hello.identity.name, id: null }, 'wrong-secret', 'the peer does not know the shared secret');
       link.destroy();
       return;

@@ -1,6 +1,7 @@
 /**
  * An outgoing connection to a peer: handshake as the dialer, then outgoing frames. Reconnects with a back-off until it is closed.
  */
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { encodeFrame, encodeFrameStart } from './frame.ts';
 import type { Lane, PeerFrame } from './frame.ts';
 import {
@@ -13,7 +14,6 @@ import {
   isGenerationMismatch,
   SECRET_UNREADABLE,
   proofOf,
-  proofsEqual,
   refusalOf,
 } from './handshake.ts';
 import type { PeerIdentity, AcknowledgedPosition } from './handshake.ts';
@@ -182,7 +182,7 @@ export class PeerConnection {
       link.destroy();
       return;
     }
-    if (!proofsEqual(answer.proof, proofOf(secret, 'acceptor', this.#hello, answer.identity, answer.nonce))) {
+    if (!equalsInConstantTime(answer.proof, proofOf(secret, 'acceptor', this.#hello, answer.identity, answer.nonce))) {
       this.#events.onRefused(this.peer, 'wrong-secret', 'the peer does not know the shared secret');
       link.destroy();
       return;

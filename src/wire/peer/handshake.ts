@@ -12,7 +12,7 @@
  * Members of different generations of a cluster also exchange proofs, then disconnect without a welcome. The one with the lower
  * generation permanently stops serving (rule S5), so an unauthenticated peer must not be able to cause this.
  */
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import type { LogPosition } from '../../consensus/core.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
 import { parseClusterId, parseMemberId, sameGeneration } from '../../shared/ids.ts';
@@ -174,10 +174,6 @@ export function proofOf(
   writeIdentity(writer, acceptor);
   writer.bytes(nonce);
   return createHmac('sha256', secret).update(writer.view()).digest();
-}
-
-export function proofsEqual(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && timingSafeEqual(left, right);
 }
 
 /** Why `own` must not connect to `other`; null if it may. Only members of the same generation connect (rule S5). */

@@ -8,7 +8,8 @@
  */
 import { createHmac } from 'node:crypto';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
-import { generateNonce, HANDSHAKE_BYTES_MAX, proofsEqual } from './handshake.ts';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
+import { generateNonce, HANDSHAKE_BYTES_MAX } from './handshake.ts';
 import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { LinkEvents, PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
@@ -109,7 +110,7 @@ export function dialShard(
   connection.handshake = (unit) => {
     const reader = new ByteReader(unit);
     const proofOf = prover(secret, hello, reader.bytes());
-    if (!proofsEqual(reader.bytes(), proofOf('acceptor')))
+    if (!equalsInConstantTime(reader.bytes(), proofOf('acceptor')))
       throw new MalformedBytesError('the peer does not know the shared secret');
     connection.send(proofOf('dialer'));
   };
@@ -140,7 +141,7 @@ export function acceptShard(
   const connection = new Connection();
   connection.link = link;
   connection.handshake = (unit) => {
-    if (!proofsEqual(unit, proofOf('dialer'))) throw new MalformedBytesError('the peer does not know the shared secret');
+    if (!equalsInConstantTime(unit, proofOf('dialer'))) throw new MalformedBytesError('the peer does not know the shared secret');
     connection.events = accepted(connection);
   };
   link.write(lengthPrefixed(new ByteWriter().bytes(nonce).bytes(proofOf('acceptor')).view()));

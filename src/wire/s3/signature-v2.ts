@@ -2,7 +2,8 @@
  * Verifies AWS Signature Version 2. It is deprecated, but boto3 still uses it by default for presigned URLs.
  * https://docs.aws.amazon.com/AmazonS3/latest/API/RESTAuthentication.html
  */
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac } from 'node:crypto';
+import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { S3Error } from './errors.ts';
 import { splitAt } from './request.ts';
 import type { S3Request } from './request.ts';
@@ -51,7 +52,7 @@ export function verifyV2(request: S3Request, claim: ClaimV2, secretKeys: readonl
 
 export function isSignatureV2(signature: string, secretKey: string, text: string): boolean {
   const [given, expected] = [Buffer.from(signature, 'base64'), createHmac('sha1', secretKey).update(text, 'latin1').digest()];
-  return given.length === expected.length && timingSafeEqual(expected, given);
+  return equalsInConstantTime(given, expected);
 }
 
 function signedText({ method, headers, parameters }: S3Request, { time }: ClaimV2, path: string): string {
