@@ -7,7 +7,7 @@ import { latencyText, minutesText } from './charts.ts';
 import { columns } from './layout.ts';
 import type { Cell } from './layout.ts';
 import type { Paint } from './paint.ts';
-import { countText, shortTime } from './time.ts';
+import { counted, countText, shortTime } from './time.ts';
 
 /** A predicted value, and the value measured on the running cluster. */
 export interface Comparison {
@@ -38,7 +38,7 @@ export function adviceText({ needs, choices, reason, improvement, live, manifest
   const { workload, site } = needs;
   const distance = `${latencyText(site.roundTripMs)} apart, with disks that sync in ${latencyText(site.syncMs)}`;
   const lines = [
-    `${countText(workload.writesPerSecond)} writes and ${countText(workload.readsPerSecond)} reads per second. Members in ${countOf(site.zones, 'zone')}, ${distance}.`,
+    `${countText(workload.writesPerSecond)} writes and ${countText(workload.readsPerSecond)} reads per second. Members in ${counted(site.zones, 'zone')}, ${distance}.`,
     '',
     ...choiceTable(shortList(choices), paint),
     '',
@@ -51,10 +51,6 @@ export function adviceText({ needs, choices, reason, improvement, live, manifest
   return `${lines.join('\n')}\n`;
 }
 
-function countOf(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`;
-}
-
 /** The best choice for each protocol, and for each number of members. */
 function shortList(choices: readonly Choice[]): readonly Choice[] {
   const kinds = choices.map(({ protocol, minReplicasToAck }) => `${protocol} ${minReplicasToAck > 0}`);
@@ -65,7 +61,7 @@ function choiceTable(choices: readonly Choice[], paint: Paint): readonly string[
   const hasExceeded = choices.some(({ exceeds }) => exceeds.length > 0);
   const header = ['PROTOCOL', 'MEMBERS', 'WRITE', 'READ', 'UNAVAILABLE', 'CAN LOSE', ...(hasExceeded ? ['EXCEEDS'] : [])];
   const rows = choices.map((choice): readonly Cell[] => [
-    { text: choice.protocol + (choice.minReplicasToAck > 0 ? `, ${countOf(choice.minReplicasToAck, 'ack')}` : '') },
+    { text: choice.protocol + (choice.minReplicasToAck > 0 ? `, ${counted(choice.minReplicasToAck, 'ack')}` : '') },
     { text: String(choice.members) },
     { text: timeCell(choice.writeMs) },
     { text: timeCell(choice.readMs) },
@@ -102,7 +98,7 @@ function lossText(loss: Loss): string {
 
 /** Explains in one sentence why the first choice is ranked first. */
 export function reasonFor({ protocol, members, loss, exceeds, meanMs, stalenessMsMax }: Choice, { limits }: Needs): string {
-  const named = `${protocol} with ${countOf(members, 'member')}`;
+  const named = `${protocol} with ${counted(members, 'member')}`;
   if (exceeds.includes('load')) return 'A single cluster is too slow for this workload: spread the keys over several clusters.';
   if (exceeds.length > 0)
     return `${named} comes closest, but nothing stays below ${exceeds.map((limit) => OPTION_OF[limit]).join(' and ')}.`;

@@ -3,7 +3,7 @@ import { bytesText } from './bytes.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Branch } from './layout.ts';
 import type { Paint } from './paint.ts';
-import { countText } from './time.ts';
+import { counted } from './time.ts';
 
 type Interfaces = NonNullable<ClusterView['interfaces']>;
 
@@ -35,8 +35,4 @@ export function etcdBranch(endpoint: string, etcd: Interfaces['etcd'], paint: Pa
 
 function unobserved(text: string, paint: Paint): Branch {
   return { text, branches: [{ text: paint('unknown', 'not observed') }] };
-}
-
-function counted(count: number, one: string, several = `${one}s`): string {
-  return `${countText(count)} ${count === 1 ? one : several}`;
 }

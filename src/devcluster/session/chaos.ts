@@ -6,7 +6,7 @@ import type { Access } from '../../cli/kubernetes/access.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import type { ChangeEvent } from '../live-view/happenings.ts';
 import type { WritesView } from '../live-view/scene.ts';
-import { countText, shortTime } from '../../cli/view/time.ts';
+import { counted, countText, shortTime } from '../../cli/view/time.ts';
 import { nextFault } from './chaos-plan.ts';
 import type { Fault, FaultKind } from './chaos-plan.ts';
 import type { ClusterSnapshot } from './look.ts';
@@ -131,15 +131,14 @@ export function hasPassed({ lost, duplicates, acknowledged, readBack }: ChaosRes
 
 export function resultText(result: ChaosResult): string {
   const { kills, skipped, acknowledged, unanswered, lost, duplicates, longestGapMs, readBack, seed } = result;
-  const many = (count: number, one: string, more: string): string => `${countText(count)} ${count === 1 ? one : more}`;
   const rows = [
     [
       'killed',
-      [many(kills.member, 'member', 'members'), many(kills.leader, 'leader', 'leaders'), many(kills.node, 'node', 'nodes')].join(
+      [counted(kills.member, 'member'), counted(kills.leader, 'leader'), counted(kills.node, 'node')].join(
         ', ',
       ),
     ],
-    ...(skipped === 0 ? [] : [['skipped', `${many(skipped, 'kill', 'kills')} that would have left no majority`]]),
+    ...(skipped === 0 ? [] : [['skipped', `${counted(skipped, 'kill')} that would have left no majority`]]),
     ['writes', `${countText(acknowledged)} acknowledged, ${countText(unanswered)} unanswered`],
     ['longest gap', shortTime(longestGapMs)],
     ['lost', readBack ? countText(lost) : `${countText(lost)} so far; the counter could not be read back`],
