@@ -980,7 +980,7 @@ spec:
                               description: Name of the bucket, which must exist.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             endpoint:
                               description: URL of the server, such as https://s3.example.com; Amazon S3 by default.
                               type: string
@@ -997,12 +997,12 @@ spec:
                                 AWS_SESSION_TOKEN.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
                             - credentialsSecret
@@ -1014,7 +1014,7 @@ spec:
                               description: Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - claimName
                         prefix:
@@ -1030,7 +1030,7 @@ spec:
                             earlier keys, which only decrypt. To turn encryption on or off later, also change the prefix.
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.volume)
                           message: set either storage.s3 or storage.volume, but not both
@@ -1069,7 +1069,7 @@ spec:
                               description: Name of the bucket, which must exist.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             endpoint:
                               description: URL of the server, such as https://s3.example.com; Amazon S3 by default.
                               type: string
@@ -1086,12 +1086,12 @@ spec:
                                 AWS_SESSION_TOKEN.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
                             - credentialsSecret
@@ -1103,7 +1103,7 @@ spec:
                               description: Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - claimName
                         prefix:
@@ -1119,7 +1119,7 @@ spec:
                             earlier keys, which only decrypt. To turn encryption on or off later, also change the prefix.
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.volume)
                           message: set either storage.s3 or storage.volume, but not both
@@ -1127,12 +1127,12 @@ spec:
                       description: Name of the StorageCluster that wrote the archive. It does not have to exist any more.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     namespace:
                       description: Its namespace; by default, the namespace of this StorageCluster.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     clusterId:
                       description: Its status.clusterId. Only needed if several clusters with this name have written to the storage.
                       type: string
@@ -1148,7 +1148,7 @@ spec:
                       description: Name or ID of a backup to restore, without the writes after it.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     damagedObjects:
                       description: >-
                         What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that

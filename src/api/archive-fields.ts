@@ -1,18 +1,13 @@
 /** The fields of a StorageCluster that concern its archive: `spec.backup`, `spec.restoreFrom`, and their status. */
 import * as z from 'zod';
 import { clusterId, memberId } from './identity.ts';
-import { field } from './schema.ts';
+import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
 export const GAPS_MAX = 8;
 export const DAMAGED_OBJECTS = ['Fail', 'Skip'] as const;
 export const RECOVERY_WINDOW = /^[1-9][0-9]{0,3}[hd]$/;
 
-export const objectName = () =>
-  z
-    .string()
-    .max(253)
-    .regex(/^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$/);
 export const timeField = (description: string) =>
   field(z.iso.datetime({ offset: true }).optional(), description, { format: 'date-time' });
 

@@ -1,8 +1,8 @@
 /** The resources Backup and ScheduledBackup. Both use the archive that `spec.backup` of their StorageCluster names. */
 import * as z from 'zod';
-import { objectName, timeField } from './archive-fields.ts';
+import { timeField } from './archive-fields.ts';
 import { CONDITION_STATUSES } from './conditions.ts';
-import { field } from './schema.ts';
+import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
 export const BACKUP_NAMES = { kind: 'Backup', plural: 'backups', shortName: 'qbackup' } as const;

@@ -1,8 +1,7 @@
 /** The APIs that a StorageCluster serves besides the Redis protocol. Their data is in shard 0, so only its members serve them. */
 import * as z from 'zod';
-import { field } from './schema.ts';
+import { field, objectName } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
-import { objectName } from './tls.ts';
 
 export const INTERFACE_NAMES = ['s3', 'etcd'] as const;
 export type InterfaceName = (typeof INTERFACE_NAMES)[number];

@@ -58,3 +58,10 @@ export type DeepReadonly<Value> = unknown extends Value
     : Value extends readonly (infer Item)[]
       ? readonly DeepReadonly<Item>[]
       : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+
+/** The name of a Kubernetes object. */
+export const objectName = () =>
+  z
+    .string()
+    .max(253)
+    .regex(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/);

@@ -1,6 +1,6 @@
 /** TLS in the spec and the status of a StorageCluster, and in the status of a member (docs/guides/tls.md). */
 import * as z from 'zod';
-import { field } from './schema.ts';
+import { field, objectName } from './schema.ts';
 import { printableText } from './untrusted.ts';
 
 /** Not `Off`, which kubectl would read as the YAML boolean `false`. */
@@ -27,11 +27,6 @@ export function sameModes(left: TlsModes, right: TlsModes): boolean {
   return left.clients === right.clients && left.members === right.members && left.http === right.http;
 }
 
-export const objectName = () =>
-  z
-    .string()
-    .max(253)
-    .regex(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/);
 
 const issuerRef = z.object({
   name: field(objectName(), 'Name of the issuer.'),

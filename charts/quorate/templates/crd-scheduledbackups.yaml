@@ -66,7 +66,7 @@ spec:
                   description: Name of a StorageCluster in this namespace that has spec.backup.
                   type: string
                   maxLength: 253
-                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: cluster cannot be changed

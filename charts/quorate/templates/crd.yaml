@@ -983,7 +983,7 @@ spec:
                               description: Name of the bucket, which must exist.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             endpoint:
                               description: URL of the server, such as https://s3.example.com; Amazon S3 by default.
                               type: string
@@ -1000,12 +1000,12 @@ spec:
                                 AWS_SESSION_TOKEN.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
                             - credentialsSecret
@@ -1017,7 +1017,7 @@ spec:
                               description: Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - claimName
                         prefix:
@@ -1033,7 +1033,7 @@ spec:
                             earlier keys, which only decrypt. To turn encryption on or off later, also change the prefix.
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.volume)
                           message: set either storage.s3 or storage.volume, but not both
@@ -1072,7 +1072,7 @@ spec:
                               description: Name of the bucket, which must exist.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             endpoint:
                               description: URL of the server, such as https://s3.example.com; Amazon S3 by default.
                               type: string
@@ -1089,12 +1089,12 @@ spec:
                                 AWS_SESSION_TOKEN.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
                             - credentialsSecret
@@ -1106,7 +1106,7 @@ spec:
                               description: Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - claimName
                         prefix:
@@ -1122,7 +1122,7 @@ spec:
                             earlier keys, which only decrypt. To turn encryption on or off later, also change the prefix.
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.volume)
                           message: set either storage.s3 or storage.volume, but not both
@@ -1130,12 +1130,12 @@ spec:
                       description: Name of the StorageCluster that wrote the archive. It does not have to exist any more.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     namespace:
                       description: Its namespace; by default, the namespace of this StorageCluster.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     clusterId:
                       description: Its status.clusterId. Only needed if several clusters with this name have written to the storage.
                       type: string
@@ -1151,7 +1151,7 @@ spec:
                       description: Name or ID of a backup to restore, without the writes after it.
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     damagedObjects:
                       description: >-
                         What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that
