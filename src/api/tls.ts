@@ -27,7 +27,6 @@ export function sameModes(left: TlsModes, right: TlsModes): boolean {
   return left.clients === right.clients && left.members === right.members && left.http === right.http;
 }
 
-
 const issuerRef = z.object({
   name: field(objectName(), 'Name of the issuer.'),
   kind: field(z.string().min(1).max(63).default('Issuer'), 'Issuer, ClusterIssuer, or the kind of an external issuer.'),

@@ -132,12 +132,7 @@ export function hasPassed({ lost, duplicates, acknowledged, readBack }: ChaosRes
 export function resultText(result: ChaosResult): string {
   const { kills, skipped, acknowledged, unanswered, lost, duplicates, longestGapMs, readBack, seed } = result;
   const rows = [
-    [
-      'killed',
-      [counted(kills.member, 'member'), counted(kills.leader, 'leader'), counted(kills.node, 'node')].join(
-        ', ',
-      ),
-    ],
+    ['killed', [counted(kills.member, 'member'), counted(kills.leader, 'leader'), counted(kills.node, 'node')].join(', ')],
     ...(skipped === 0 ? [] : [['skipped', `${counted(skipped, 'kill')} that would have left no majority`]]),
     ['writes', `${countText(acknowledged)} acknowledged, ${countText(unanswered)} unanswered`],
     ['longest gap', shortTime(longestGapMs)],

@@ -13,7 +13,9 @@ export function applyOffline(state: StateMachine, index: number, operations: rea
 
 /** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
 export function revisionJumpOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
-  return spaces.view('etcd').bytes === 0 ? [] : [{ type: 'space', space: 'etcd', payload: revisionJumpOperation(nowMs - timeMs) }];
+  return spaces.view('etcd').bytes === 0
+    ? []
+    : [{ type: 'space', space: 'etcd', payload: revisionJumpOperation(nowMs - timeMs) }];
 }
 
 export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceOperation[] {

@@ -93,7 +93,8 @@ export class Access {
     if (known !== undefined) return known;
     const name = Buffer.from(token.split('.', 1)[0] ?? '', 'base64url').toString();
     const user = this.#find(name);
-    if (!user || !(user.passwordHashes ?? ['']).some((hash) => equalsInConstantTime(this.#tokenOf(name, hash), token))) throw INVALID_TOKEN;
+    if (!user || !(user.passwordHashes ?? ['']).some((hash) => equalsInConstantTime(this.#tokenOf(name, hash), token)))
+      throw INVALID_TOKEN;
     this.#known.tokens.set(token, name);
     return name;
   }
