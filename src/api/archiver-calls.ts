@@ -2,9 +2,8 @@
  * The only call of an archiver: the operator names the backups that it wants, and gets a report. Neither contains secrets or data. Both
  * are signed with the admin token, which itself is never sent.
  */
-import { createHmac } from 'node:crypto';
+import { createHmac, timingSafeEqual } from 'node:crypto';
 import * as z from 'zod';
-import { equalsInConstantTime } from '../shared/constant-time.ts';
 import { GAPS_MAX, recoverableSchema } from './archive-fields.ts';
 import { backupResultSchema } from './backup.ts';
 import type { DeepReadonly } from './schema.ts';
@@ -45,5 +44,6 @@ export function signatureOf(token: string, ...bodies: readonly string[]): string
 }
 
 export function isSigned(signature: unknown, token: string, ...bodies: readonly string[]): boolean {
-  return token !== '' && equalsInConstantTime(String(signature), signatureOf(token, ...bodies));
+  const [given, expected] = [Buffer.from(String(signature)), Buffer.from(signatureOf(token, ...bodies))];
+  return token !== '' && given.length === expected.length && timingSafeEqual(given, expected);
 }

@@ -21,8 +21,8 @@ import { covers, prefixRange, rangeOf } from '../../etcd/key-range.ts';
 import type { KeyRange } from '../../etcd/key-range.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import type { Result } from '../../shared/result.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { PASSWORD_REUSE_MS } from '../secrets.ts';
 import type { User } from '../users/user.ts';
 

@@ -47,8 +47,8 @@ import type {
 import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
 import { cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../../api/shards.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../../api/shards.ts';
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
 import { errorMessage } from '../../shared/error-message.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { createHttpServer } from '../../system/http-server.ts';
 import { OpenConnections } from './open-connections.ts';
 import type { TlsGate } from '../../tls/gate.ts';

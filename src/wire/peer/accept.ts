@@ -1,6 +1,6 @@
 /** The accepting side of a peer connection: handshake as the acceptor, then incoming frames. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { decodeFrame, FRAME_BYTES_MAX } from './frame.ts';
 import {
   decodeHello,

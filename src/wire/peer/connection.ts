@@ -1,7 +1,7 @@
 /**
  * An outgoing connection to a peer: handshake as the dialer, then outgoing frames. Reconnects with a back-off until it is closed.
  */
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { encodeFrame, encodeFrameStart } from './frame.ts';
 import type { Lane, PeerFrame } from './frame.ts';
 import {

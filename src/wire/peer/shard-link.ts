@@ -8,7 +8,7 @@
  */
 import { createHmac } from 'node:crypto';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { generateNonce, HANDSHAKE_BYTES_MAX } from './handshake.ts';
 import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { LinkEvents, PeerLink } from './link.ts';

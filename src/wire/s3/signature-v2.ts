@@ -3,7 +3,7 @@
  * https://docs.aws.amazon.com/AmazonS3/latest/API/RESTAuthentication.html
  */
 import { createHmac } from 'node:crypto';
-import { equalsInConstantTime } from '../../shared/constant-time.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { S3Error } from './errors.ts';
 import { splitAt } from './request.ts';
 import type { S3Request } from './request.ts';
