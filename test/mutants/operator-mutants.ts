@@ -229,8 +229,8 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one(
     'O24',
     execute,
-    'const request = { change: changeOf(step), expectedIndex: step.expectedIndex };',
-    'const request = { change: changeOf(step) } as never;',
+    'const request = { change: changeOf(step), expectedIndex: step.expectedIndex, ...override };',
+    'const request = { change: changeOf(step), ...override } as never;',
   ),
   one(
     'O25',
