@@ -106,8 +106,8 @@ export class ChunkCopier {
       this.#members = [member, ...this.#members.filter((other) => other !== member)];
       return bytes;
     }
-    // A majority had the chunk (rule S26), so it is gone if a majority lacks it.
-    if (2 * failures.length < this.#members.length) throw new ChunkLostError(chunk);
+    // After a restore or a scale-out, a single member may have the only copy.
+    if (failures.length === 0) throw new ChunkLostError(chunk);
     throw new Error(`failed to read the chunk ${nameOf(chunk)}: ${failures.join('; ')}`);
   }
 }

@@ -144,7 +144,7 @@ function recoveredText({ name, memberId, generation, last, keys, s3, asideFolder
 
 function objectLines({ objects, copiedChunks, lost, lostNames }: RecoveredObjects): readonly string[] {
   const summary = `It has ${objects} S3 objects, and copied ${copiedChunks} of their chunks from other members.`;
-  if (lost === 0) return [`${summary} No content is missing.`];
+  if (lost === 0) return [`${summary} No chunk is missing; the member verifies their checksums once it runs.`];
   return [
     summary,
     `Lost: no remaining member has all the content of ${lost} objects. ${LOST_OBJECTS_FILE} in the data folder lists them.`,

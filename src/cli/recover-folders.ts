@@ -40,7 +40,7 @@ export function remainingFolders(named: readonly string[]): RemainingMembers {
         const sources = await Promise.all(others.map(({ report }) => folderSource(openReadOnlyDisk(report.path), clusterId)));
         const parts = { disk: openNodeDisk(path), clock: systemClock, random: systemRandom, verdict, content, sources };
         const recovered = await recoverFrom(parts);
-        if (!recovered.ok) throw new Error(`${recovered.reason}; nothing was changed`);
+        if (!recovered.ok) throw new Error(`${recovered.reason}; nothing was recovered`);
         return recovered.value;
       } finally {
         await lock.value.release();

@@ -23,6 +23,7 @@ import { outdatedMembers } from '../plan/outdated.ts';
 import { hasExistingData } from '../plan/past.ts';
 import { convergence } from './convergence.ts';
 import { degraded } from './degraded.ts';
+import { lackingText } from './interfaces.ts';
 import type { Outcome } from './outcome.ts';
 import { listOf, truncate, timestampOf } from './text.ts';
 import { unfinishedTlsChange } from './tls.ts';
@@ -231,11 +232,12 @@ function unfinishedUsers({ facts, users }: Snapshot): string | null {
   return names.length === 0 || wasTrue(facts, 'Ready') ? null : `Users still to be updated: ${listOf(names)}.`;
 }
 
-/** Only the first member receives the objects of a restore. Later damage does not make the cluster unready. */
+/** Only the first member receives the objects of a restore. Lost chunks don't count, because waiting doesn't bring them back. */
 function unfinishedRestore(facts: Facts): string | null {
-  const chunks = facts.leader?.status.objects?.chunksLackingCopies ?? 0;
+  const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
+  const chunks = chunksLackingCopies - chunksWithoutCopies;
   const isWaiting = chunks > 0 && facts.cluster.spec.restoreFrom !== undefined && !wasTrue(facts, 'Ready');
-  return isWaiting ? `${chunks} chunks of objects are not on a majority of the voters yet.` : null;
+  return isWaiting ? lackingText(chunks) : null;
 }
 
 function unfinishedGrowth(snapshot: Snapshot): string | null {

@@ -104,12 +104,14 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
 
 test('a restored cluster is not ready until its objects are on a majority of the members', () => {
   const base = healthy(3, { restoreFrom: { storage, cluster: 'old' } });
-  const readyWith = (chunksLackingCopies: number) => {
-    const objects = { chunksLackingCopies, chunksWithoutCopies: 0, needed: [] } as unknown as NodeObjects;
+  const readyWith = (chunksLackingCopies: number, chunksWithoutCopies = 0) => {
+    const objects = { chunksLackingCopies, chunksWithoutCopies, needed: [] } as unknown as NodeObjects;
     const seen = { ...base, leader: { ...base.leader!, status: { ...base.leader!.status, objects } } };
     return conditionOf(deriveStatus(seen, planOf(seen), NOTHING_DONE, NOW_MS).conditions ?? [], 'Ready')?.status;
   };
   expect([readyWith(2), readyWith(0)]).toEqual(['False', 'True']);
+  // Waiting doesn't bring back a lost chunk.
+  expect([readyWith(2, 1), readyWith(1, 1)]).toEqual(['False', 'True']);
 });
 
 const metadataOf = (name: string, laterMs = 0) => ({
