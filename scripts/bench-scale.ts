@@ -105,6 +105,7 @@ try {
   const startedAtMs = performance.now();
   await load();
   console.log(`loaded ${keys.toLocaleString('en')} keys in ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
+  console.log(`longest pause while loading: ${(await longestPauseMs()).toFixed(0)} ms`);
   console.log(`memory of the process: ${memoryMb(first).toFixed(0)} MB`);
   const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
   await once(writer, 'message');

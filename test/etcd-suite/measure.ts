@@ -9,32 +9,59 @@ import type { Suite } from './suite.ts';
 const PUT = '--key-size=16 --val-size=256 --key-space-size=10000';
 const CASES = {
   'Put, 1 client': `put ${PUT} --total=1000`,
-  'Put, 100 clients': `put ${PUT} --total=20000 --conns=10 --clients=100`,
-  'Transaction with 4 puts, 100 clients': `txn-put ${PUT} --txn-ops=4 --total=10000 --conns=10 --clients=100`,
+  'Put, 100 clients': `put ${PUT} --total=10000 --conns=10 --clients=100`,
+  'Transaction with 4 puts, 100 clients': `txn-put ${PUT} --txn-ops=4 --total=5000 --conns=10 --clients=100`,
   'Linearizable read, 1 client': 'range key --total=2000',
-  'Linearizable read, 100 clients': 'range key --total=30000 --conns=10 --clients=100',
+  'Linearizable read, 100 clients': 'range key --total=20000 --conns=10 --clients=100',
   'Lease renewal, 100 clients': 'lease-keepalive --total=10000 --conns=10 --clients=100',
 };
 
+const ROUNDS = 3;
+
 export async function measureSpeed(suite: Suite): Promise<void> {
-  const [cluster, etcd] = [await suite.quorate(), await suite.etcd()];
-  const targets = { Quorate: addressesOf(cluster), etcd: (await etcd.members()).map(({ address }) => address) };
-  for (const addresses of Object.values(targets))
-    await run(suite.tool('etcdctl'), ['--endpoints', addresses.join(), 'put', 'key', 'x'.repeat(256)]);
+  const [cluster, etcd] = [await suite.quorate({ memoryLimit: '512Mi' }), await suite.etcd()];
+  // A single connection uses the first address, so both lists start with the leader.
+  const leader = `:${(await cluster.leader()).etcdPort}`;
+  const targets = {
+    Quorate: addressesOf(cluster).toSorted((left, right) => Number(right.endsWith(leader)) - Number(left.endsWith(leader))),
+    etcd: (await etcd.members()).map(({ address }) => address),
+  };
   suite.report('Load average before the start', String(loadavg()[0]?.toFixed(1)));
-  for (const [title, command] of Object.entries(CASES)) {
-    const results: string[] = [];
-    let isGood = true;
-    for (const [name, addresses] of Object.entries(targets)) {
-      const { ok, output } = await run(suite.tool('benchmark'), ['--endpoints', addresses.join(), ...command.split(' ')]);
-      const [rate, slowest] = [/Requests\/sec:\s+([\d.]+)/, /99% in ([\d.]+)/].map((pattern) =>
-        Number(pattern.exec(output)?.[1]),
-      );
-      isGood &&= ok && !output.includes('Error distribution');
-      results.push(`${name} ${rate!.toFixed(0)}/s (p99 ${(slowest! * 1000).toFixed(0)} ms)`);
-    }
-    suite.report(title, results.join(', '), isGood);
+  for (const addresses of Object.values(targets)) {
+    await run(suite.tool('etcdctl'), ['--endpoints', addresses.join(), 'put', 'key', 'x'.repeat(256)]);
+    await benchmark(suite, addresses, CASES['Put, 100 clients']);
   }
+  for (const [title, command] of Object.entries(CASES)) {
+    const results: (Measured & { readonly name: string })[] = [];
+    for (let round = 0; round < ROUNDS; round += 1)
+      for (const [name, addresses] of Object.entries(targets))
+        results.push({ name, ...(await benchmark(suite, addresses, command)) });
+    const medians = Object.keys(targets).map((name) => {
+      const sorted = results.filter((each) => each.name === name).sort((left, right) => left.rate - right.rate);
+      const { rate, p99Ms } = sorted[Math.floor(ROUNDS / 2)]!;
+      return `${name} ${rate.toFixed(0)}/s (p99 ${p99Ms.toFixed(0)} ms)`;
+    });
+    suite.report(
+      title,
+      medians.join(', '),
+      results.every(({ isGood }) => isGood),
+    );
+  }
+}
+
+interface Measured {
+  readonly rate: number;
+  readonly p99Ms: number;
+  readonly isGood: boolean;
+}
+
+async function benchmark(suite: Suite, addresses: readonly string[], command: string): Promise<Measured> {
+  const { ok, output } = await run(suite.tool('benchmark'), ['--endpoints', addresses.join(), ...command.split(' ')]);
+  return {
+    rate: Number(/Requests\/sec:\s+([\d.]+)/.exec(output)?.[1]),
+    p99Ms: 1000 * Number(/99% in ([\d.]+)/.exec(output)?.[1]),
+    isGood: ok && !output.includes('Error distribution'),
+  };
 }
 
 const KEY_BYTES = 40;
