@@ -33,9 +33,17 @@ export async function readForm(headers: ReadonlyMap<string, string>, stream: Asy
     // Some browsers send the whole path.
     const fileName = parameterOf(disposition, 'filename')?.split(/[\\/]/).at(-1) ?? '';
     const key = fields.get('key');
-    if (key !== undefined) fields.set('key', key.split('${filename}').join(fileName));
+    if (key !== undefined) fields.set('key', withFileName(key, fileName));
     return { fields, file: reader.until(delimiter), fileBytesMax: Number(length) - reader.textBytes };
   }
+}
+
+/** Checks the length first: a short form could otherwise expand to megabytes before it is authenticated. */
+function withFileName(key: string, fileName: string): string {
+  const pieces = key.split('${filename}');
+  if ((pieces.length - 1) * fileName.length > FORM_FIELDS_BYTES_MAX)
+    throw new S3Error('KeyTooLongError', 'the key is too long with the name of the file');
+  return pieces.join(fileName);
 }
 
 function parameterOf(header: string, name: string): string | undefined {

@@ -149,6 +149,11 @@ describe('a form', () => {
     ['no file', `${key}--edge--\r\n`, 'MalformedPOSTRequest'],
     ['a truncated file', key + file, 'MalformedPOSTRequest'],
     ['a repeated field', `${key}${key}${file}--edge--`, 'MalformedPOSTRequest'],
+    [
+      'a key that repeats a long file name',
+      `${part('name="key"', '${filename}'.repeat(900))}${part(`name="file"; filename="${'a'.repeat(9000)}"`, '')}--edge--`,
+      'KeyTooLongError',
+    ],
     ['an endless field', part('name="a"', 'a'.repeat(2 * FORM_FIELDS_BYTES_MAX)), 'MaxPostPreDataLengthExceededError'],
   ])('with %s is rejected', async (_, text, code) => {
     await expect(read(text, 1000)).rejects.toMatchObject({ code });
