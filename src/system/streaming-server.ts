@@ -19,7 +19,13 @@ interface Gate {
   closeWaiting(): void;
 }
 
-export function trustConnection(socket: Socket): void {
+/** Trusted connections that can still be closed to make room. */
+const guestConnections = new WeakSet<Socket>();
+
+/** @param isGuest the request has a signature that may have been given to a stranger */
+export function trustConnection(socket: Socket, isGuest = false): void {
+  if (!isGuest) guestConnections.delete(socket);
+  else if (!trustedConnections.has(socket)) guestConnections.add(socket);
   trustedConnections.add(socket);
 }
 
@@ -105,12 +111,10 @@ export class StreamingServer {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
     if (this.#sockets.size <= STREAMING_CONNECTIONS_MAX) return;
-    // The new connection is the last candidate.
-    for (const each of this.#sockets) {
-      if (trustedConnections.has(each)) continue;
-      this.#sockets.delete(each);
-      each.destroy();
-      return;
-    }
+    const older = [...this.#sockets].slice(0, -1);
+    const closed =
+      older.find((each) => !trustedConnections.has(each)) ?? older.find((each) => guestConnections.has(each)) ?? socket;
+    this.#sockets.delete(closed);
+    closed.destroy();
   }
 }

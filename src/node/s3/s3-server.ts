@@ -3,7 +3,13 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import { Semaphore } from '../../shared/semaphore.ts';
 import { lengthOf } from '../../system/byte-source.ts';
-import { IDLE_CONNECTION_MS, StreamingServer, trustConnection, writePieces } from '../../system/streaming-server.ts';
+import {
+  IDLE_CONNECTION_MS,
+  STREAMING_CONNECTIONS_MAX,
+  StreamingServer,
+  trustConnection,
+  writePieces,
+} from '../../system/streaming-server.ts';
 import { TransferPace } from '../../system/transfer-pace.ts';
 import { RequestBody } from '../../wire/s3/body.ts';
 import { S3_ERROR_STATUS, S3Error } from '../../wire/s3/errors.ts';
@@ -69,6 +75,8 @@ class S3Api {
   readonly #copies: ChunkCopies;
   readonly #running = new Semaphore(S3_REQUESTS_MAX);
   readonly #presigned = new Semaphore(PRESIGNED_REQUESTS_MAX);
+  /** Running or waiting. A request keeps waiting after its client has disconnected. */
+  #presignedCount = 0;
 
   constructor(parts: InterfaceParts, copies: ChunkCopies) {
     this.#parts = parts;
@@ -111,24 +119,32 @@ class S3Api {
       const headers = ignored ? new Map([...head.headers].filter(([name]) => !ignored.test(name))) : head.headers;
       return new RequestBody({ headers, payloadHash, chain, stream: exchange.body });
     };
-    const call = { ...this.#admit(exchange, head, user), openBody };
+    const isPresigned = !head.headers.has('authorization');
+    const call = { ...this.#admit(exchange, head, user, isPresigned), openBody };
     exchange.operation = operationOf(call) ?? exchange.operation;
     const run = (): Promise<void> => this.#run(exchange, () => answerCall(call));
-    await (head.headers.has('authorization') ? run() : this.#presigned.run(run));
+    await (isPresigned ? this.#runPresigned(run) : run());
   }
 
   async #serveForm(exchange: Exchange, head: S3Request): Promise<void> {
     const form = await readForm(head.headers, exchange.body);
     const fields = new Map([...form.fields, ['bucket', head.bucket]]);
     const { user, sizes } = authenticateForm(fields, this.#parts.findUser, this.#copies.clock.wallMs());
-    const call = this.#admit(exchange, head, user);
+    const call = this.#admit(exchange, head, user, true);
     exchange.operation = 'PUT object';
-    await this.#presigned.run(() => this.#run(exchange, () => uploadForm(call, form, sizes)));
+    await this.#runPresigned(() => this.#run(exchange, () => uploadForm(call, form, sizes)));
+  }
+
+  async #runPresigned(run: () => Promise<void>): Promise<void> {
+    if (this.#presignedCount >= STREAMING_CONNECTIONS_MAX)
+      throw new S3Error('ServiceUnavailable', 'too many requests with presigned URLs or forms are waiting; try again');
+    this.#presignedCount += 1;
+    await this.#presigned.run(run).finally(() => (this.#presignedCount -= 1));
   }
 
   /** Call it once the request is authenticated. */
-  #admit({ request: { socket } }: Exchange, head: S3Request, user: User): Omit<Call, 'openBody'> {
-    trustConnection(socket);
+  #admit({ request: { socket } }: Exchange, head: S3Request, user: User, isPresigned: boolean): Omit<Call, 'openBody'> {
+    trustConnection(socket, isPresigned);
     if (this.#parts.node.serving?.replica.protocol.isAsynchronous === true)
       throw new S3Error('ServiceUnavailable', 'the S3 API cannot be used with the protocol PrimaryReplica');
     const origin = `${socket instanceof TLSSocket ? 'https' : 'http'}://${head.headers.get('host') ?? ''}`;
