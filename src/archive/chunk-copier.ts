@@ -6,6 +6,7 @@ import type { Blob } from '../objects/records.ts';
 import type { Clock } from '../shared/clock.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { mapConcurrently } from '../shared/semaphore.ts';
+import { ArchiveDamagedError, KeyMissingError } from './store.ts';
 import type { Archive, SnapshotName } from './archive.ts';
 import type { LogShipper } from './log-shipper.ts';
 import type { ArchiveLog } from './log.ts';
@@ -70,6 +71,7 @@ export class ChunkCopier {
     const copying =
       this.#running.get(name) ??
       this.#fetch(cluster, chunk)
+        .catch((error: unknown) => this.#readArchived(cluster, chunk, error))
         .then((bytes) => this.#parts.archive.chunks.write(folderOf(cluster), chunk, keyId, bytes))
         .finally(() => this.#running.delete(name));
     this.#running.set(name, copying);
@@ -95,6 +97,14 @@ export class ChunkCopier {
       // Copying must continue: without a quorum, the members that are left still have their chunks.
       this.#renewAtMs = clock.monotonicMs() + RENEWAL_MS.retry;
       log.warn({ event: 'archiving-failed', reason: errorMessage(error) }, 'failed to delay the deletion of chunks; retrying');
+    });
+  }
+
+  /** After a key rotation, the archive may have a lost chunk under the previous key. @throws `error` if it doesn't */
+  async #readArchived(cluster: Cluster, chunk: Chunk, error: unknown): Promise<Buffer> {
+    if (!(error instanceof ChunkLostError)) throw error;
+    return this.#parts.archive.chunks.read(folderOf(cluster), chunk).catch((failure: unknown) => {
+      throw failure instanceof ArchiveDamagedError || failure instanceof KeyMissingError ? error : failure;
     });
   }
 

@@ -31,8 +31,8 @@ export interface Block {
 
 export class ChunkError extends Error {
   override readonly name = 'ChunkError';
-  /** `damaged` includes a missing file. `unreachable`: a request to another member failed. */
-  readonly code: 'damaged' | 'incomplete' | 'disk-full' | 'unreachable';
+  /** `damaged` includes a missing file. `absent`: another member has no intact copy. `unreachable`: it didn't answer. */
+  readonly code: 'damaged' | 'incomplete' | 'disk-full' | 'absent' | 'unreachable';
 
   constructor(code: ChunkError['code'], message: string, options?: ErrorOptions) {
     super(message, options);

@@ -83,7 +83,7 @@ export class ChunkClient {
     }
   }
 
-  /** Yields only blocks whose checksums match. @throws ChunkError with the code `unreachable` */
+  /** Yields only blocks whose checksums match. @throws ChunkError with the code `absent` or `unreachable` */
   async *read(peer: Peer, chunk: Chunk, range: BlockRange): AsyncGenerator<Block, void, undefined> {
     const { request, response } = this.#call('GET', peer, chunk, range);
     const startTimeout = () => this.#parts.clock.schedule(BLOCK_MS_MAX, () => request.destroy(new Error('timed out')));
@@ -101,7 +101,9 @@ export class ChunkClient {
       }
       isComplete = (await source.next(1)) === null;
     } catch (error) {
-      throw new ChunkError('unreachable', `failed to read from ${peer.name}: ${errorMessage(error)}`, { cause: error });
+      const code =
+        error instanceof ChunkError && (error.code === 'absent' || error.code === 'damaged') ? 'absent' : 'unreachable';
+      throw new ChunkError(code, `failed to read from ${peer.name}: ${errorMessage(error)}`, { cause: error });
     } finally {
       cancelTimeout();
       if (!isComplete) request.destroy();
@@ -135,7 +137,7 @@ export class ChunkClient {
           fail('authentication failed; check the peer secret and the clocks');
         else if (answer.statusCode === DISK_FULL_STATUS) fail('the disk is full', 'disk-full');
         else if (answer.statusCode === 200) resolve(answer);
-        else fail(`status ${answer.statusCode ?? 0}`);
+        else fail(`status ${answer.statusCode ?? 0}`, method === 'GET' && answer.statusCode === 404 ? 'absent' : 'unreachable');
       });
     });
     return { request, response };

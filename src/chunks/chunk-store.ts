@@ -29,6 +29,9 @@ const DISK_CALLS_MAX = 3;
 /** These don't indicate a damaged file. */
 const TRANSIENT_ERRORS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 
+/** A recovery puts the chunks of other survivors here, because the member may still be writing to its own folder. */
+export const COLLECTED_FOLDER = 'collected';
+
 export interface ChunkStoreOptions {
   readonly disk: Disk;
   readonly clusterId: string;
@@ -65,14 +68,14 @@ export class ChunkStore {
     await disk.remove(`${folder}/incoming`);
     await disk.makeFolder(`${folder}/incoming`);
     for (const each of [folder, parent, 'chunks', '']) await disk.syncFolder(each);
-    const inherited = (await disk.list(parent)).filter((name) => name !== memberId).map((name) => `${parent}/${name}`);
+    const inherited = (await foldersIn(disk, parent)).filter((each) => each !== folder);
     return new ChunkStore(options, folder, inherited);
   }
 
   /** Reads the files of all member IDs in a data folder, and changes nothing. Don't write to it. @throws DiskError */
   static async inspect(disk: Disk, clusterId: string): Promise<ChunkStore> {
     const parent = `chunks/${clusterId}`;
-    const [first = parent, ...others] = (await disk.list(parent)).map((name) => `${parent}/${name}`);
+    const [first = parent, ...others] = await foldersIn(disk, parent);
     return new ChunkStore({ disk, clusterId, memberId: '', reserveBytes: 0 }, first, others);
   }
 
@@ -209,6 +212,14 @@ export class ChunkStore {
       if (await this.#calls.run(() => this.#disk.exists(path))) return path;
     return own;
   }
+}
+
+/** Collected chunks come first, because they may replace damaged files. */
+async function foldersIn(disk: Disk, parent: string): Promise<string[]> {
+  const names = await disk.list(parent);
+  return [...names.filter((name) => name === COLLECTED_FOLDER), ...names.filter((name) => name !== COLLECTED_FOLDER)].map(
+    (name) => `${parent}/${name}`,
+  );
 }
 
 function subfolderOf(folder: string, { blob }: Pick<Chunk, 'blob'>): string {

@@ -39,7 +39,7 @@ export function remainingFolders(named: readonly string[]): RemainingMembers {
         const { clusterId } = verdict.best.folder;
         const sources = await Promise.all(others.map(({ report }) => folderSource(openReadOnlyDisk(report.path), clusterId)));
         const parts = { disk: openNodeDisk(path), clock: systemClock, random: systemRandom, verdict, content, sources };
-        const recovered = await recoverFrom(parts);
+        const recovered = await recoverFrom({ ...parts, verifiesChunks: sources.length > 0 });
         if (!recovered.ok) throw new Error(`${recovered.reason}; nothing was recovered`);
         return recovered.value;
       } finally {

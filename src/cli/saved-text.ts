@@ -23,6 +23,7 @@ export function savedText(path: string, { origin, header, fileBytes, state }: Re
     ['log', `everything through index ${index} of term ${term}, feature level ${featureLevel}`],
     ['data', `${keys} keys, ${dataBytes} bytes, state hash ${stateHash}`],
     ...(omittedObjects > 0 ? [['omitted', `the content of ${omittedObjects} S3 objects`]] : []),
+    ...(state.spaces.view('etcd').bytes > 0 ? [['etcd', 'included, but `kubectl quorate restore` loads only Redis keys']] : []),
     ['members', members],
   ];
   return rows.map(([name = '', value = '']) => `${name.padEnd(8)} ${value}\n`).join('');

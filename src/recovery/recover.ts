@@ -45,18 +45,27 @@ export interface RecoverParts {
   readonly content: FolderContent;
   /** The other survivors. */
   readonly sources?: readonly ChunkSource[];
+  /** See `CollectParts`. */
+  readonly verifiesChunks?: boolean;
 }
 
 /** If this fails or throws, the member is unchanged, but may have more chunks. @throws DiskError */
 export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered, string>> {
-  const { disk, clock, random, verdict, content, sources = [] } = parts;
+  const { disk, clock, random, verdict, content, sources = [], verifiesChunks } = parts;
   const { folder, facts, self } = verdict.best;
   const state = await replayState(content);
   if (!state.ok) return state;
   const room = await checkFreeSpace(disk, state.value);
   if (room !== null) return refuse(room);
   const reserveBytes = state.value.dataBytes + FREE_SPACE_RESERVE_BYTES;
-  const s3 = await collectChunks({ disk, clusterId: folder.clusterId, state: state.value, sources, reserveBytes });
+  const s3 = await collectChunks({
+    disk,
+    clusterId: folder.clusterId,
+    state: state.value,
+    sources,
+    reserveBytes,
+    verifiesChunks,
+  });
   if (!s3.ok) return s3;
   const memberId = generateMemberId(random);
   const generation = nextGeneration(folder.generation, random);

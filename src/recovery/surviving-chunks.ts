@@ -4,7 +4,7 @@
  */
 import { allBlocks, ChunkError, chunksOf } from '../chunks/blocks.ts';
 import type { Block, Chunk } from '../chunks/blocks.ts';
-import { ChunkStore } from '../chunks/chunk-store.ts';
+import { ChunkStore, COLLECTED_FOLDER } from '../chunks/chunk-store.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { blobPages, ownersOf, ownerText } from '../objects/contents.ts';
 import { refuse, succeed } from '../shared/result.ts';
@@ -15,8 +15,6 @@ import { writeDurably } from '../wal/durable-file.ts';
 /** A file in the data folder that lists all lost objects, one per line. */
 export const LOST_OBJECTS_FILE = 'lost-objects.txt';
 const LOST_NAMES_MAX = 20;
-/** Collected chunks get a separate folder, because the member may still be writing to its own. */
-const COLLECTED_FOLDER = 'collected';
 
 /** Reads a chunk from another survivor. @throws ChunkError */
 export type ChunkSource = (chunk: Chunk) => AsyncIterable<Block>;
@@ -37,6 +35,8 @@ export interface CollectParts {
   readonly state: StateMachine;
   readonly sources: readonly ChunkSource[];
   readonly reserveBytes: number;
+  /** Also replaces damaged files. This reads every chunk, which takes too long for an admin call. */
+  readonly verifiesChunks?: boolean | undefined;
 }
 
 /** @throws DiskError */
@@ -45,12 +45,18 @@ export async function folderSource(disk: Disk, clusterId: string): Promise<Chunk
   return (chunk) => store.read(chunk, allBlocks(chunk));
 }
 
-/** The chunks of the state that have no file in this data folder. @throws DiskError */
-export async function* missingChunks(disk: Disk, clusterId: string, state: StateMachine): AsyncGenerator<Chunk, void, undefined> {
+/** The chunks of the state that have no file in this data folder, or with `verifies`, no intact one. @throws DiskError */
+export async function* missingChunks(
+  disk: Disk,
+  clusterId: string,
+  state: StateMachine,
+  verifies = false,
+): AsyncGenerator<Chunk, void, undefined> {
   let store: ChunkStore | undefined;
   for (const blobs of blobPages(state.spaces.view('objects'))) {
     store ??= await ChunkStore.inspect(disk, clusterId);
-    for (const chunk of blobs.flatMap(chunksOf)) if (!(await store.hasFile(chunk))) yield chunk;
+    for (const chunk of blobs.flatMap(chunksOf))
+      if (verifies ? (await store.damageOf(chunk)) !== null : !(await store.hasFile(chunk))) yield chunk;
   }
 }
 
@@ -62,9 +68,11 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
   const store = await ChunkStore.open({ disk, clusterId, memberId: COLLECTED_FOLDER, reserveBytes });
   const lostBlobs = new Set<string>();
   let copiedChunks = 0;
-  for await (const chunk of missingChunks(disk, clusterId, state)) {
+  for await (const chunk of missingChunks(disk, clusterId, state, parts.verifiesChunks)) {
     const outcome = await copyFromAny(store, chunk, sources);
     if (outcome === 'disk-full') return refuse('the volume has no room for the chunks that only other members have: enlarge it');
+    if (outcome instanceof ChunkError)
+      return refuse(`a survivor may have a missing chunk, but ${outcome.message}; try again, or stop it to recover without it`);
     if (outcome === 'copied') copiedChunks += 1;
     else lostBlobs.add(chunk.blob);
   }
@@ -75,11 +83,13 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
   return succeed({ objects, copiedChunks, lost: names.length, lostNames: names.slice(0, LOST_NAMES_MAX) });
 }
 
+/** Returns the error of a survivor that didn't answer, unless another one has the chunk. */
 async function copyFromAny(
   store: ChunkStore,
   chunk: Chunk,
   sources: readonly ChunkSource[],
-): Promise<'copied' | 'lost' | 'disk-full'> {
+): Promise<'copied' | 'lost' | 'disk-full' | ChunkError> {
+  let unanswered: ChunkError | undefined;
   for (const source of sources) {
     try {
       await store.write(chunk, source(chunk));
@@ -87,7 +97,8 @@ async function copyFromAny(
     } catch (error) {
       if (!(error instanceof ChunkError)) throw error;
       if (error.code === 'disk-full') return 'disk-full';
+      if (error.code === 'unreachable') unanswered = error;
     }
   }
-  return 'lost';
+  return unanswered ?? 'lost';
 }

@@ -11,6 +11,7 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
   if (!view || (view.bytes === 0 && node.config.s3Port === undefined)) return undefined;
   const { memberIds, voterIds } = new ObjectSpace(node);
   const own = node.dataFolder.identity.memberId;
+  const withoutCopies = sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id)));
   return {
     buckets: view.table('buckets').size,
     objects: view.table('objects').size,
@@ -20,7 +21,7 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
     memoryBytes: view.bytes,
     missingChunks: sumOver(view, 'chunks', ({ holders }) => !holders.includes(own)),
     chunksLackingCopies: lackingCopies(view, voterIds),
-    chunksWithoutCopies: sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id))),
+    chunksWithoutCopies: activity?.isSearching === true ? 0 : withoutCopies,
     needed: memberIds.map((id) => ({ id, chunks: lackingCopiesWithout(view, voterIds, id) })).filter(({ chunks }) => chunks > 0),
     garbageBlobs: view.table('garbage').size,
     isFull: activity?.isFull ?? false,

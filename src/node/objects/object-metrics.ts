@@ -11,6 +11,11 @@ export class ObjectActivity {
   scrubPasses = 0;
   /** Whether the disk has no room for another chunk. */
   isFull = false;
+  /**
+   * True until this member has tried once to get every blob that it lacks. After a recovery or a restore, it has files that no member is
+   * known to hold, so nothing may be reported as lost before that.
+   */
+  isSearching = true;
 }
 
 interface Reading {

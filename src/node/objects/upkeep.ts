@@ -117,6 +117,7 @@ export class Upkeep {
     const missing = firstOf(blobsMissingOn(view, member, this.#cursors.copy), COPIED_AT_ONCE_MAX);
     this.#cursors.copy = missing.at(-1)?.cursor ?? '';
     if (missing.length === 0) {
+      this.#copies.activity.isSearching = false;
       failed.pausedUntilMs = nowMs + Math.min(FAILED_COPY_PAUSE.msMax, FAILED_COPY_PAUSE.factor * failed.spentMs);
       failed.spentMs = 0;
       const holdsAll = (current: SpaceView): boolean => firstOf(blobsMissingOn(current, member, ''), 1).length === 0;

@@ -15,6 +15,7 @@ import { mayHaveData, planInitialMembers } from './initial-members.ts';
 import type { Facts } from './facts.ts';
 import { retainOlderVolumes } from './generation.ts';
 import { answerOf, memberNamed } from './observation.ts';
+import { outdatedMembers } from './outdated.ts';
 import { foreignVolumes, hasExistingData, isUnmanaged } from './past.ts';
 import type { ForeignVolume } from './past.ts';
 import { gate, proposal } from './proposal.ts';
@@ -188,6 +189,15 @@ function planNew(facts: Facts): Proposal {
     return proposal({ activity: { reason: 'Bootstrapping', message: `waiting for ${awaited.join('; ')}` } });
   }
   if (cluster.spec.restoreFrom !== undefined) {
+    // The user may have changed the spec to fix a failed restore, and no rolling update runs before the cluster exists.
+    const [outdated] = outdatedMembers(facts) ?? [];
+    if (outdated?.pod) {
+      const because = `${outdated.name} is outdated, and has no data yet`;
+      return proposal({
+        steps: [{ type: 'delete-broken-pod', member: outdated.name, uid: outdated.pod.uid, because }],
+        activity: { reason: 'Bootstrapping', message: `restarting ${outdated.name} with the current template` },
+      });
+    }
     // The archiver makes this member a cluster of one. `planRebuild` then finds it, and the others join.
     const { id, name } = present(initialMembers[0], 'a cluster has a member');
     const message = `restoring the archive of ${cluster.spec.restoreFrom.cluster} into ${name}`;

@@ -119,7 +119,10 @@ export function verify(request: S3Request, claim: Claim, secretKeys: readonly st
     const chain = new SignatureChain(claim, secretKey);
     for (const path of paths) if (chain.signsRequest(sha256(canonicalRequest(request, claim, path)))) return chain;
   }
-  throw new S3Error('SignatureDoesNotMatch', 'the signature does not match the request; check the secret key');
+  throw new S3Error(
+    'SignatureDoesNotMatch',
+    'the signature does not match the request; the secret key is AWS_SECRET_ACCESS_KEY of the binding, not the password',
+  );
 }
 
 function canonicalRequest({ method, parameters, headers }: S3Request, claim: Claim, path: string): string {

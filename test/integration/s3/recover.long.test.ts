@@ -1,5 +1,5 @@
 /** `quorate recover` with objects and etcd keys. Two members are left of the cluster, and each lacks some chunks. */
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
@@ -31,8 +31,12 @@ function lose(member: LocalMember, ...keys: readonly string[]): void {
 }
 
 async function expectRecovered(member: LocalMember): Promise<void> {
-  const s3 = new S3Client(await cluster.leader());
-  for (const key of ['first', 'second']) expect((await s3.ask(`GET /files/${key}`)).bytes.toString()).toBe(contentOf(key));
+  const leader = await cluster.leader();
+  // The member may not have verified its chunks yet, but it must not report the intact ones as lost.
+  expect((await cluster.status(leader))?.objects?.chunksWithoutCopies).toBeLessThanOrEqual(1);
+  const s3 = new S3Client(leader);
+  for (const key of ['first', 'second', 'both'])
+    expect((await s3.ask(`GET /files/${key}`)).bytes.toString()).toBe(contentOf(key));
   expect((await s3.ask('GET /files/neither')).status).toBe(503);
   expect(readFileSync(join(member.folder, 'lost-objects.txt'), 'utf8')).toBe('"s3://files/neither"\n');
   await s3.ask('DELETE /files/neither');
@@ -46,7 +50,7 @@ beforeAll(async () => {
   [first, second] = cluster.members;
   const s3 = new S3Client(first!);
   await s3.ask('PUT /files');
-  for (const key of ['first', 'second', 'neither']) await s3.ask(`PUT /files/${key}`, contentOf(key));
+  for (const key of ['first', 'second', 'both', 'neither']) await s3.ask(`PUT /files/${key}`, contentOf(key));
   revision = await putInEtcd(first!);
   await eventually('all members have everything', async () => {
     const all = await Promise.all(cluster.members.map((member) => cluster.status(member)));
@@ -62,9 +66,10 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-test('the best folder gets the chunks that only another folder has, and the lost objects are listed', async () => {
+test('the best folder gets the chunks that only another folder has intact, and lost objects are listed', async () => {
+  for (const file of chunkFiles(first!)) if (readFileSync(file).includes(contentOf('both'))) truncateSync(file, 100);
   const { out, err } = await runProgram(program, ['recover', '--data', first!.folder, second!.folder, '--confirm', 'local-test']);
-  expect(out + err).toMatch(/3 S3 objects, and copied 1 .*\nLost: .*\n {2}"s3:\/\/files\/neither"\n/);
+  expect(out + err).toMatch(/4 S3 objects, and copied 2 .*\nLost: .*\n {2}"s3:\/\/files\/neither"\n/);
   await cluster.start(first!);
   await expectRecovered(first!);
   await cluster.kill(first!);
@@ -81,14 +86,25 @@ test('a running member gets the chunks that only another running member has', as
   const { log } = (await (
     await fetch(`http://127.0.0.1:${first!.httpPort}${ADMIN_PATHS.folder}`, { headers })
   ).json()) as MemberFolder;
-  const { body } = await cluster.admin(first!, ADMIN_PATHS.recover, {
+  const order = {
     clusterId: 'local-test',
     last: log.type === 'whole' && log.facts.last,
     dropped: [],
     acceptsDamage: false,
     quorumIsLost: true,
     survivors: [{ id: (await cluster.status(second!))!.memberId, name: second!.name }],
+  };
+  await cluster.kill(second!);
+  expect(JSON.stringify(await cluster.admin(first!, ADMIN_PATHS.recover, order))).toContain(
+    'a survivor may have a missing chunk',
+  );
+  await cluster.start(second!);
+  let body: unknown;
+  await eventually('the survivor answers again', async () => {
+    const answer = await cluster.admin(first!, ADMIN_PATHS.recover, order);
+    body = answer.body;
+    return answer.status === 200;
   });
-  expect(body).toMatchObject({ s3: { objects: 3, copiedChunks: 1, lost: 1, lostNames: ['"s3://files/neither"'] } });
+  expect(body).toMatchObject({ s3: { objects: 4, copiedChunks: 1, lost: 1, lostNames: ['"s3://files/neither"'] } });
   await expectRecovered(first!);
 });

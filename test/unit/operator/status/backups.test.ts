@@ -83,6 +83,13 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
     expect([stepsOf(fresh), planOf(fresh).activity?.restoreInto]).toEqual([[], idOf(0)]);
   });
 
+  test('restart if their template is outdated, because the restore may need the change', () => {
+    const outdated = { ...members[1]!, pod: { ...members[1]!.pod!, revision: 'older' } };
+    const fresh = { ...emptied, cluster: clusterOf(spec), members: members.with(1, outdated) };
+    expect(planOf(fresh).steps).toContainEqual(expect.objectContaining({ type: 'delete-broken-pod', member: outdated.name }));
+    expect(planOf(fresh).activity?.restoreInto).toBeUndefined();
+  });
+
   test('report a long restore as failing only after the archiver was silent for a while', () => {
     let cluster = clusterOf(spec);
     const stateAt = (laterMs: number, archiver: Observation['archiver']) => {
