@@ -51,7 +51,7 @@ test('S3 requests are counted by operation and status, and clients cannot invent
     '{operation="other",code="403"} 1',
   ]);
   expect(await cluster.metric(member, 'quorate_s3_request_seconds_count{operation="PUT object"}')).toBe(2);
-  expect(await cluster.metric(member, 'quorate_chunk_free_bytes')).toBeGreaterThan(0);
+  await eventually('the disk was measured', async () => (await cluster.metric(member, 'quorate_chunk_free_bytes')) > 0);
 });
 
 test('etcd requests are counted by method and status, and streams are not timed', async () => {
