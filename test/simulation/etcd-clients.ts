@@ -5,7 +5,7 @@
 import * as api from '../../src/etcd/api/messages.ts';
 import { decode, encode } from '../../src/etcd/api/protobuf.ts';
 import type { Draft } from '../../src/etcd/api/schema.ts';
-import { COMPACTED, FUTURE_REVISION, NO_LEADER, UNKNOWN_OUTCOME } from '../../src/etcd/errors.ts';
+import { COMPACTED, FUTURE_REVISION, NO_LEADER, NO_SPACE, UNKNOWN_OUTCOME } from '../../src/etcd/errors.ts';
 import type { Access } from '../../src/node/etcd/access.ts';
 import type { Call, Method } from '../../src/node/etcd/method.ts';
 import type { Random } from '../../src/shared/random.ts';
@@ -21,7 +21,9 @@ const TIMEOUT_MS = 8000;
 const CHECK_MS = 500;
 /** Compactions keep up to this many revisions, so that some of them overtake a watch and most don't. */
 const KEPT_REVISIONS_MAX = 40;
-const EXPECTED_ERRORS = [NO_LEADER, UNKNOWN_OUTCOME, COMPACTED, FUTURE_REVISION].map(({ message }) => message);
+/** A write that fails with one of these must have no effect. */
+const REJECTIONS = [NO_LEADER, NO_SPACE].map(({ message }) => message);
+const EXPECTED_ERRORS = [...REJECTIONS, ...[UNKNOWN_OUTCOME, COMPACTED, FUTURE_REVISION].map(({ message }) => message)];
 const ALLOW_ALL = { allows: () => true, check: () => undefined, checkTxn: () => undefined } as unknown as Access;
 
 class SimulatedCall<Response extends object> implements Call<Response> {
@@ -92,7 +94,7 @@ export class EtcdClients {
     const success = [FIRST_KEY, SECOND_KEY].map((key) => ({ requestPut: { key, value, prevKv: true } }));
     const { newest } = this.#checker;
     const result = await this.#call<api.TxnResponse>(process, 'KV/Txn', { success });
-    if (result === NO_LEADER.message) this.#checker.rejected(String(value));
+    if (typeof result === 'string' && REJECTIONS.includes(result)) this.#checker.rejected(String(value));
     if (typeof result === 'string') return;
     this.#checker.written(newest, result.header!.revision, String(value), result.responses[0]!.responsePut!.prevKv);
     this.#world.counters.count('etcd: writes');
