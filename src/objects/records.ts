@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import type { SpaceView, SpaceWriter, TableView } from '../shared/space.ts';
+import { CHECKSUM_ALGORITHMS } from '../shared/checksum-algorithms.ts';
 
 export const CHUNK_BYTES = 4 * 1024 * 1024;
 /** Shorter objects are stored in their row, and so in the memory of every member. */
@@ -17,19 +18,6 @@ export const BUCKETS_MAX = 1000;
 export function chunkCount(bytes: number): number {
   return Math.ceil(bytes / CHUNK_BYTES);
 }
-
-export const CHECKSUM_ALGORITHMS = [
-  'crc32',
-  'crc32c',
-  'crc64nvme',
-  'md5',
-  'sha1',
-  'sha256',
-  'sha512',
-  'xxhash3',
-  'xxhash64',
-  'xxhash128',
-] as const;
 
 export const pairs = z.array(z.tuple([z.string(), z.string()]).readonly()).readonly();
 

@@ -6,7 +6,7 @@ import { firstOf, objectOf, partKey, PARTS_MAX, rowOf, rowsOf, SEPARATOR, upload
 import type { Checksum, ChecksumKind, ObjectHead, Part, Upload, UploadName } from '../../objects/records.ts';
 import type { SpaceView } from '../../shared/space.ts';
 import { checkFormat, CHECKSUM_HEADER, checksumAlgorithmIn, isDigest, parseAlgorithm, RequestBody } from '../../wire/s3/body.ts';
-import { ALGORITHMS, DIGEST_BYTES, isCrc } from '../../wire/s3/checksums.ts';
+import { DIGEST_BYTES, isCrc } from '../../wire/s3/checksums.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { XmlElement } from '../../wire/s3/xml.ts';
 import { writeBlob } from '../objects/blob-writer.ts';
@@ -33,6 +33,7 @@ import { combineChecksums } from './object-checksums.ts';
 import { checksumField, conditionsOf, descriptionOf } from './object-headers.ts';
 import { parsePartNumber } from './object-reads.ts';
 import { checksumOf, COPY_SOURCE, readSource, sizeMaxOf } from './object-writes.ts';
+import { CHECKSUM_ALGORITHMS } from '../../shared/checksum-algorithms.ts';
 
 /** As in Amazon S3; the last part may be shorter. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
@@ -159,7 +160,7 @@ export const completeUpload: Handler = async (call) => {
 
 function checkPart(listed: XmlElement, part: Part | undefined, isLast: boolean): Part {
   const number = listed.textOf('PartNumber') ?? '';
-  const [given, second] = ALGORITHMS.flatMap((algorithm) => {
+  const [given, second] = CHECKSUM_ALGORITHMS.flatMap((algorithm) => {
     const value = listed.textOf(`Checksum${algorithm.toUpperCase()}`);
     return value ? [{ algorithm, value }] : [];
   });

@@ -1,12 +1,13 @@
 /** The body of a request: decodes `aws-chunked`, and checks its length, its signatures and every checksum that the client sent. */
 import { createHash } from 'node:crypto';
 import { ByteSource } from '../../system/byte-source.ts';
-import { ALGORITHMS, DIGEST_BYTES, digesterOf } from './checksums.ts';
+import { DIGEST_BYTES, digesterOf } from './checksums.ts';
 import type { Algorithm } from './checksums.ts';
 import { S3Error } from './errors.ts';
 import { splitAt } from './request.ts';
 import { checkPayloadHash, STREAMING } from './signature.ts';
 import type { SignatureChain } from './signature.ts';
+import { CHECKSUM_ALGORITHMS } from '../../shared/checksum-algorithms.ts';
 
 export const CHECKSUM_HEADER = 'x-amz-checksum-';
 const LINE_BYTES_MAX = 256;
@@ -35,9 +36,9 @@ export interface BodySource {
 }
 
 export function parseAlgorithm(name: string): Algorithm {
-  const algorithm = ALGORITHMS.find((each) => each === name.toLowerCase());
+  const algorithm = CHECKSUM_ALGORITHMS.find((each) => each === name.toLowerCase());
   if (!algorithm)
-    throw new S3Error('InvalidRequest', `the checksum algorithm must be one of ${ALGORITHMS.join(', ').toUpperCase()}`);
+    throw new S3Error('InvalidRequest', `the checksum algorithm must be one of ${CHECKSUM_ALGORITHMS.join(', ').toUpperCase()}`);
   return algorithm;
 }
 

@@ -1,20 +1,9 @@
 /** The checksums of the headers `x-amz-checksum-…`. Node.js lacks CRC-32C, CRC-64/NVME and xxHash. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import type { CHECKSUM_ALGORITHMS } from '../../shared/checksum-algorithms.ts';
 
-export const ALGORITHMS = [
-  'crc32',
-  'crc32c',
-  'crc64nvme',
-  'md5',
-  'sha1',
-  'sha256',
-  'sha512',
-  'xxhash3',
-  'xxhash64',
-  'xxhash128',
-] as const;
-export type Algorithm = (typeof ALGORITHMS)[number];
+export type Algorithm = (typeof CHECKSUM_ALGORITHMS)[number];
 export type CrcAlgorithm = Extract<Algorithm, `crc${string}`>;
 
 export const DIGEST_BYTES: Readonly<Record<Algorithm, number>> = {
