@@ -92,9 +92,18 @@ function changesInPlace(operation: OrderedOperation): number {
   return operation.commands.filter(({ definition }) => CHANGE_IN_PLACE.has(definition.name)).length;
 }
 
+/** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take about 8 ms. */
+const WORDS_MAX = 4096;
+
+function wordsOf(operation: OrderedOperation): number {
+  if (operation.type === 'command') return operation.arguments.length;
+  if (operation.type !== 'transaction') return 1;
+  return operation.commands.reduce((sum, command) => sum + command.arguments.length, 0);
+}
+
 /**
- * Splits operations into batches. A batch stays within `entryBytesMax` and CHANGES_AFTER_READS_MAX, unless it has only one
- * operation.
+ * Splits operations into batches. A batch stays within `entryBytesMax`, WORDS_MAX and CHANGES_AFTER_READS_MAX, unless it has only
+ * one operation.
  */
 export function splitIntoBatches<Waiting extends WaitingOperation>(
   operations: readonly Waiting[],
@@ -103,21 +112,26 @@ export function splitIntoBatches<Waiting extends WaitingOperation>(
   const batches: Waiting[][] = [];
   let batch: Waiting[] = [];
   let bytes = 0;
+  let words = 0;
   let hasLent = false;
   let changes = 0;
   for (const waiting of operations) {
     const { operation } = waiting;
     const size = operationBytes(operation);
+    const ownWords = wordsOf(operation);
     if (hasLent) changes += changesInPlace(operation);
-    if (batch.length > 0 && (bytes + size > entryBytesMax || changes > CHANGES_AFTER_READS_MAX)) {
+    const isFull = bytes + size > entryBytesMax || words + ownWords > WORDS_MAX || changes > CHANGES_AFTER_READS_MAX;
+    if (batch.length > 0 && isFull) {
       batches.push(batch);
       batch = [];
       bytes = 0;
+      words = 0;
       hasLent = false;
       changes = 0;
     }
     batch.push(waiting);
     bytes += size;
+    words += ownWords;
     hasLent ||= operation.type === 'read-after-write' && RETURN_VALUES.has(operation.command.definition.name);
   }
   if (batch.length > 0) batches.push(batch);

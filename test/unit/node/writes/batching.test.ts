@@ -25,6 +25,15 @@ test('S17: after a read, a batch ends after 8 in-place changes, because each may
   expect(lengths('GET k', 'SET k x')).toEqual([40]);
 });
 
+test('commands with many keys are spread over entries, so that no entry takes long to apply', () => {
+  const deleting = (keys: number): WaitingOperation => ({
+    operation: commandOf('DEL', ...Array.from({ length: keys }, (_, at) => `k${at}`)),
+    done: null,
+  });
+  const batches = splitIntoBatches([2000, 2000, 2000, 5000, 1, 1].map(deleting), 1e6);
+  expect(batches.map((batch) => batch.length)).toEqual([2, 1, 1, 2]);
+});
+
 test('a batch without operations creates no entry', () => {
   expect(splitIntoBatches([], 100)).toEqual([]);
 });
