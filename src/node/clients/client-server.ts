@@ -26,6 +26,8 @@ const COMMANDS_IN_FLIGHT_MAX = 1024;
 const PIPELINE_BYTES_MAX = 16 * 1024 * 1024;
 /** After we end a connection, the client has this long to close it; then we do. */
 const LINGER_MS = 1000;
+/** When the server closes, clients have this long to finish a transaction that they have begun. */
+const OPEN_TRANSACTION_MS_MAX = 1000;
 /** Maximum number of rejected connections that are still being sent the error; further ones are closed without it. */
 const REJECTED_CONNECTIONS_MAX = 128;
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
@@ -128,12 +130,16 @@ export class ClientServer {
       this.#whenEmpty = resolve;
     });
     this.#options.tlsGate?.closeWaiting();
-    for (const connection of this.#connections) connection.drain();
+    for (const connection of this.#connections) connection.drainAfterTransaction();
     this.#checkEmpty();
+    const cancelDrain = this.#options.clock.schedule(OPEN_TRANSACTION_MS_MAX, () => {
+      for (const connection of this.#connections) connection.drain();
+    });
     const cancel = this.#options.clock.schedule(graceMs, () => {
       for (const connection of this.#connections) connection.destroy();
     });
     await emptied;
+    cancelDrain();
     cancel();
     this.#cancelCheck();
     await stopped;
@@ -242,6 +248,7 @@ class Connection implements UnauthenticatedClient {
   readonly #clock: Clock;
   #ended = false;
   #isReading = true;
+  #drainsAfterTransaction = false;
   #isAuthenticated: boolean;
 
   constructor(socket: Socket, address: string, environment: SessionEnvironment, clock: Clock, events: ConnectionEvents) {
@@ -291,7 +298,15 @@ class Connection implements UnauthenticatedClient {
   }
 
   drain(): void {
+    this.#drainsAfterTransaction = false;
     this.#session.drain();
+  }
+
+  /** Clients replace a closed connection by themselves, but not between WATCH and EXEC. JuiceFS would then fail with EIO. */
+  drainAfterTransaction(): void {
+    const { queuedCommands, watchedKeys, lastCommand } = this.#session.client;
+    this.#drainsAfterTransaction = queuedCommands >= 0 || watchedKeys > 0 || lastCommand === 'watch';
+    if (!this.#drainsAfterTransaction) this.drain();
   }
 
   destroy(): void {
@@ -308,6 +323,7 @@ class Connection implements UnauthenticatedClient {
   /** Sends all replies since the last flush in one write. */
   flush(): void {
     if (this.#socket.destroyed || this.#ended) return;
+    if (this.#drainsAfterTransaction) this.drainAfterTransaction();
     const output = this.#session.takeOutput();
     if (output.length > 0) this.#output.send(output);
     if (this.#session.isOver) {

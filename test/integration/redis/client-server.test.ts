@@ -272,4 +272,16 @@ describe('closing the server', () => {
     expect(server.server.count).toBe(0);
     await expect(RespConnection.open(server.port)).rejects.toThrow();
   });
+
+  test('a transaction that has begun can finish, but one that is left open does not keep the server running', async () => {
+    const server = await start();
+    const [finishing, forgetful] = [await connect(server), await connect(server)];
+    for (const connection of [finishing, forgetful]) await call(connection, 'WATCH', 'key');
+    const closed = server.server.close(60_000);
+    expect([await call(finishing, 'GET', 'key'), await call(finishing, 'MULTI')]).toEqual(['$-1\r\n', '+OK\r\n']);
+    await call(finishing, 'SET', 'key', 'value');
+    expect(await call(finishing, 'EXEC')).toBe('*1\r\n+OK\r\n');
+    await finishing.closed;
+    await closed;
+  });
 });
