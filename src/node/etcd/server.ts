@@ -27,6 +27,7 @@ import { ANONYMOUS_CALLS_MAX, LEADERLESS_STREAM_MS_MAX, OPEN_ANONYMOUS_CALLS_MAX
 import type { Client, Method } from './method.ts';
 import { GrpcTransport, JsonTransport } from './transports.ts';
 import type { Transport } from './transports.ts';
+import { unsupportedCall } from './unsupported.ts';
 import { Upkeep } from './upkeep.ts';
 import { WatchService } from './watch-method.ts';
 
@@ -274,7 +275,7 @@ class EtcdServer implements RunningInterface {
       : new JsonTransport(output, respond, method?.stream !== undefined);
     const onEnded = this.#measure(method);
     try {
-      if (!method) throw new EtcdError(CODES.unimplemented, `quorate: ${verb} ${path.slice(0, 128)} is not supported`);
+      if (!method) throw unsupportedCall(verb, path);
       const identify = (): string => this.#identify(method, connection, headers);
       const trust = (): void => this.#trust(connection);
       const user = identify();
