@@ -96,6 +96,7 @@ function checkFeatures({ headers, query, user }: Call, route: string): void {
     if ((headers.get(name) ?? user.name) !== user.name) throw new S3Error('AccessDenied', `${name} must be the name of the user`);
   if (!['', 'private', 'bucket-owner-full-control'].includes(headers.get('x-amz-acl') ?? ''))
     throw new S3Error('NotImplemented', 'ACLs are not supported; set permissions in the rules of users');
-  if (!['', 'STANDARD'].includes(headers.get('x-amz-storage-class') ?? ''))
+  // Tools copy the class from listings, which can show REDUCED_REDUNDANCY. Such uploads get all their copies, too.
+  if (!['', 'STANDARD', 'REDUCED_REDUNDANCY'].includes(headers.get('x-amz-storage-class') ?? ''))
     throw new S3Error('InvalidStorageClass', 'the only storage class is STANDARD');
 }

@@ -136,6 +136,12 @@ test('unsupported features are rejected and change nothing', async () => {
   expect((await reader.ask('GET /files/kept')).bytes.toString()).toBe('kept');
 });
 
+test('an upload may have any storage class that listings show for readable objects', async () => {
+  const upload = async (name: string) => (await writer.ask('PUT /files/classy', 'x', { 'x-amz-storage-class': name })).outcome;
+  expect([await upload('GLACIER'), await upload('REDUCED_REDUNDANCY')]).toEqual(['InvalidStorageClass', 200]);
+  expect((await reader.ask('GET /files?prefix=classy')).all('StorageClass')).toEqual(['STANDARD']);
+});
+
 test('users can only do what their rules allow (S19)', async () => {
   const clientOf = (accessKeyId: string, password = 'secret') =>
     new S3Client(cluster.members[2]!, { accessKeyId, secretAccessKey: passwordHash(password) });
