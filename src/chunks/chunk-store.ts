@@ -40,6 +40,8 @@ export interface ChunkStoreOptions {
   readonly reserveBytes: number;
 }
 
+export type ReadOnlyChunkStore = Pick<ChunkStore, 'read' | 'hasFile' | 'damageOf'>;
+
 export class ChunkStore {
   readonly memberId: string;
   readonly #options: ChunkStoreOptions;
@@ -72,8 +74,8 @@ export class ChunkStore {
     return new ChunkStore(options, folder, inherited);
   }
 
-  /** Reads the files of all member IDs in a data folder, and changes nothing. Don't write to it. @throws DiskError */
-  static async inspect(disk: Disk, clusterId: string): Promise<ChunkStore> {
+  /** Reads the files of all member IDs in a data folder, and changes nothing. @throws DiskError */
+  static async inspect(disk: Disk, clusterId: string): Promise<ReadOnlyChunkStore> {
     const parent = `chunks/${clusterId}`;
     const [first = parent, ...others] = await foldersIn(disk, parent);
     return new ChunkStore({ disk, clusterId, memberId: '', reserveBytes: 0 }, first, others);

@@ -61,6 +61,7 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
   const s3 = await collectChunks({
     disk,
     clusterId: folder.clusterId,
+    memberId: folder.memberId,
     state: state.value,
     sources,
     reserveBytes,

@@ -5,7 +5,9 @@
 import { allBlocks, ChunkError, chunksOf } from '../chunks/blocks.ts';
 import type { Block, Chunk } from '../chunks/blocks.ts';
 import { ChunkStore, COLLECTED_FOLDER } from '../chunks/chunk-store.ts';
+import type { ReadOnlyChunkStore } from '../chunks/chunk-store.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
+import { holdersOf } from '../objects/blobs.ts';
 import { blobPages, ownersOf, ownerText } from '../objects/contents.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
@@ -35,7 +37,9 @@ export interface CollectParts {
   readonly state: StateMachine;
   readonly sources: readonly ChunkSource[];
   readonly reserveBytes: number;
-  /** Also replaces damaged files. This reads every chunk, which takes too long for an admin call. */
+  /** The member whose folder this is. Its files are verified unless the state lists it as their holder. */
+  readonly memberId: string;
+  /** Verifies all files. This reads every chunk, which takes too long for an admin call. */
   readonly verifiesChunks?: boolean | undefined;
 }
 
@@ -45,18 +49,18 @@ export async function folderSource(disk: Disk, clusterId: string): Promise<Chunk
   return (chunk) => store.read(chunk, allBlocks(chunk));
 }
 
-/** The chunks of the state that have no file in this data folder, or with `verifies`, no intact one. @throws DiskError */
+/** The chunks of the state that have no file in this data folder, or no intact one if `verifies` selects their blob. @throws DiskError */
 export async function* missingChunks(
   disk: Disk,
   clusterId: string,
   state: StateMachine,
-  verifies = false,
+  verifies: (blob: string) => boolean = () => false,
 ): AsyncGenerator<Chunk, void, undefined> {
-  let store: ChunkStore | undefined;
+  let store: ReadOnlyChunkStore | undefined;
   for (const blobs of blobPages(state.spaces.view('objects'))) {
     store ??= await ChunkStore.inspect(disk, clusterId);
     for (const chunk of blobs.flatMap(chunksOf))
-      if (verifies ? (await store.damageOf(chunk)) !== null : !(await store.hasFile(chunk))) yield chunk;
+      if (verifies(chunk.blob) ? (await store.damageOf(chunk)) !== null : !(await store.hasFile(chunk))) yield chunk;
   }
 }
 
@@ -68,7 +72,8 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
   const store = await ChunkStore.open({ disk, clusterId, memberId: COLLECTED_FOLDER, reserveBytes });
   const lostBlobs = new Set<string>();
   let copiedChunks = 0;
-  for await (const chunk of missingChunks(disk, clusterId, state, parts.verifiesChunks)) {
+  const verifies = (blob: string): boolean => parts.verifiesChunks === true || !holdersOf(view, blob)?.includes(parts.memberId);
+  for await (const chunk of missingChunks(disk, clusterId, state, verifies)) {
     const outcome = await copyFromAny(store, chunk, sources);
     if (outcome === 'disk-full') return refuse('the volume has no room for the chunks that only other members have: enlarge it');
     if (outcome instanceof ChunkError)
