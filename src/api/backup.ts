@@ -50,7 +50,7 @@ export const backupResultSchema = z.object({
   verifiedTime: timeField('When it was restored from the archive and compared.'),
   index: count('Index of its last log entry.'),
   stateHash: field(z.string().max(16).optional(), 'State hash of the leader at this index, and of the restored data.'),
-  keys: count('Number of keys.'),
+  keys: count('Number of keys, including etcd keys and S3 objects.'),
   bytes: count('Size of the snapshot before compression.'),
 });
 

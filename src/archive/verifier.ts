@@ -5,6 +5,7 @@
 import { GAPS_MAX } from '../api/archive-fields.ts';
 import type { Recoverable } from '../api/archive-fields.ts';
 import type { BackupRequest } from '../api/archiver-calls.ts';
+import { keysOfAllInterfaces } from '../keyspace/spaces/offline.ts';
 import { blobPages, blobText } from '../objects/contents.ts';
 import { rowOf } from '../objects/records.ts';
 import type { Random } from '../shared/random.ts';
@@ -172,7 +173,7 @@ export class Verifier {
       await archive.discardSnapshot(name);
       throw error;
     }
-    const { keys } = replay.state;
+    const keys = keysOfAllInterfaces(replay.state);
     await archive.writeManifest({ ...replay.backup, timeMs: replay.throughMs, verifiedAtMs: clock.wallMs(), keys, requests });
     [this.#isDamaged, this.#incomplete] = [false, null];
     this.#accept(replay);

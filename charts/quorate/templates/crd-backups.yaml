@@ -118,7 +118,7 @@ spec:
                   type: string
                   maxLength: 16
                 keys:
-                  description: Number of keys.
+                  description: Number of keys, including etcd keys and S3 objects.
                   type: integer
                   minimum: 0
                   format: int64

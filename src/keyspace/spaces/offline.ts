@@ -1,5 +1,6 @@
-/** Operations that a restore or a recovery applies to a state before any member runs it. */
+/** What backups, restores and recoveries do with the spaces of a state that no member runs. */
 import { revisionJumpOperation } from '../../etcd/revision-jump.ts';
+import { StoreView } from '../../etcd/store.ts';
 import { ownersOf, removalOf } from '../../objects/contents.ts';
 import type { BlobOwner } from '../../objects/contents.ts';
 import type { Operation, SpaceOperation } from '../operation.ts';
@@ -25,4 +26,9 @@ export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceO
 /** The objects and multipart uploads whose content is in chunks, which snapshots don't include. */
 export function objectsWithChunks({ spaces }: StateMachine): readonly BlobOwner[] {
   return ownersOf(spaces.view('objects'), () => true);
+}
+
+/** Redis keys, S3 objects and etcd keys together. */
+export function keysOfAllInterfaces({ keys, spaces }: StateMachine): number {
+  return keys + spaces.view('objects').table('objects').size + new StoreView(spaces.view('etcd')).keyCount;
 }
