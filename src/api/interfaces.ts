@@ -110,7 +110,7 @@ export const interfacesStatusField = field(
   z
     .object({
       s3: field(s3Status.optional(), 'The data of the S3 API.'),
-      etcd: field(etcdStatus.optional(), 'The data of the etcd API.'),
+      etcd: field(etcdStatus.optional(), 'The data of the etcd API; also present if it has keys but is not enabled.'),
     })
     .optional(),
   'What the APIs in spec.interfaces stored at observedAt; absent while no leader is confirmed. While clients write, the numbers are refreshed about once a minute.',

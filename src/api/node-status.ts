@@ -195,7 +195,7 @@ const nodeStatus = z.object({
   interfaces: list(printableText).optional(),
   /** Absent in a cluster without the S3 API. */
   objects: objects.optional(),
-  /** Absent if this member doesn't serve the etcd API, or has no open data. */
+  /** Absent if this member has no open data, or neither serves the etcd API nor has keys of it. */
   etcd: etcd.optional(),
   /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),

@@ -2146,7 +2146,7 @@ spec:
                         - chunksLackingCopies
                         - chunksLost
                     etcd:
-                      description: The data of the etcd API.
+                      description: The data of the etcd API; also present if it has keys but is not enabled.
                       type: object
                       properties:
                         keys:

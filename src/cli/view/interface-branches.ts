@@ -22,8 +22,8 @@ export function s3Branch(endpoint: string, s3: Interfaces['s3'], paint: Paint): 
   return { text, branches: lines.flatMap((line) => (line === false ? [] : { text: line })) };
 }
 
-export function etcdBranch(endpoint: string, etcd: Interfaces['etcd'], paint: Paint): Branch {
-  const text = `etcd API  ${endpoint}`;
+export function etcdBranch(endpoint: string | undefined, etcd: Interfaces['etcd'], paint: Paint): Branch {
+  const text = `etcd API  ${endpoint ?? paint('warning', 'not served; clients need spec.interfaces.etcd.enabled to read these keys')}`;
   if (etcd === undefined) return unobserved(text, paint);
   const { keys, leases, watches, memoryBytes, revision, compactedRevision } = etcd;
   const lines = [

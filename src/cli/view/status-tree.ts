@@ -26,7 +26,7 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
       ),
     },
     ...(view.endpoints?.s3 ? [s3Branch(view.endpoints.s3, view.interfaces?.s3, paint)] : []),
-    ...(view.endpoints?.etcd ? [etcdBranch(view.endpoints.etcd, view.interfaces?.etcd, paint)] : []),
+    ...(view.endpoints?.etcd || view.interfaces?.etcd ? [etcdBranch(view.endpoints?.etcd, view.interfaces?.etcd, paint)] : []),
     ...(view.tls ? [tlsBranch(view.tls)] : []),
     ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
     ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),

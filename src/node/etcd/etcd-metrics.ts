@@ -10,16 +10,18 @@ export interface EtcdActivity {
   readonly slowWatches: number;
 }
 
+/** Also describes keys that no client can reach, as after a restore without the API. */
 export function describeEtcd({ serving, etcdActivity }: StorageNode): NodeStatus['etcd'] {
-  if (!serving || !etcdActivity) return undefined;
+  if (!serving) return undefined;
   const store = new StoreView(serving.replica.state.spaces.view('etcd'));
+  if (!etcdActivity && store.keyCount === 0) return undefined;
   return {
     keys: store.keyCount,
     revision: store.revision,
     compactedRevision: store.compactRevision,
     leases: leaseCount(store),
     memoryBytes: store.space.bytes,
-    watches: etcdActivity().watches,
+    watches: etcdActivity?.().watches ?? 0,
   };
 }
 

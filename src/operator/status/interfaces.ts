@@ -30,7 +30,7 @@ export function interfacesStatusOf({ cluster, members, leader }: Observation): P
   const watches = whole(answers.reduce((sum, answer) => sum + (answer.etcd?.watches ?? 0), 0));
   const interfaces = {
     ...(objects && enabled.includes('s3') && { s3: s3StatusOf(objects, answers) }),
-    ...(etcd && enabled.includes('etcd') && { etcd: { ...etcd, watches } }),
+    ...(etcd && (enabled.includes('etcd') || etcd.keys > 0) && { etcd: { ...etcd, watches } }),
   };
   return Object.keys(interfaces).length === 0 ? {} : { interfaces };
 }

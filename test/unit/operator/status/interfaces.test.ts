@@ -66,7 +66,13 @@ describe('status', () => {
   });
 
   test('has no numbers for an API that is not enabled', () => {
-    expect(statusOf(observed({}, { interfaces: {} }))).not.toHaveProperty('interfaces');
+    expect(statusOf(observed({ etcd: { ...ETCD, keys: 0 } }, { interfaces: {} }))).not.toHaveProperty('interfaces');
+  });
+
+  test('shows etcd keys that clients cannot read, because the API is not enabled', () => {
+    const status = statusOf(observed({}, { interfaces: {} }));
+    const tree = statusTree(clusterView({ ...observed().cluster, status }, NOW_MS), plain, NOW_MS);
+    expect(tree).toMatch(/etcd API {2}not served; clients need spec.interfaces.etcd.enabled .*\n.*310 keys/);
   });
 
   test('has addresses but no numbers without a leader, after a failed reconcile, or if stale (S20)', () => {
