@@ -11,11 +11,10 @@ import { observeShards, useShards } from '../test/support/local-shards.ts';
 import { table, writeMeasured } from '../test/support/report-page.ts';
 
 const program = 'dist/quorate.cjs';
+const SHARDS = 8;
 const ROUNDS = 9;
-/** The compiler's threads take a third of the CPU time until a member has run about 75,000 commands. */
-const WARM_UP_ROUNDS = { cluster: 20, plain: 4 };
 /** Each shard gets this many pipelines in a round, one after the other. */
-const PIPELINES = { cluster: 60, plain: 15 };
+const PIPELINES = { cluster: 250, plain: 15 };
 const PIPELINE_DEPTH = 64;
 const VALUE = 'v'.repeat(64);
 /** Half of it moves. */
@@ -27,30 +26,32 @@ type Mode = 'cluster' | 'plain';
 type Command = 'SET' | 'GET';
 type Client = Redis | Cluster;
 
-/** `separate` is the control: 8 clusters of one shard each, which compete for the machine as the 8 shards do. */
-type Layout = 'one' | 'eight' | 'separate';
-
-/** Members, with one client of each kind for each of them. */
-interface Subject {
-  readonly layout: Layout;
-  readonly lanes: readonly {
-    readonly keys: readonly string[];
-    readonly metric: (name: string) => Promise<number>;
-    readonly plain: Redis;
-    readonly cluster: Cluster;
-  }[];
+/** One shard, with its only member and one client of each kind. */
+interface Lane {
+  readonly keys: readonly string[];
+  readonly metric: (name: string) => Promise<number>;
+  readonly plain: Redis;
+  readonly cluster: Cluster;
 }
 
-interface Sample {
+interface Case {
   readonly mode: Mode;
   readonly command: Command;
-  readonly layout: Layout;
-  readonly commands: number;
-  readonly cpuMicroseconds: number;
-  readonly forwarded: number;
-  readonly redirections: number;
-  readonly batches: number;
+  /** If true, one member at a time has work, so that it has a core to itself, as it does on its own machine. */
+  readonly isInTurn: boolean;
+  /** The compiler's threads take a third of the CPU time until a member has run about 75,000 commands of a kind. */
+  readonly warmUpRounds: number;
 }
+
+const CASES: readonly Case[] = [
+  { mode: 'cluster', command: 'SET', isInTurn: true, warmUpRounds: 6 },
+  { mode: 'cluster', command: 'GET', isInTurn: true, warmUpRounds: 6 },
+  { mode: 'cluster', command: 'SET', isInTurn: false, warmUpRounds: 1 },
+  { mode: 'cluster', command: 'GET', isInTurn: false, warmUpRounds: 1 },
+  // Last, because forwarding must not change what the compiler has optimized for cluster clients.
+  { mode: 'plain', command: 'SET', isInTurn: false, warmUpRounds: 4 },
+  { mode: 'plain', command: 'GET', isInTurn: false, warmUpRounds: 4 },
+];
 
 const clients: Client[] = [];
 const clusters: LocalCluster[] = [];
@@ -78,9 +79,9 @@ async function stopAll(): Promise<void> {
   await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
 }
 
-async function subjectWith(layout: Layout): Promise<Subject> {
-  const cluster = await start(layout === 'eight' ? 8 : 1, 1);
-  if (layout === 'eight') await useShards(cluster, 8, MOVE_MS_MAX);
+async function lanesOf(shards: number): Promise<readonly Lane[]> {
+  const cluster = await start(shards, 1);
+  if (shards > 1) await useShards(cluster, shards, MOVE_MS_MAX);
   const candidates = Array.from({ length: 20_000 }, (_, number) => `key:${number}`);
   const lanes = (await observeShards(cluster)).map(({ leader, report }) => {
     const keys = candidates.filter((key) => rangeAround(report?.owned ?? [], slotOf(Buffer.from(key)))).slice(0, 1024);
@@ -93,7 +94,7 @@ async function subjectWith(layout: Layout): Promise<Subject> {
     };
   });
   await Promise.all(lanes.map((lane) => lane.cluster.ping()));
-  return { layout, lanes };
+  return lanes;
 }
 
 async function runPipeline(client: Client, command: Command, keys: readonly string[], value = VALUE): Promise<void> {
@@ -113,102 +114,80 @@ function median(values: readonly number[]): number {
   return values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? NaN;
 }
 
-async function counters({ layout, lanes }: Subject): Promise<number[]> {
+async function counters(lanes: readonly Lane[]): Promise<number[]> {
   const total = async (name: string): Promise<number> => sum(await Promise.all(lanes.map(({ metric }) => metric(name))));
-  if (layout === 'separate') return [0, 0, 0];
-  return Promise.all(['quorate_forwarded_commands_total', 'quorate_redirections_total', 'quorate_wal_batches'].map(total));
+  return Promise.all(['quorate_forwarded_commands_total', 'quorate_redirections_total'].map(total));
 }
 
 /** From INFO, which takes much less CPU time than the metrics. */
-async function cpuSeconds({ lanes }: Subject): Promise<number> {
+async function cpuSeconds(lanes: readonly Lane[]): Promise<number> {
   const texts = await Promise.all(lanes.map(({ plain }) => plain.info('cpu')));
   return sum([...texts.join('').matchAll(/used_cpu_(?:sys|user):([\d.]+)/g)].map(([, seconds]) => Number(seconds)));
 }
 
 /** A pipeline of a cluster client has the keys of one shard. That of a plain client has equally many keys of each shard. */
-async function sample(subject: Subject, mode: Mode, command: Command): Promise<Sample> {
-  const { lanes } = subject;
-  const [before, cpuBefore] = [await counters(subject), await cpuSeconds(subject)];
-  await Promise.all(
-    lanes.map(async (lane) => {
-      for (let pipeline = 0; pipeline < PIPELINES[mode]; pipeline += 1) {
-        const keys = Array.from({ length: PIPELINE_DEPTH }, (_, at) => {
-          const { keys: own } = mode === 'cluster' ? lane : present(lanes[at % lanes.length], 'a lane');
-          return present(own[(pipeline * PIPELINE_DEPTH + at) % own.length], 'a key');
-        });
-        await runPipeline(lane[mode], command, keys);
-      }
-    }),
-  );
-  const cpu = (await cpuSeconds(subject)) - cpuBefore;
-  const [forwarded = NaN, redirections = NaN, batches = NaN] = (await counters(subject)).map(
-    (now, at) => now - (before[at] ?? 0),
-  );
-  const commands = lanes.length * PIPELINES[mode] * PIPELINE_DEPTH;
-  return {
-    mode,
-    command,
-    layout: subject.layout,
-    commands,
-    cpuMicroseconds: (cpu * 1e6) / commands,
-    forwarded,
-    redirections,
-    batches,
-  };
+async function work(lane: Lane, lanes: readonly Lane[], { mode, command }: Case): Promise<void> {
+  for (let pipeline = 0; pipeline < PIPELINES[mode]; pipeline += 1) {
+    const keys = Array.from({ length: PIPELINE_DEPTH }, (_, at) => {
+      const { keys: own } = mode === 'cluster' ? lane : present(lanes[at % lanes.length], 'a lane');
+      return present(own[(pipeline * PIPELINE_DEPTH + at) % own.length], 'a key');
+    });
+    await runPipeline(lane[mode], command, keys);
+  }
 }
 
-function costRow(samples: readonly Sample[], mode: Mode, command: Command): (string | number)[] {
-  const of = (layout: Layout): Sample[] =>
-    samples.filter((each) => each.mode === mode && each.command === command && each.layout === layout);
-  const [one, eight, separate] = [of('one'), of('eight'), of('separate')];
-  const total = (some: readonly Sample[], field: 'commands' | 'forwarded' | 'redirections' | 'batches'): number =>
-    sum(some.map((each) => each[field]));
-  const cpu = (some: readonly Sample[]): string => `${median(some.map(({ cpuMicroseconds }) => cpuMicroseconds)).toFixed(1)} µs`;
-  const batch = (some: readonly Sample[]): string => (total(some, 'commands') / total(some, 'batches')).toFixed(0);
-  const ratioTo = (base: readonly Sample[]): string => {
-    const ratios = eight.map(({ cpuMicroseconds }, round) => cpuMicroseconds / (base[round]?.cpuMicroseconds ?? NaN));
-    return `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
-  };
+/** Gives every member of each group the same work. Returns the CPU time per command of each group, in microseconds. */
+async function round(groups: readonly (readonly Lane[])[], each: Case): Promise<number[]> {
+  const seconds = groups.map(() => 0);
+  const perTurn = each.isInTurn ? 1 : SHARDS;
+  for (let first = 0; first < SHARDS; first += perTurn)
+    for (const [at, lanes] of groups.entries()) {
+      const working = lanes.slice(first, first + perTurn);
+      const before = await cpuSeconds(working);
+      await Promise.all(working.map((lane) => work(lane, lanes, each)));
+      seconds[at] = (seconds[at] ?? 0) + (await cpuSeconds(working)) - before;
+    }
+  return seconds.map((total) => (total * 1e6) / commandsOf(each));
+}
+
+/** What a member uses without any commands, as a percentage of a core. */
+async function idlePercent(lanes: readonly Lane[]): Promise<string> {
+  const before = await cpuSeconds(lanes);
+  await sleep(QUIET_MS);
+  return `${((((await cpuSeconds(lanes)) - before) * 100_000) / QUIET_MS / lanes.length).toFixed(1)}%`;
+}
+
+function commandsOf({ mode }: Case): number {
+  return SHARDS * PIPELINES[mode] * PIPELINE_DEPTH;
+}
+
+async function costRow(separate: readonly Lane[], sharded: readonly Lane[], each: Case): Promise<(string | number)[]> {
+  for (let number = 0; number < each.warmUpRounds; number += 1) await round([separate, sharded], each);
+  const before = await counters(sharded);
+  const pairs: number[][] = [];
+  for (let number = 0; number < ROUNDS; number += 1)
+    pairs.push(number % 2 === 0 ? await round([separate, sharded], each) : (await round([sharded, separate], each)).reverse());
+  const [forwarded, redirected = NaN] = (await counters(sharded)).map((now, at) => now - (before[at] ?? 0));
+  assert(each.mode === 'plain' || forwarded === 0, 'cluster clients cause no forwarding');
+  const cpu = (at: number): string => `${median(pairs.map((pair) => pair[at] ?? NaN)).toFixed(1)} µs`;
+  const ratios = pairs.map(([one = NaN, eight = NaN]) => eight / one);
   return [
-    ...[mode, command, cpu(one), cpu(eight), ratioTo(one), separate.length > 0 ? ratioTo(separate) : ''],
-    command === 'SET' ? `${batch(one)}, ${batch(eight)}` : '',
-    `${total(eight, 'forwarded')} of ${total(eight, 'commands')}`,
-    total(eight, 'redirections'),
+    ...[each.mode, each.command, each.isInTurn ? 'in turn' : 'at once', cpu(0), cpu(1)],
+    `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`,
+    `${forwarded} of ${ROUNDS * commandsOf(each)}`,
+    redirected,
   ];
 }
 
+/** The same number of processes serves either as many clusters of one shard, or one cluster. */
 async function measureCost(): Promise<string> {
-  const subjects = [await subjectWith('one'), await subjectWith('eight')];
-  const separate = await Promise.all(Array.from({ length: 8 }, () => subjectWith('separate')));
-  subjects.push({ layout: 'separate', lanes: separate.flatMap(({ lanes }) => lanes) });
-  const cases = (['cluster', 'plain'] as const).flatMap((mode) =>
-    (['SET', 'GET'] as const).map((command) => ({ mode, command })),
-  );
-  const samples: Sample[] = [];
-  // One kind of client after the other: forwarding must not change what the compiler has optimized for cluster clients.
-  for (const { mode, command } of cases)
-    for (let round = -WARM_UP_ROUNDS[mode]; round < ROUNDS; round += 1)
-      for (const subject of round % 2 === 0 ? subjects : subjects.toReversed()) {
-        if (mode === 'plain' && subject.layout === 'separate') continue;
-        const measured = await sample(subject, mode, command);
-        assert(mode === 'plain' || measured.forwarded === 0, 'cluster clients cause no forwarding');
-        if (round >= 0) samples.push(measured);
-      }
-  const head = [
-    'client',
-    'command',
-    'CPU, 1 shard',
-    'CPU, 8 shards',
-    'ratio to 1 shard',
-    'ratio to 8 clusters',
-    'writes per batch (1, 8)',
-    'forwarded',
-    'redirected',
-  ];
-  return table(
-    head,
-    cases.map(({ mode, command }) => costRow(samples, mode, command)),
-  );
+  const separate = (await Promise.all(Array.from({ length: SHARDS }, () => lanesOf(1)))).flat();
+  const sharded = await lanesOf(SHARDS);
+  const rows: (string | number)[][] = [];
+  for (const each of CASES) rows.push(await costRow(separate, sharded, each));
+  const head = ['client', 'command', 'members work', 'CPU, 1 shard', 'CPU, 8 shards', 'ratio', 'forwarded', 'redirected'];
+  const [alone, together] = await Promise.all([separate, sharded].map(idlePercent));
+  return `${table(head, rows)}\n\nAn idle member uses ${alone} of a core with 1 shard, and ${together} with 8.`;
 }
 
 /** The time of each SET that the client sends until `until` resolves, in milliseconds. The keys are in all slots. */
