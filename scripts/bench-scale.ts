@@ -5,8 +5,7 @@
 import { execFile, fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../src/api/admin-calls.ts';
@@ -81,15 +80,6 @@ async function downloadBackup(): Promise<void> {
   await promisify(execFile)('curl', ['-fsS', '-o', '/dev/null', '-H', `authorization: Bearer ${TOKEN}`, url]);
 }
 
-/** In production, the second member has its own machine. Here it must not take the cores from the first one's garbage collector. */
-async function copyData(): Promise<void> {
-  const joined = cluster.join(first, second);
-  await eventually('the second member answers', async () => (await cluster.status(second)) !== null);
-  for (const thread of readdirSync(`/proc/${cluster.processId(second)}/task`))
-    setPriority(Number(thread), constants.priority.PRIORITY_LOW);
-  await joined;
-}
-
 function memoryMb(member: LocalMember): number {
   const status = readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8');
   return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024;
@@ -113,7 +103,7 @@ try {
   await measure('writes only', writer, () => setTimeout(10_000));
   await measure('backup', writer, downloadBackup);
   await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
-  await measure('a second member copies the data', writer, copyData);
+  await measure('a second member copies the data', writer, () => cluster.join(first, second));
   writer.kill();
   await cluster.kill(second);
   const killedAtMs = performance.now();
