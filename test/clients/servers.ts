@@ -14,6 +14,8 @@ export const isRedis = process.env['SERVER'] === 'redis';
 
 export interface Server {
   readonly ports: readonly number[];
+  /** The port of the process that orders the writes. */
+  leaderPort(): Promise<number>;
   /** Kills the process that orders the writes. Resolves when it is back. */
   kill(): Promise<void>;
   transfer(): Promise<void>;
@@ -25,6 +27,7 @@ export async function startServer(program: string, hasPassword: boolean): Promis
   const cluster = await LocalCluster.create({ program, hasPassword });
   return {
     ports: cluster.members.map(({ clientPort }) => clientPort),
+    leaderPort: async () => (await cluster.leader()).clientPort,
     kill: () => killLeader(cluster),
     transfer: () => transfer(cluster),
     stop: () => cluster.stop(),
@@ -48,6 +51,7 @@ async function startRedis(hasPassword: boolean): Promise<Server> {
   const { port } = redis;
   return {
     ports: [port, port, port],
+    leaderPort: () => Promise.resolve(port),
     kill: async () => {
       await redis.stop();
       await sleep(RESTART_AFTER_MS);
