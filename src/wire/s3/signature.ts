@@ -29,10 +29,14 @@ export interface Claim {
 export function claimOf(request: S3Request, nowMs: number): Claim | null {
   const { headers, query } = request;
   const authorization = headers.get('authorization');
+  const isPresigned = query.has('X-Amz-Algorithm') || query.has('X-Amz-Credential');
+  // The signature of a presigned URL would also be valid in the header, which has no expiry and no limits for strangers.
+  if (isPresigned && authorization !== undefined)
+    throw new S3Error('InvalidArgument', 'a presigned URL must be sent without an Authorization header');
   if (authorization?.startsWith(`${ALGORITHM} `) === true) return headerClaim(request, authorization, nowMs);
   if (authorization !== undefined)
     throw new S3Error('InvalidArgument', `this authorization type is not supported; use ${ALGORITHM} (Signature Version 4)`);
-  return query.has('X-Amz-Algorithm') || query.has('X-Amz-Credential') ? queryClaim(request, nowMs) : null;
+  return isPresigned ? queryClaim(request, nowMs) : null;
 }
 
 /** @throws S3Error */

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { STREAMING_CONNECTIONS_MAX } from '../../../src/system/streaming-server.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
-import { S3Client } from '../../support/s3-client.ts';
+import { responseOf, S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
 
 let cluster: LocalCluster;
@@ -40,6 +40,22 @@ afterEach(() => {
 });
 
 afterAll(() => cluster.stop());
+
+test('the signature of a presigned URL is not valid in a header, where it would outlive the URL and escape its limits', async () => {
+  await s3.ask('PUT /files/secret', 'content', { connection: 'close' });
+  const date = new Date(Date.now() - 600_000);
+  const aws = { signQuery: true, datetime: date.toISOString().replace(/[-:]|\.\d+/g, '') };
+  const { url } = await s3.signer.sign(`${s3.endpoint}/files/secret?X-Amz-Expires=1`, { aws });
+  const query = new URL(url).searchParams;
+  const fields = ['Credential', 'SignedHeaders', 'Signature'].map((name) => `${name}=${query.get(`X-Amz-${name}`)}`);
+  const headers = {
+    authorization: `AWS4-HMAC-SHA256 ${fields.join(',')}`,
+    date: date.toUTCString(),
+    'x-amz-content-sha256': 'UNSIGNED-PAYLOAD',
+    connection: 'close',
+  };
+  expect((await responseOf(await fetch(url, { headers }))).outcome).toBe('InvalidArgument');
+});
 
 test('connections with presigned URLs make room for new ones', async () => {
   const request = await presigned('HEAD', '');
