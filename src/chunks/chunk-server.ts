@@ -33,7 +33,8 @@ export async function answerChunkCall(
   response.setHeader(PROOF_HEADER, proofOf(secret, nonce, 'response'));
   const [call, store] = [parseCall(url), await parts.store(method === 'PUT' ? 'write' : 'read')];
   if (call === null || store?.memberId !== call.memberId) {
-    response.writeHead(409).end();
+    // A member with an empty volume must not look unreachable, or a recovery would wait for it.
+    response.writeHead(store === null && method === 'GET' ? 404 : 409).end();
     return;
   }
   try {

@@ -3,6 +3,7 @@
  * member.
  */
 import { allBlocks } from '../chunks/blocks.ts';
+import type { Block, Chunk } from '../chunks/blocks.ts';
 import type { ChunkClient, Peer } from '../chunks/chunk-client.ts';
 import { comparePositions } from '../consensus/core.ts';
 import type { LogPosition } from '../consensus/core.ts';
@@ -60,7 +61,23 @@ export async function recoverRunningMember(
     );
   const dropped = [...new Set([...verdict.dropped, ...order.dropped])];
   const sources = (order.survivors ?? []).flatMap((peer): ChunkSource[] =>
-    chunks ? [(chunk) => chunks.read(peer, chunk, allBlocks(chunk))] : [],
+    chunks ? [(chunk) => readResuming(chunks, peer, chunk)] : [],
   );
   return recoverFrom({ disk, clock, random, verdict: { ...verdict, dropped }, content, sources });
+}
+
+/** At a damaged block, a member can only close the connection. Asking again from that block tells damage from an outage. */
+async function* readResuming(client: ChunkClient, peer: Peer, chunk: Chunk): AsyncGenerator<Block, void, undefined> {
+  const { to } = allBlocks(chunk);
+  for (let next = 0; next < to;) {
+    const from = next;
+    try {
+      for await (const block of client.read(peer, chunk, { from, to })) {
+        next += 1;
+        yield block;
+      }
+    } catch (error) {
+      if (next === from) throw error;
+    }
+  }
 }

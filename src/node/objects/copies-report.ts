@@ -21,7 +21,7 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
     memoryBytes: view.bytes,
     missingChunks: sumOver(view, 'chunks', ({ holders }) => !holders.includes(own)),
     chunksLackingCopies: lackingCopies(view, voterIds),
-    chunksWithoutCopies: activity?.isSearching === true ? 0 : withoutCopies,
+    chunksWithoutCopies: activity && activity.searchedAs !== own ? 0 : withoutCopies,
     needed: memberIds.map((id) => ({ id, chunks: lackingCopiesWithout(view, voterIds, id) })).filter(({ chunks }) => chunks > 0),
     garbageBlobs: view.table('garbage').size,
     isFull: activity?.isFull ?? false,

@@ -12,10 +12,10 @@ export class ObjectActivity {
   /** Whether the disk has no room for another chunk. */
   isFull = false;
   /**
-   * True until this member has tried once to get every blob that it lacks. After a recovery or a restore, it has files that no member is
-   * known to hold, so nothing may be reported as lost before that.
+   * The ID with which this member has tried once to get every blob that it lacks. After a recovery or a restore, it has a new ID and files
+   * that no member is known to hold, so nothing may be reported as lost before that.
    */
-  isSearching = true;
+  searchedAs: string | null = null;
 }
 
 interface Reading {

@@ -42,6 +42,7 @@ export class Upkeep {
   /** A pass starts at a random blob and wraps around, so that frequent restarts don't leave the last blobs unchecked. */
   #scrub: { start: string; next: string; hasWrapped: boolean; notBeforeMs: number };
   readonly #failedCopies = { spentMs: 0, pausedUntilMs: 0 };
+  #copyingAs = '';
   #problemLoggedAtMs = -Infinity;
   readonly #sleepers = new Set<() => void>();
   #isStopped = false;
@@ -113,11 +114,13 @@ export class Upkeep {
       return true;
     }
     const [failed, nowMs] = [this.#failedCopies, this.#copies.clock.monotonicMs()];
+    // A recovery gives a running member a new ID, which needs a whole pass.
+    if (member !== this.#copyingAs) [this.#copyingAs, this.#cursors.copy, failed.pausedUntilMs] = [member, '', 0];
     if (nowMs < failed.pausedUntilMs) return false;
     const missing = firstOf(blobsMissingOn(view, member, this.#cursors.copy), COPIED_AT_ONCE_MAX);
     this.#cursors.copy = missing.at(-1)?.cursor ?? '';
     if (missing.length === 0) {
-      this.#copies.activity.isSearching = false;
+      this.#copies.activity.searchedAs = member;
       failed.pausedUntilMs = nowMs + Math.min(FAILED_COPY_PAUSE.msMax, FAILED_COPY_PAUSE.factor * failed.spentMs);
       failed.spentMs = 0;
       const holdsAll = (current: SpaceView): boolean => firstOf(blobsMissingOn(current, member, ''), 1).length === 0;

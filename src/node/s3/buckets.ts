@@ -135,9 +135,10 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
 function redundanciesOf({ copies }: Call, view: SpaceView, { rows }: ListPage): readonly Redundancy[] {
   const { voterIds, memberIds } = copies.space;
   if (lackingCopies(view, voterIds) === 0) return [];
+  const isSearching = copies.activity.searchedAs !== copies.node.dataFolder.identity.memberId;
   return rows.map(({ value }) => {
     const redundancy = redundancyOf(view, blobsIn(contentIn(value)), voterIds, memberIds);
-    return redundancy === 'lost' && copies.activity.isSearching ? 'reduced' : redundancy;
+    return redundancy === 'lost' && isSearching ? 'reduced' : redundancy;
   });
 }
 
