@@ -39,6 +39,19 @@ export class ChunkLostError extends Error {
   }
 }
 
+/** No member that answers has a chunk. After a restore or a scale-out, one that is down may have the only copy. */
+export class ChunkUnreachableError extends Error {
+  override readonly name = 'ChunkUnreachableError';
+  readonly code = 'CHUNK_UNREACHABLE';
+  /** For this long, no chunk could be fetched. */
+  readonly failingMs: number;
+
+  constructor(chunk: Chunk, failures: readonly string[], failingMs: number) {
+    super(`failed to read the chunk ${nameOf(chunk)}: ${failures.join('; ')}`);
+    this.failingMs = failingMs;
+  }
+}
+
 export class ChunkCopier {
   readonly #parts: CopierParts;
   readonly #shipper: LogShipper;
@@ -46,6 +59,7 @@ export class ChunkCopier {
   #members: readonly MemberClient[];
   readonly #running = new Map<string, Promise<void>>();
   #neededSinceMs: number | null = null;
+  #failingSinceMs: number | null = null;
   #renewAtMs = -Infinity;
 
   constructor(parts: CopierParts, shipper: LogShipper) {
@@ -54,7 +68,7 @@ export class ChunkCopier {
     this.#members = parts.members;
   }
 
-  /** @param keyId by default, chunks with any key count as archived @throws ChunkLostError */
+  /** @param keyId by default, chunks with any key count as archived @throws ChunkLostError, ChunkUnreachableError */
   async copyMissing(cluster: Cluster, blobs: readonly Blob[], keyId?: string): Promise<void> {
     const { chunks } = this.#parts.archive;
     const folder = folderOf(cluster);
@@ -65,7 +79,7 @@ export class ChunkCopier {
     await nextTurn();
   }
 
-  /** @throws ChunkLostError */
+  /** @throws ChunkLostError, ChunkUnreachableError */
   async copy(cluster: Cluster, chunk: Chunk, keyId = this.#parts.archive.chunks.keyId): Promise<void> {
     const name = `${folderOf(cluster)}/${keyId}/${nameOf(chunk)}`;
     const copying =
@@ -114,10 +128,14 @@ export class ChunkCopier {
       const bytes = await member.chunk(clusterId, chunk).catch((error: unknown) => void failures.push(errorMessage(error)));
       if (!bytes) continue;
       this.#members = [member, ...this.#members.filter((other) => other !== member)];
+      this.#failingSinceMs = null;
       return bytes;
     }
-    // After a restore or a scale-out, a single member may have the only copy.
-    if (failures.length === 0) throw new ChunkLostError(chunk);
-    throw new Error(`failed to read the chunk ${nameOf(chunk)}: ${failures.join('; ')}`);
+    if (failures.length === 0) {
+      this.#failingSinceMs = null;
+      throw new ChunkLostError(chunk);
+    }
+    const nowMs = this.#parts.clock.monotonicMs();
+    throw new ChunkUnreachableError(chunk, failures, nowMs - (this.#failingSinceMs ??= nowMs));
   }
 }

@@ -11,7 +11,7 @@ import { rowOf } from '../objects/records.ts';
 import type { Random } from '../shared/random.ts';
 import { manifestName, segmentName } from './archive.ts';
 import { parseChunkName } from './archived-chunks.ts';
-import { ChunkCopier, ChunkLostError } from './chunk-copier.ts';
+import { ChunkCopier, ChunkLostError, ChunkUnreachableError } from './chunk-copier.ts';
 import type { CopierParts } from './chunk-copier.ts';
 import type { LogShipper } from './log-shipper.ts';
 import { Replay } from './replay.ts';
@@ -23,6 +23,8 @@ import type { Span } from './timeline.ts';
 const BACKUP_AGE_MS_MAX = 25 * 3_600_000;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;
 const LOG_BYTES_PER_DATA_BYTE = 4;
+/** Then a gap is better than no backups at all: the chunk may belong to a deleted object, which a new backup doesn't need. */
+export const UNREACHABLE_CHUNK_MS_MAX = 15 * 60_000;
 
 export interface VerifierParts extends CopierParts {
   readonly random: Pick<Random, 'hex'>;
@@ -112,9 +114,10 @@ export class Verifier {
       }
       if (!this.#replay) this.#accept(replay);
     } catch (error) {
-      if (!(error instanceof ArchiveDamagedError || error instanceof ChunkLostError)) throw error;
+      const isOverdue = error instanceof ChunkUnreachableError && error.failingMs >= UNREACHABLE_CHUNK_MS_MAX;
+      if (!(error instanceof ArchiveDamagedError || error instanceof ChunkLostError || isOverdue)) throw error;
       this.#replay = null;
-      const event = error instanceof ChunkLostError ? 'chunk-lost' : 'archive-damaged';
+      const event = error instanceof ArchiveDamagedError ? 'archive-damaged' : 'chunk-lost';
       log.error({ event, object: name, reason: error.message }, 'verification failed; taking a new backup');
       await archive.markDamaged(name, error.message);
       this.#isDamaged = true;

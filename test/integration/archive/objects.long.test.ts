@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { Archive } from '../../../src/archive/archive.ts';
 import { ChunkScrubber, SCRUB_PERIOD_MS } from '../../../src/archive/chunk-scrubber.ts';
@@ -11,6 +11,7 @@ import type { RestoreTarget } from '../../../src/archive/restore.ts';
 import { sealedStore } from '../../../src/archive/sealed-store.ts';
 import { folderStore } from '../../../src/archive/store.ts';
 import type { ObjectStore } from '../../../src/archive/store.ts';
+import { UNREACHABLE_CHUNK_MS_MAX } from '../../../src/archive/verifier.ts';
 import { chunksOf, nameOf } from '../../../src/chunks/blocks.ts';
 import * as api from '../../../src/etcd/api/messages.ts';
 import { blobPages } from '../../../src/objects/contents.ts';
@@ -191,7 +192,14 @@ test('members keep the garbage that the archiver may need; content that is gone 
   await s3.ask('DELETE /files/kept');
   await source.admin(member, ADMIN_PATHS.keepGarbage, { sinceMs });
   await eventually('only the later garbage is left', async () => (await garbage()) === 1);
+  // A member that is down might have it, so the archiver waits, but not forever.
+  const asked = jest.spyOn(archiver.parts.members[0]!, 'chunk').mockImplementation(async (...call) => {
+    return (await clientOf(member).chunk(...call)) ?? Promise.reject(new Error('connection refused'));
+  });
+  for (let attempt = 0; attempt < 2; attempt += 1) await expect(round()).rejects.toThrow('connection refused');
+  archiver.parts.clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + UNREACHABLE_CHUNK_MS_MAX };
   await round();
+  asked.mockRestore();
   await expect(restored({ timeMs: inGap })).rejects.toThrow('cannot restore to');
   const [gap] = verifier.recoverable!.gaps!;
   expect([Date.parse(gap!.from!) < inGap, inGap < Date.parse(gap!.to!)]).toEqual([true, true]);

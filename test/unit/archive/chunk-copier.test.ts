@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ChunkCopier, ChunkLostError } from '../../../src/archive/chunk-copier.ts';
 import type { CopierParts } from '../../../src/archive/chunk-copier.ts';
 import { ArchiveDamagedError } from '../../../src/archive/store.ts';
+import { systemClock } from '../../../src/system/clock.ts';
 
 type Copy = Parameters<ChunkCopier['copy']>;
 
@@ -12,7 +13,7 @@ const emptyArchive = { read: () => Promise.reject(new ArchiveDamagedError('a chu
 
 function copyFrom(members: readonly object[], chunks: object = emptyArchive): Promise<void> {
   const copier = new ChunkCopier(
-    { members, archive: { chunks } } as unknown as CopierParts,
+    { clock: systemClock, members, archive: { chunks } } as unknown as CopierParts,
     {} as ConstructorParameters<typeof ChunkCopier>[1],
   );
   const cluster = { clusterId: 'c', generation: { number: 1, id: '0'.repeat(16) } };
