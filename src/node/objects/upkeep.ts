@@ -118,8 +118,8 @@ export class Upkeep {
     if (member !== this.#copyingAs) [this.#copyingAs, this.#cursors.copy, failed.pausedUntilMs] = [member, '', 0];
     if (nowMs < failed.pausedUntilMs) return false;
     const missing = firstOf(blobsMissingOn(view, member, this.#cursors.copy), COPIED_AT_ONCE_MAX);
-    this.#cursors.copy = missing.at(-1)?.cursor ?? '';
     if (missing.length === 0) {
+      this.#cursors.copy = '';
       this.#copies.activity.searchedAs = member;
       failed.pausedUntilMs = nowMs + Math.min(FAILED_COPY_PAUSE.msMax, FAILED_COPY_PAUSE.factor * failed.spentMs);
       failed.spentMs = 0;
@@ -130,6 +130,8 @@ export class Upkeep {
     const isCopied = await mapConcurrently(missing, COPIES_RUNNING_MAX, (blob) => this.#copy(store, blob));
     const blobs = missing.filter((_, at) => isCopied[at]).map(({ id }) => id);
     if (blobs.length > 0) await space.write({ type: 'hold', member, blobs, members: space.memberIds });
+    // Not earlier: if the write fails, these blobs would count as lost at the end of the pass.
+    this.#cursors.copy = missing.at(-1)?.cursor ?? '';
     return true;
   }
 
