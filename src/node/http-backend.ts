@@ -39,7 +39,7 @@ import type { ShardPart } from './shards/shard-part.ts';
 import type { StorageNode } from './storage-node.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import type { UsersWatch } from './users/users-watch.ts';
-import { ChunkCalls } from './archiving/chunk-calls.ts';
+import { ChunkCalls, NO_S3_API } from './archiving/chunk-calls.ts';
 import { acceptsRestore, NOT_EMPTY, RestoreUpload } from './archiving/restore-upload.ts';
 
 export interface HttpBackendParts {
@@ -294,6 +294,9 @@ export class NodeHttpBackend implements HttpBackend {
   async restore(request: RestoreRequest): Promise<AdminOutcome> {
     const state = this.#upload.finish(request.sha256);
     if (!state.ok) return notRestorable(state.reason);
+    // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
+    if (this.#parts.node.config.s3Port === undefined && state.value.spaces.view('objects').table('objects').size > 0)
+      return notRestorable(NO_S3_API);
     if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
     return (await this.#parts.node.restore(request, state.value)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);

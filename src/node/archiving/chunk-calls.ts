@@ -11,6 +11,8 @@ import type { Result } from '../../shared/result.ts';
 import { Semaphore } from '../../shared/semaphore.ts';
 import type { StorageNode } from '../storage-node.ts';
 
+export const NO_S3_API = 'the archive has objects, but this member has no S3 API; set spec.interfaces.s3.enabled to true';
+
 export class ChunkCalls {
   readonly #node: StorageNode;
   /** One at a time, so that backups leave enough I/O threads for the log and for clients. */
@@ -32,8 +34,7 @@ export class ChunkCalls {
   /** The restore gives this member a new ID, which inherits these files. @throws DiskError */
   async receive({ clusterId, memberId, ...chunk }: RestoreChunkRequest, bytes: Buffer): Promise<Result<void, string>> {
     const { ports, config } = this.#node;
-    if (config.s3Port === undefined)
-      return refuse('the archive has objects, but this member has no S3 API; create the cluster with spec.interfaces.s3');
+    if (config.s3Port === undefined) return refuse(NO_S3_API);
     return this.#inTurn(async () => {
       const folder = `${clusterId}/${memberId}`;
       if (this.#receiving?.folder !== folder) {

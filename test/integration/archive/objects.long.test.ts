@@ -263,6 +263,18 @@ test('a member without the S3 API rejects a restore with objects', async () => {
   await expect(seed({})).rejects.toThrow('spec.interfaces.s3');
 });
 
+test('a member without the S3 API also rejects objects that are too small to have chunks', async () => {
+  const small = await LocalCluster.create({ program, members: 1, interfaces });
+  clusters.push(small);
+  const client = new S3Client(small.members[0]!);
+  await client.ask('PUT /files');
+  await client.ask('PUT /files/inline', randomBytes(10));
+  const { archive, round } = archiverOf(small);
+  await round();
+  const { first, ids } = await emptyCluster({ interfaces: [] });
+  await expect(sendToMember(await restore(archive, {}), clientOf(first), ids)).rejects.toThrow('spec.interfaces.s3');
+});
+
 test('no backup is taken while the members have lost the content of an object, and the error names it', async () => {
   const before = new Set(chunkFiles(source.members[0]!));
   await put('lost', 5000);
