@@ -5,7 +5,7 @@ const PATH_LENGTH_MAX = 128;
 
 /** Each pattern matches the paths of both gRPC and the JSON gateway. */
 const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
-  [/\/snapshot$/i, 'set spec.backup and use `kubectl quorate backup`'],
+  [/\/snapshot$/i, 'set spec.backup and create a Backup resource'],
   [/\/(MoveLeader|transfer-leadership)$/, 'use `kubectl quorate promote`'],
   [/Cluster\/Member|\/cluster\/member\//, 'change members with spec.replicas of the StorageCluster'],
   [/Auth\/|\/auth\//, 'manage users and their permissions in spec.users of the StorageCluster'],

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { unsupportedCall } from '../../../../src/node/etcd/unsupported.ts';
 
 test.each([
-  ['/etcdserverpb.Maintenance/Snapshot', '/v3/maintenance/snapshot', 'spec.backup'],
+  ['/etcdserverpb.Maintenance/Snapshot', '/v3/maintenance/snapshot', 'set spec.backup and create a Backup'],
   ['/etcdserverpb.Maintenance/MoveLeader', '/v3/maintenance/transfer-leadership', 'kubectl quorate promote'],
   ['/etcdserverpb.Cluster/MemberAdd', '/v3/cluster/member/add', 'spec.replicas'],
   ['/etcdserverpb.Auth/UserAdd', '/v3/auth/user/add', 'spec.users'],
