@@ -34,6 +34,11 @@ class Refusal extends Error {
   }
 }
 
+/** The code with which a member has rejected a call; undefined for all other errors. */
+export function refusalCodeOf(error: unknown): string | undefined {
+  return error instanceof Error && error.cause instanceof Refusal ? error.cause.code : undefined;
+}
+
 export class MemberClient {
   readonly #address: Address;
   readonly #access: MemberAccess;
@@ -59,7 +64,7 @@ export class MemberClient {
   /** Returns the verified file of the chunk; null if the member has no intact one. */
   async chunk(clusterId: string, chunk: Chunk): Promise<Buffer | null> {
     const answer = await this.#call(ADMIN_PATHS.chunk, { clusterId, ...chunk }, CHUNK_CALL_MS).catch((error: unknown) => {
-      if (error instanceof Error && error.cause instanceof Refusal && error.cause.code === 'no-chunk') return null;
+      if (refusalCodeOf(error) === 'no-chunk') return null;
       throw error;
     });
     if (answer === null) return null;

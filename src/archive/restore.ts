@@ -16,6 +16,8 @@ import { ArchiveDamagedError } from './store.ts';
 import { endsWithGap, folderOf, generationIn, periodsOf, restorablePart, runsOf, timeText } from './timeline.ts';
 import type { Manifest, Timeline } from './timeline.ts';
 
+const LISTED_BACKUPS_MAX = 5;
+
 /** Without a time and a backup: everything. */
 export interface RestoreTarget {
   readonly clusterId?: string | undefined;
@@ -92,7 +94,9 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
     ({ folder, startedAtMs }) => !chosen || generationIn(folder, chosen.clusterId) === null || startedAtMs >= chosen.timeMs,
   );
   if (needed) throw needed.error;
-  if (!chosen && target.backup !== undefined) throw fail(`backup ${target.backup} not found`);
+  if (archive.timelines.every(({ backups }) => backups.length === 0))
+    throw new Error(`${archive.location} has no verified backup; check the storage and the name of the cluster`);
+  if (!chosen && target.backup !== undefined) throw fail(`backup ${target.backup} not found (${namesText(archive)})`);
   if (!chosen) throw fail(target.timeMs === undefined ? 'nothing to restore' : `cannot restore to ${timeText(target.timeMs)}`);
   if (candidates.some(({ clusterId }) => clusterId !== chosen.clusterId))
     throw fail('several clusters match, so set the cluster ID');
@@ -114,6 +118,12 @@ function baseIn(timeline: Timeline, { backup, timeMs }: RestoreTarget): Manifest
   if (timeMs === undefined) return backups.at(-1);
   const isCovered = periodsOf(timeline).some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs);
   return isCovered ? backups.findLast((manifest) => manifest.timeMs <= timeMs) : undefined;
+}
+
+function namesText({ timelines }: Archive): string {
+  const backups = timelines.flatMap((timeline) => timeline.backups).sort((left, right) => right.timeMs - left.timeMs);
+  const names = backups.flatMap(({ id, requests }) => (requests.length === 0 ? id : requests.map(({ name }) => name)));
+  return `the newest are ${names.slice(0, LISTED_BACKUPS_MAX).join(', ')}`;
 }
 
 function contentsText({ timelines, location }: Archive): string {

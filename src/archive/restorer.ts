@@ -7,12 +7,14 @@ import { pause } from '../shared/timing.ts';
 import type { Archive } from './archive.ts';
 import { FAILING_AFTER_MS } from './archiver.ts';
 import type { ArchiveLog } from './log.ts';
+import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { restore, sendChunks, sendToMember } from './restore.ts';
 import type { RestoreTarget } from './restore.ts';
 import { timeText } from './timeline.ts';
 
-const RETRY_MS = { first: 1000, max: 60_000 } as const;
+/** Every attempt reads the archive again, so the pause grows up to this many times the length of an attempt, within the other limits. */
+const RETRY = { firstMs: 1000, shortMs: 5000, maxMs: 60_000, perAttempt: 10 } as const;
 
 export interface RestorerParts {
   readonly archive: Archive;
@@ -28,6 +30,7 @@ export interface RestorerParts {
 export class Restorer {
   readonly #parts: RestorerParts;
   #failure: { readonly sinceMs: number; readonly reason: string; readonly sentChunks: number } | null = null;
+  #isRejected = false;
   #restoredTime: string | undefined;
   readonly #sent = new Set<string>();
 
@@ -37,7 +40,7 @@ export class Restorer {
 
   report(): ArchiverReport {
     // The name of a new member may not resolve yet.
-    const graceMs = this.#restoredTime === undefined ? 0 : 4 * FAILING_AFTER_MS;
+    const graceMs = this.#restoredTime === undefined || this.#isRejected ? 0 : 4 * FAILING_AFTER_MS;
     // A retry can take hours, so stop reporting the failure once it makes progress.
     if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
     const problem =
@@ -46,9 +49,13 @@ export class Restorer {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    let delayMs: number = RETRY_MS.first;
-    while (!(await this.#attempt()) && (await pause(this.#parts.clock, delayMs, signal)))
-      delayMs = Math.min(2 * delayMs, RETRY_MS.max);
+    const { clock } = this.#parts;
+    for (let delayMs: number = RETRY.firstMs; ; delayMs = Math.min(2 * delayMs, RETRY.maxMs)) {
+      const startedMs = clock.monotonicMs();
+      if (await this.#attempt()) return;
+      const limitMs = Math.max(RETRY.shortMs, RETRY.perAttempt * (clock.monotonicMs() - startedMs));
+      if (!(await pause(clock, Math.min(delayMs, limitMs), signal))) return;
+    }
   }
 
   async #attempt(): Promise<boolean> {
@@ -66,6 +73,7 @@ export class Restorer {
       );
       return true;
     } catch (error) {
+      this.#isRejected = refusalCodeOf(error) !== undefined;
       this.#failure = {
         sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
         reason: errorMessage(error),

@@ -8,6 +8,7 @@ import { Archive } from '../../../src/archive/archive.ts';
 import { ChunkScrubber, SCRUB_PERIOD_MS } from '../../../src/archive/chunk-scrubber.ts';
 import { restore, sendChunks, sendToMember } from '../../../src/archive/restore.ts';
 import type { RestoreTarget } from '../../../src/archive/restore.ts';
+import { Restorer } from '../../../src/archive/restorer.ts';
 import { sealedStore } from '../../../src/archive/sealed-store.ts';
 import { folderStore } from '../../../src/archive/store.ts';
 import type { ObjectStore } from '../../../src/archive/store.ts';
@@ -269,10 +270,13 @@ test('a member without the S3 API also rejects objects that are too small to hav
   const client = new S3Client(small.members[0]!);
   await client.ask('PUT /files');
   await client.ask('PUT /files/inline', randomBytes(10));
-  const { archive, round } = archiverOf(small);
+  const { parts, round } = archiverOf(small);
   await round();
   const { first, ids } = await emptyCluster({ interfaces: [] });
-  await expect(sendToMember(await restore(archive, {}), clientOf(first), ids)).rejects.toThrow('spec.interfaces.s3');
+  const restorer = new Restorer({ ...parts, target: {}, member: clientOf(first), cluster: ids, skipsDamaged: false });
+  await restorer.run(AbortSignal.abort());
+  // Waiting wouldn't help, so the first attempt is reported.
+  expect(restorer.report().problem).toContain('spec.interfaces.s3');
 });
 
 test('no backup is taken while the members have lost the content of an object, and the error names it', async () => {
