@@ -21,7 +21,7 @@ export function savedText(path: string, { origin, header, fileBytes, state }: Re
     ['cluster', `${clusterId}, generation ${generationText(generation)}`],
     ['taken', `at ${takenAt} from ${takenFrom} (version ${version})`],
     ['log', `everything through index ${index} of term ${term}, feature level ${featureLevel}`],
-    ['data', `${keys} keys, ${dataBytes} bytes, state hash ${stateHash}`],
+    ['data', `${keys} Redis keys, ${dataBytes} bytes, state hash ${stateHash}`],
     ...(omittedObjects > 0 ? [['omitted', `the content of ${omittedObjects} S3 objects`]] : []),
     ...(state.spaces.view('etcd').bytes > 0 ? [['etcd', 'included, but `kubectl quorate restore` loads only Redis keys']] : []),
     ['members', members],

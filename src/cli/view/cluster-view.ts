@@ -53,6 +53,7 @@ export interface ClusterView {
   /** How members replicate; null until a leader has reported it. */
   readonly protocol: string | null;
   readonly backup?: StorageClusterStatus['backup'];
+  readonly restore?: StorageClusterStatus['restore'];
   readonly tls?: StorageClusterStatus['tls'];
   readonly users?: StorageClusterStatus['users'];
   readonly endpoints?: StorageClusterStatus['endpoints'];
@@ -87,6 +88,7 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     protocol: status.protocol ?? null,
     ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users, interfaces: status.interfaces }),
     endpoints: status.endpoints,
+    restore: status.restore,
     ...(status.sharding && { sharding: isStale ? { shards: status.sharding.shards } : status.sharding }),
     ...(!isStale && { crossSlotWarning: status.crossSlotWarning }),
     clusterId: status.clusterId ?? null,

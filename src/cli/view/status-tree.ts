@@ -29,6 +29,7 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
     ...(view.endpoints?.etcd || view.interfaces?.etcd ? [etcdBranch(view.endpoints?.etcd, view.interfaces?.etcd, paint)] : []),
     ...(view.tls ? [tlsBranch(view.tls)] : []),
     ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
+    ...(view.restore?.state === 'Completed' ? [{ text: `Restored  to ${view.restore.time ?? 'an unknown time'}` }] : []),
     ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),
     ...(view.blockedBy.length === 0
       ? []

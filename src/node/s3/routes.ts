@@ -95,7 +95,10 @@ function checkFeatures({ headers, query, user }: Call, route: string): void {
   for (const name of ['x-amz-expected-bucket-owner', 'x-amz-source-expected-bucket-owner'])
     if ((headers.get(name) ?? user.name) !== user.name) throw new S3Error('AccessDenied', `${name} must be the name of the user`);
   if (!['', 'private', 'bucket-owner-full-control'].includes(headers.get('x-amz-acl') ?? ''))
-    throw new S3Error('NotImplemented', 'ACLs are not supported; set permissions in the rules of users');
+    throw new S3Error(
+      'NotImplemented',
+      'ACLs are not supported; set permissions in the rules of users, or share objects with presigned URLs',
+    );
   // Tools copy the class from listings, which can show REDUCED_REDUNDANCY. Such uploads get all their copies, too.
   if (!['', 'STANDARD', 'REDUCED_REDUNDANCY'].includes(headers.get('x-amz-storage-class') ?? ''))
     throw new S3Error('InvalidStorageClass', 'the only storage class is STANDARD');

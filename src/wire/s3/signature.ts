@@ -125,7 +125,7 @@ export function verify(request: S3Request, claim: Claim, secretKeys: readonly st
   }
   throw new S3Error(
     'SignatureDoesNotMatch',
-    'the signature does not match the request; the secret key is AWS_SECRET_ACCESS_KEY of the binding, not the password',
+    'the signature does not match the request; use AWS_SECRET_ACCESS_KEY from the binding of this cluster, not the password',
   );
 }
 

@@ -75,6 +75,12 @@ describe('status', () => {
     expect(tree).toMatch(/etcd API {2}not served; clients need spec.interfaces.etcd.enabled .*\n.*310 keys/);
   });
 
+  test('says to which time a cluster was restored', () => {
+    expect(treeOf({ ...first, restore: { state: 'Completed', time: '2026-03-01T14:30:00Z' } })).toContain(
+      'Restored  to 2026-03-01T14:30:00Z',
+    );
+  });
+
   test('has addresses but no numbers without a leader, after a failed reconcile, or if stale (S20)', () => {
     const unseen = unseenStatus(first, { reason: 'ReconcileFailed', message: 'forbidden' }, 2, NOW_MS);
     const leaderless = statusOf({ ...observed(), leader: null }, first, 1000);
