@@ -1,18 +1,22 @@
 /** Tests backups from end to end: archiving across a failover, restores to a time and to a Backup, and failures that status must show. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { API_VERSION, conditionOf } from '../../src/api/storage-cluster.ts';
+import { passwordHash } from '../../src/acl/users-file.ts';
+import { API_VERSION, conditionOf, LABELS, PORTS } from '../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../src/api/storage-cluster.ts';
 import type { Backup, ScheduledBackup } from '../../src/kubernetes/objects.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { TestCluster } from './test-cluster.ts';
+import { S3_KEYS, S3Client } from '../support/s3-client.ts';
 import { BUCKET, S3_ENVIRONMENT, startS3Server } from '../support/s3-server.ts';
 import type { S3Server } from '../support/s3-server.ts';
 
 const namespace = 'e2e-backups';
+const PHOTO = 'a photo'.repeat(1000);
 const SMALL = {
   version: '0.1.0',
+  interfaces: { s3: { enabled: true } },
   storage: { size: '1Gi' },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };
@@ -75,7 +79,10 @@ export function backups(kubernetes: Kubernetes, kind: 's3' | 'volume'): void {
       await call(orders, 'SET', 'second', 'after the backup');
       await orders.kubectl('delete', 'pod', await orders.leader(), '--grace-period=0', '--force');
       await call(orders, 'SET', 'third', 'after the failover');
+      await askS3(orders, 'PUT', '/files');
+      await askS3(orders, 'PUT', '/files/photo', PHOTO);
       time = await archivedByNow(orders);
+      await askS3(orders, 'DELETE', '/files/photo');
       await call(orders, 'FLUSHALL');
       await archivedByNow(orders);
       expect((await orders.get()).status?.backup?.gaps).toEqual([]);
@@ -104,6 +111,7 @@ export function backups(kubernetes: Kubernetes, kind: 's3' | 'volume'): void {
         'after the backup',
         'after the failover',
       ]);
+      expect(await askS3(copy, 'GET', '/files/photo')).toBe(PHOTO);
       await expect(copy.patch({ restoreFrom: { time: null } })).rejects.toThrow('spec.restoreFrom');
     });
 
@@ -128,6 +136,20 @@ async function call(cluster: TestCluster, command: string, ...words: readonly st
       () => undefined,
     );
     return client.call(command, ...words).finally(() => client.disconnect());
+  });
+}
+
+/** Like `call`. Returns the body of the response. */
+async function askS3(cluster: TestCluster, method: string, path: string, body: string | null = null): Promise<string> {
+  const selector = { [LABELS.cluster]: cluster.name, [LABELS.role]: 'leader' };
+  const [address] = await cluster.exposePort(`${cluster.name}-s3`, selector, { name: 's3', port: PORTS.s3 });
+  const { signer } = new S3Client({ s3Port: 0 }, { ...S3_KEYS, secretAccessKey: passwordHash(await cluster.password()) });
+  return waitFor(`${method} ${path} succeeds`, async () => {
+    const url = `http://${address?.host}:${address?.port}${path}`;
+    const response = await signer.fetch(url, { method, body, signal: AbortSignal.timeout(10_000) });
+    const text = await response.text();
+    if (response.status >= 500) throw new Error(text);
+    return text;
   });
 }
 
