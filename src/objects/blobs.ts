@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { present } from '../shared/assert.ts';
 import type { SpaceView, SpaceWriter } from '../shared/space.ts';
+import { countCopies, deleteLocation, listDrop, locationOfBlob, setLocation } from './locations.ts';
 import type { OperationOf, Rejection, WrittenBlob } from './operations.ts';
 import { chunkCount, deleteRow, firstOf, rowOf, rowsOf, sequenceKey, setRow } from './records.ts';
 import type { Blob } from './records.ts';
@@ -27,9 +28,11 @@ export function holdersOf(view: SpaceView, id: string): readonly string[] | null
   return blob ? present(rowOf(view, 'groups', blob[2]), 'every blob has a group').holders : null;
 }
 
-export function begin(space: SpaceWriter, { id, size }: OperationOf<'begin'>): Rejection | null {
-  if (rowOf(space, 'intents', id) || rowOf(space, 'blobs', id)) return 'malformed';
-  setRow(space, 'intents', id, { size, expiresMs: space.timeMs + INTENT_MS });
+export function begin(space: SpaceWriter, { id, size, shard }: OperationOf<'begin' | 'reserve'>): Rejection | null {
+  if (rowOf(space, 'intents', id) || rowOf(space, 'blobs', id) || rowOf(space, 'locations', id)) return 'malformed';
+  if (shard !== undefined && !space.isShardOpen(shard)) return 'changed';
+  setRow(space, 'intents', id, { size, expiresMs: space.timeMs + INTENT_MS, shard });
+  if (shard !== undefined) countCopies(space, shard, 1);
   return null;
 }
 
@@ -45,7 +48,8 @@ export function abandon(space: SpaceWriter, id: string): void {
   const intent = rowOf(space, 'intents', id);
   if (!intent) return;
   deleteRow(space, 'intents', id);
-  discard(space, { id, size: intent.size });
+  if (intent.shard === undefined) discard(space, { id, size: intent.size });
+  else listDrop(space, { shard: intent.shard, copy: id });
 }
 
 export function expire(space: SpaceWriter, ids: readonly string[]): void {
@@ -57,17 +61,53 @@ export function storable(view: SpaceView, { id, size, epoch }: WrittenBlob): Blo
   const intent = rowOf(view, 'intents', id);
   if (!intent) return 'no-intent';
   if (size !== undefined && size > intent.size) return 'malformed';
-  return epoch === epochOf(view) ? { id, size: size ?? intent.size } : 'old-epoch';
+  return intent.shard !== undefined || epoch === epochOf(view) ? { id, size: size ?? intent.size } : 'old-epoch';
 }
 
 /** The blob has no references yet; the caller adds one. */
 export function store(space: SpaceWriter, blob: Blob, holders: readonly string[]): void {
+  const shard = rowOf(space, 'intents', blob.id)?.shard;
   deleteRow(space, 'intents', blob.id);
-  setRow(space, 'blobs', blob.id, [blob.size, 0, enterGroup(space, blob, holders)]);
+  if (shard === undefined) setRow(space, 'blobs', blob.id, [blob.size, 0, enterGroup(space, blob, holders)]);
+  else setLocation(space, blob, 0, { shard, copy: blob.id });
 }
 
-export function addReferences(space: SpaceWriter, blobs: readonly Blob[], added: 1 | -1): void {
+/** Stores a blob that no object contains. Its one reference stands for a location in shard 0. */
+export function keep(space: SpaceWriter, content: WrittenBlob): Rejection | null {
+  const blob = storable(space, content);
+  if (typeof blob === 'string') return blob;
+  store(space, blob, content.holders);
+  addReferences(space, [blob], 1);
+  return null;
+}
+
+/** Undoes `keep`, or prevents it by abandoning the intent. A repeated drop has no effect. */
+export function drop(space: SpaceWriter, ids: readonly string[]): void {
+  for (const id of ids) {
+    abandon(space, id);
+    if (rowOf(space, 'blobs', id)) addReferences(space, [{ id }], -1);
+  }
+}
+
+/** Gives a blob in another shard a new location, and lists the old copy as a drop. */
+export function move(space: SpaceWriter, { id, from, content }: OperationOf<'move'>): Rejection | null {
+  const [row, before] = [rowOf(space, 'locations', id), locationOfBlob(space, id)];
+  if (!row || before?.copy !== from || before.shard === 0) return 'changed';
+  const [[size, references], copy] = [row, storable(space, content)];
+  if (typeof copy === 'string') return copy;
+  if (copy.size !== size) return 'malformed';
+  const shard = rowOf(space, 'intents', copy.id)?.shard ?? 0;
+  if (shard === 0) keep(space, content);
+  else deleteRow(space, 'intents', copy.id);
+  deleteLocation(space, id, before);
+  listDrop(space, before);
+  setLocation(space, { id, size }, references, { shard, copy: copy.id });
+  return null;
+}
+
+export function addReferences(space: SpaceWriter, blobs: readonly Pick<Blob, 'id'>[], added: 1 | -1): void {
   for (const { id } of blobs) {
+    if (addToLocation(space, id, added)) continue;
     const [size, references, group] = present(rowOf(space, 'blobs', id), 'objects and parts contain only stored blobs');
     if (references + added > 0) {
       setRow(space, 'blobs', id, [size, references + added, group]);
@@ -77,6 +117,21 @@ export function addReferences(space: SpaceWriter, blobs: readonly Blob[], added:
     leaveGroup(space, { id, size }, group);
     discard(space, { id, size });
   }
+}
+
+/** False if the blob has no location. */
+function addToLocation(space: SpaceWriter, id: string, added: 1 | -1): boolean {
+  const row = rowOf(space, 'locations', id);
+  if (!row) return false;
+  const [size, references, shard, copy] = row;
+  if (references + added > 0) {
+    setRow(space, 'locations', id, [size, references + added, shard, copy]);
+    return true;
+  }
+  deleteLocation(space, id, { shard, copy });
+  if (shard === 0) drop(space, [copy]);
+  else listDrop(space, { shard, copy });
+  return true;
 }
 
 export function changeHolders(

@@ -1,5 +1,6 @@
 /** Lists the blobs of a state and the objects that contain them. This scans whole tables, so don't use it for client requests. */
 import type { SpaceView } from '../shared/space.ts';
+import { locationOfBlob } from './locations.ts';
 import type { ObjectOperation } from './operations.ts';
 import { firstOf, objectOf, rowsOf, SEPARATOR } from './records.ts';
 import type { Blob, ObjectName } from './records.ts';
@@ -20,8 +21,9 @@ export function* blobPages(view: SpaceView): Generator<readonly Blob[], void, un
   for (let page = blobsAfter(view, ''); page.length > 0; page = blobsAfter(view, page.at(-1)?.id ?? '')) yield page;
 }
 
-/** The objects and multipart uploads that contain one of the selected blobs. */
-export function ownersOf(view: SpaceView, selects: (blob: string) => boolean): readonly BlobOwner[] {
+/** The objects and multipart uploads that contain one of the selected blobs. `selectsCopy` gets the ID that the chunks have. */
+export function ownersOf(view: SpaceView, selectsCopy: (blob: string) => boolean): readonly BlobOwner[] {
+  const selects = (id: string): boolean => selectsCopy(locationOfBlob(view, id)?.copy ?? id);
   const owners: BlobOwner[] = [];
   for (const row of view.table('objects').range(null, null)) {
     const [bucket = '', key = ''] = row.key.toString().split(SEPARATOR);

@@ -31,7 +31,7 @@ export type Redundancy = 'full' | 'reduced' | 'lost';
 
 export function redundancyOf(
   view: SpaceView,
-  blobs: readonly Blob[],
+  blobs: readonly Pick<Blob, 'id'>[],
   voters: readonly string[],
   members: readonly string[],
 ): Redundancy {

@@ -7,14 +7,18 @@ import {
   addReferences,
   begin,
   changeHolders,
+  drop,
   epochOf,
   expire,
+  keep,
   keepGarbage,
+  move,
   recordSweep,
   renew,
   storable,
   store,
 } from './blobs.ts';
+import { confirmDrops } from './locations.ts';
 import { objectOperation } from './operations.ts';
 import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
 import {
@@ -44,6 +48,8 @@ const ADDS_DATA: ReadonlySet<ObjectOperation['type']> = new Set([
   'create-bucket',
   'configure-bucket',
   'begin',
+  'reserve',
+  'keep',
   'put',
   'copy',
   'tag',
@@ -102,6 +108,7 @@ function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null
     case 'delete-bucket':
       return deleteBucket(space, operation.bucket);
     case 'begin':
+    case 'reserve':
       return begin(space, operation);
     case 'renew':
       return renew(space, operation.id);
@@ -142,6 +149,16 @@ function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null
     case 'fence':
       setRow(space, 'counters', 'epoch', epochOf(space) + 1);
       return null;
+    case 'keep':
+      return keep(space, operation.content);
+    case 'drop':
+      drop(space, operation.blobs);
+      return null;
+    case 'dropped':
+      confirmDrops(space, operation.shard, operation.blobs);
+      return null;
+    case 'move':
+      return move(space, operation);
     default:
       return assertNever(operation);
   }

@@ -28,12 +28,18 @@ const key = z
   .refine((text) => Buffer.byteLength(text) <= KEY_BYTES_MAX && !text.includes('\0'));
 const object = { bucket, key };
 const upload = { ...object, uploadId: id };
+const size = z.int().min(0).max(BLOB_BYTES_MAX);
+/** A shard other than 0. */
+const shard = z.int().min(1).max(99_999);
 const partNumber = z.int().min(1).max(PARTS_MAX);
 
 /** `ifMatch` is an ETag or `*`. */
 const conditions = z.object({ ifMatch: z.string().max(256).optional(), ifAbsent: z.boolean().optional() });
 
-/** A blob whose chunks `holders` have synced. They were a majority of the voters when the counter `epoch` had this value. */
+/**
+ * A blob whose chunks `holders` have synced. They were a majority of the voters when the counter `epoch` had this value. Both are ignored
+ * if another shard has committed the blob.
+ */
 const written = z.object({
   id,
   /** If absent, the size of the intent. */
@@ -51,7 +57,9 @@ export const objectOperation = z.discriminatedUnion('type', [
   variant('configure-bucket', { bucket, tags: pairs.optional(), cors: corsRules.optional() }),
   variant('delete-bucket', { bucket }),
   /** Logged before the first chunk is written, so that the chunks of an interrupted request can be found. */
-  variant('begin', { bucket, id, size: z.int().min(0).max(BLOB_BYTES_MAX) }),
+  variant('begin', { bucket, id, size, shard: shard.optional() }),
+  /** Like `begin`, for a blob that `keep` or `move` will commit. */
+  variant('reserve', { id, size, shard: shard.optional() }),
   variant('renew', { id }),
   variant('abandon', { id }),
   variant('put', {
@@ -95,6 +103,14 @@ export const objectOperation = z.discriminatedUnion('type', [
   variant('keep-garbage', { sinceMs: z.int().min(0) }),
   /** Precedes the removal of a member (rule S26). */
   variant('fence', {}),
+  /** In another shard: stores the blob for shard 0. */
+  variant('keep', { content: written }),
+  /** In another shard: shard 0 no longer needs these blobs or intents. */
+  variant('drop', { blobs }),
+  /** In shard 0: the shard has committed `drop`. */
+  variant('dropped', { shard, blobs }),
+  /** In shard 0: `content` replaces the copy `from` of the blob. */
+  variant('move', { id, from: id, content: written }),
 ]);
 
 export type ObjectOperation = z.output<typeof objectOperation>;

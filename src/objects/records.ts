@@ -74,7 +74,16 @@ export interface Blob {
   readonly size: number;
 }
 
+/** Where the content of a blob is stored. A deleted blob never returns to a shard, so each move gives the copy a new ID. */
+export interface Location {
+  readonly shard: number;
+  /** The ID of the blob in that shard. */
+  readonly copy: string;
+}
+
 export interface Extent extends Blob {
+  /** Never stored in the row; see `withLocations`. */
+  readonly location?: Location | undefined;
   /** The checksum of this part, if the object comes from a multipart upload. */
   readonly checksum?: string | undefined;
 }
@@ -109,8 +118,8 @@ interface Rows {
   readonly uploads: Upload;
   /** By `partKey`. */
   readonly parts: Part;
-  /** By blob: uploads in progress. */
-  readonly intents: { readonly size: number; readonly expiresMs: number };
+  /** By blob: uploads in progress. `shard` is set if the content goes to another shard. */
+  readonly intents: { readonly size: number; readonly expiresMs: number; readonly shard?: number | undefined };
   /** By blob: its size, the number of objects and parts that contain it, and its group. */
   readonly blobs: readonly [size: number, references: number, group: string];
   readonly groups: Group;
@@ -121,6 +130,14 @@ interface Rows {
   /** By member: the last garbage that it has deleted. */
   readonly swept: number;
   readonly counters: number;
+  /** By blob, in place of its row in `blobs`: content that is, or once was, in another shard. */
+  readonly locations: readonly [size: number, references: number, shard: number, copy: string];
+  /** By `shardKey` and blob: the size. It lets the leader find the blobs in another shard. */
+  readonly located: number;
+  /** By `shardKey` and copy: the log time since which that shard must drop the copy. */
+  readonly drops: number;
+  /** By `shardKey`: the number of its rows in `intents`, `located` and `drops`. */
+  readonly shards: number;
 }
 type TableName = keyof Rows;
 
@@ -187,6 +204,10 @@ export function uploadKey(name: UploadName): string {
 
 export function partKey(uploadId: string, number: number): string {
   return `${uploadId}${String(number).padStart(5, '0')}`;
+}
+
+export function shardKey(shard: number): string {
+  return String(shard).padStart(5, '0');
 }
 
 export function sequenceKey(sequence: number): string {

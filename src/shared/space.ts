@@ -57,6 +57,8 @@ export interface SpaceWriter extends SpaceView {
   readonly timeMs: number;
   /** Whether the data may grow by this much (rule S17). */
   hasRoom(bytes: number): boolean;
+  /** Whether the directory lists this shard, and it isn't being removed. */
+  isShardOpen(shard: number): boolean;
   /** False if nobody reads the reply, as on most followers. It may save work, but must never affect the tables. */
   readonly isAnswered: boolean;
 }

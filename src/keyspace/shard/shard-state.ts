@@ -5,7 +5,12 @@ import type { SlotClaim, SlotRange } from '../../shared/slots.ts';
 
 export interface Directory {
   readonly id: string;
-  readonly shards: readonly { readonly number: number; readonly members: readonly string[] }[];
+  /** `isLeaving`: the shard is being removed, so it must give up the content of objects (rule S26). */
+  readonly shards: readonly {
+    readonly number: number;
+    readonly members: readonly string[];
+    readonly isLeaving?: true | undefined;
+  }[];
 }
 
 /** A move as its source sees it. The target's log decides who owns the slots in `epoch`. */
@@ -65,6 +70,11 @@ export class ShardState implements Fields {
 
   serves(slot: number): boolean {
     return rangeAround(this.served, slot) !== null;
+  }
+
+  /** The shards that may get new content of objects. */
+  get openShards(): readonly number[] {
+    return this.directory.shards.filter(({ isLeaving }) => isLeaving !== true).map(({ number }) => number);
   }
 
   /** Slots whose keys are left over from a move. */

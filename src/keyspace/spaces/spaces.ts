@@ -7,6 +7,7 @@ import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../s
 import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../shared/space.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { SpaceOperation } from '../operation.ts';
+import type { ShardState } from '../shard/shard-state.ts';
 import type { StateHash } from '../state-hash.ts';
 import { SPACE_MACHINES } from './machines.ts';
 
@@ -17,6 +18,7 @@ const ORDER = 0;
 interface ApplyContext {
   readonly nowMs: number;
   readonly hash: StateHash;
+  readonly shard: ShardState | null;
   hasRoom(bytes: number): boolean;
 }
 
@@ -86,6 +88,7 @@ export class Spaces {
       table: (name) => this.table(space, name),
       timeMs: state.nowMs,
       hasRoom: (bytes) => state.hasRoom(bytes),
+      isShardOpen: (shard) => state.shard?.openShards.includes(shard) === true,
       isAnswered,
     };
     this.#hash = state.hash;

@@ -1,0 +1,131 @@
+/** The replicated state of content in other shards (rule S26). */
+import { expect, test } from '@jest/globals';
+import { INTENT_MS } from '../../../src/objects/blobs.ts';
+import { blobsAfter, ownersOf } from '../../../src/objects/contents.ts';
+import { blobsInShard, dropsOf, locationOfBlob, usedShards } from '../../../src/objects/locations.ts';
+import { blobStoredBy } from '../../../src/objects/machine.ts';
+import type { ObjectOperation, OperationReply } from '../../../src/objects/operations.ts';
+import { objectOf, rowsOf } from '../../../src/objects/records.ts';
+import { Driver } from '../keyspace/driver.ts';
+
+const [X, Y, Z] = ['1', '2', '3'].map((digit) => digit.repeat(32)) as [string, string, string];
+const [bucket, size] = ['files', 5000];
+const common = { bucket, description: { headers: [] }, conditions: {}, etag: 'etag' };
+const written = (id: string) => ({ id, holders: ['a'.repeat(16)], epoch: 0 });
+
+class Shard {
+  readonly driver = new Driver();
+  readonly view = this.driver.state.spaces.view('objects');
+
+  apply(operation: ObjectOperation): string | null {
+    const payload = Buffer.from(JSON.stringify(operation));
+    return (JSON.parse(String(this.driver.apply({ type: 'space', space: 'objects', payload })[0])) as OperationReply).rejection;
+  }
+
+  /** Stores a directory with the shards 0 to 2. */
+  list(leaving?: number): void {
+    const shards = [0, 1, 2].map((number) => ({
+      number,
+      members: ['m'],
+      ...(number === leaving && { isLeaving: true as const }),
+    }));
+    const step = { type: 'directory', number: 0, directory: { id: 'id', shards }, claims: [] } as const;
+    this.driver.apply({ type: 'shard', step, payload: Buffer.alloc(0) });
+  }
+
+  get garbage(): string[] {
+    return [...rowsOf(this.view, 'garbage')].map(([, { id }]) => id);
+  }
+}
+
+/** Shard 0 with an intent for the blob X in shard 1. */
+function uploading(): Shard {
+  const first = new Shard();
+  first.list();
+  first.apply({ type: 'create-bucket', bucket });
+  first.apply({ type: 'begin', bucket, id: X, size, shard: 1 });
+  return first;
+}
+
+function withObject(): Shard {
+  const first = uploading();
+  expect(first.apply({ type: 'put', ...common, key: 'x', content: written(X) })).toBeNull();
+  return first;
+}
+
+test('a shard is used from the intent until it confirms the drop that follows the last reference', () => {
+  expect([...usedShards(uploading().view)]).toEqual([[1, 1]]);
+  const first = withObject();
+  const modifiedMs = objectOf(first.view, { bucket, key: 'x' })!.head.modifiedMs;
+  first.apply({ type: 'copy', ...common, key: 'y', source: { bucket, key: 'x', etag: 'etag', modifiedMs } });
+  first.apply({ type: 'delete', ...common, key: 'x' });
+  first.apply({ type: 'dropped', shard: 1, blobs: [X] });
+  expect([[...dropsOf(first.view, 1)], [...blobsInShard(first.view, 1, '')]]).toEqual([[], [{ id: X, size }]]);
+  first.apply({ type: 'delete', ...common, key: 'y' });
+  expect([[...dropsOf(first.view, 1)], [...usedShards(first.view)], first.garbage]).toEqual([[X], [[1, 1]], []]);
+  first.apply({ type: 'begin', bucket, id: Y, size, shard: 1 });
+  for (let count = 0; count < 2; count += 1) first.apply({ type: 'dropped', shard: 1, blobs: [X] });
+  expect([[...dropsOf(first.view, 1)], [...usedShards(first.view)]]).toEqual([[], [[1, 1]]]);
+});
+
+test('an expired intent is listed as a drop, and no object can contain its blob', () => {
+  const first = uploading();
+  first.driver.timeMs += INTENT_MS;
+  first.apply({ type: 'expire', blobs: [X] });
+  expect([...dropsOf(first.view, 1)]).toEqual([X]);
+  expect(first.apply({ type: 'put', ...common, key: 'x', content: written(X) })).toBe('no-intent');
+});
+
+test('no upload begins in a shard that is leaving or not in the directory', () => {
+  const first = uploading();
+  first.list(2);
+  const begin = (shard: number) => first.apply({ type: 'begin', bucket, id: Y, size, shard });
+  expect([begin(2), begin(3), begin(1)]).toEqual(['changed', 'changed', null]);
+});
+
+test("the fence of shard 0 doesn't reject content that another shard has committed", () => {
+  const first = uploading();
+  first.apply({ type: 'fence' });
+  expect(first.apply({ type: 'put', ...common, key: 'x', content: written(X) })).toBeNull();
+});
+
+test.each(['before', 'after'])('a drop that arrives %s the commit makes the blob garbage exactly once', (order) => {
+  const owner = new Shard();
+  owner.apply({ type: 'reserve', id: X, size });
+  if (order === 'before') owner.apply({ type: 'drop', blobs: [X] });
+  expect(owner.apply({ type: 'keep', content: written(X) })).toBe(order === 'before' ? 'no-intent' : null);
+  for (let count = 0; count < 2; count += 1) owner.apply({ type: 'drop', blobs: [X] });
+  expect([owner.garbage, blobsAfter(owner.view, '')]).toEqual([[X], []]);
+});
+
+test('a move drops the old copy, and a second move of that copy is rejected', () => {
+  const first = withObject();
+  for (const id of [Y, Z]) first.apply({ type: 'reserve', id, size, shard: 2 });
+  expect([Y, Z].map((copy) => first.apply({ type: 'move', id: X, from: X, content: written(copy) }))).toEqual([null, 'changed']);
+  expect(locationOfBlob(first.view, X)).toEqual({ shard: 2, copy: Y });
+  expect([[...dropsOf(first.view, 1)], [...blobsInShard(first.view, 1, '')]]).toEqual([[X], []]);
+  first.apply({ type: 'delete', ...common, key: 'x' });
+  expect([...dropsOf(first.view, 2)]).toEqual([Y]);
+});
+
+test('a copy that is too short, or whose blob was deleted meanwhile, is rejected', () => {
+  const first = withObject();
+  first.apply({ type: 'reserve', id: Y, size });
+  expect(first.apply({ type: 'move', id: X, from: X, content: { ...written(Y), size: size - 1 } })).toBe('malformed');
+  first.apply({ type: 'delete', ...common, key: 'x' });
+  expect(first.apply({ type: 'move', id: X, from: X, content: written(Y) })).toBe('changed');
+});
+
+test('a blob that has moved to shard 0 is archived, named and deleted like its other blobs', () => {
+  const first = withObject();
+  const move = { type: 'move', id: X, from: X, content: written(Y) } as const;
+  first.apply({ type: 'reserve', id: Y, size });
+  first.apply(move);
+  expect([blobStoredBy(first.view, Buffer.from(JSON.stringify(move))), ...blobsAfter(first.view, '')]).toEqual([
+    { id: Y, size },
+    { id: Y, size },
+  ]);
+  expect(ownersOf(first.view, (id) => id === Y)).toEqual([{ bucket, key: 'x' }]);
+  first.apply({ type: 'delete', ...common, key: 'x' });
+  expect([first.garbage, first.view.table('locations').size]).toEqual([[Y], 0]);
+});
