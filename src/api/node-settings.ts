@@ -70,7 +70,9 @@ export const nodeSettings = z.strictObject({
   s3Port: wholeNumber(1, 65_535).optional().describe('port for the S3 API, 1 to 65535; omit it to run without this API'),
   chunkPort: wholeNumber(1, 65_535)
     .optional()
-    .describe(`with s3Port: port on which members exchange the content of objects; ${PORTS.chunk} by default`),
+    .describe(
+      `port for the content of objects; ${PORTS.chunk} by default with s3Port; other shards than 0 store content only if it is set`,
+    ),
   etcdPort: wholeNumber(1, 65_535).optional().describe('port for the etcd API, 1 to 65535; omit it to run without this API'),
   etcdClientCaFile: file()
     .optional()

@@ -40,13 +40,26 @@ export const shardReport = z.object({
       problem: printableText.nullable(),
     })
     .nullable(),
+  /**
+   * Only in shard 0, if it has a directory and objects: the other shards that have content of objects or may get some, with their number of blobs.
+   * They must not be removed (S26).
+   */
+  objectShards: boundedList(z.object({ number: shardNumber, blobs: count }), SHARDS_MAX).optional(),
 });
 export type ShardReport = DeepReadonly<z.output<typeof shardReport>>;
 
 /** Sent to the leader of a shard: where the other shards are, and who owns the slots. Claims with an outdated epoch are ignored. */
 export const directoryRequest = z.object({
   id: z.string().min(1).max(64),
-  shards: boundedList(z.object({ number: shardNumber, members: z.array(z.string().min(1).max(253)).min(1).max(16) }), SHARDS_MAX),
+  shards: boundedList(
+    z.object({
+      number: shardNumber,
+      members: z.array(z.string().min(1).max(253)).min(1).max(16),
+      /** The shard is being removed: it gets no new content of objects, and shard 0 moves its content away. */
+      isLeaving: z.literal(true).optional(),
+    }),
+    SHARDS_MAX,
+  ),
   slots: listOf(range.extend({ shard: shardNumber, epoch })),
 });
 export type DirectoryRequest = DeepReadonly<z.output<typeof directoryRequest>>;

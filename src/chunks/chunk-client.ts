@@ -10,11 +10,15 @@ import { IDLE_CONNECTION_MS, writePieces } from '../system/streaming-server.ts';
 import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
 import type { Block, BlockRange, Chunk } from './blocks.ts';
 import { DISK_FULL_STATUS, isProof, NONCE_HEADER, pathOfCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
+import { hashOf, parseMessage, readMessage, shardPath, shardReply } from './shard-protocol.ts';
+import type { ShardCall, ShardReply } from './shard-protocol.ts';
 
 /** How long another member may take to store a chunk. */
 export const SEND_MS_MAX = 30_000;
 /** How long it may take to return the next block. The reader then tries the next member. */
 export const BLOCK_MS_MAX = 5000;
+/** How long another shard may take to accept more of an upload, or to commit it. */
+const UPLOAD_STALL_MS_MAX = 60_000;
 const IDLE_SOCKETS_MAX = 32;
 
 export interface Peer {
@@ -110,20 +114,58 @@ export class ChunkClient {
     }
   }
 
+  /** Calls a member of this shard. @throws ChunkError */
+  async ask(peer: Peer, shard: number, call: ShardCall, timeoutMs: number): Promise<ShardReply> {
+    const message = Buffer.from(JSON.stringify(call));
+    const open = this.#open('POST', peer, shardPath(shard, hashOf(message)), message.length);
+    open.request.end(message);
+    return this.#within(timeoutMs, open, replyOf(peer, open));
+  }
+
+  /** Streams a blob that this shard has reserved. If `body` throws, the shard doesn't commit it. @throws ChunkError, or that error */
+  async upload(peer: Peer, shard: number, blob: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+    const open = this.#open('PUT', peer, shardPath(shard, blob), null);
+    const { request } = open;
+    const reply = replyOf(peer, open);
+    // An early reply is a failure. Closing the connection ends the loop, even while it waits for the receiver.
+    const stop = (): void => {
+      if (!request.writableEnded) request.destroy();
+    };
+    reply.then(stop, stop);
+    try {
+      for await (const piece of body) if (!(await this.#within(UPLOAD_STALL_MS_MAX, open, writePieces(request, [piece])))) break;
+    } catch (error) {
+      request.destroy();
+      throw error;
+    }
+    if (!request.destroyed) request.end();
+    return this.#within(UPLOAD_STALL_MS_MAX, open, reply);
+  }
+
+  /** `pending` must settle once the request is destroyed. */
+  #within<Value>(timeoutMs: number, { request }: OpenCall, pending: Promise<Value>): Promise<Value> {
+    return pending.finally(this.#parts.clock.schedule(timeoutMs, () => request.destroy(new Error('timed out'))));
+  }
+
   close(): void {
     this.#agent.destroy();
   }
 
   #call(method: 'GET' | 'PUT', peer: Peer, chunk: Chunk, range: BlockRange): OpenCall {
+    const path = pathOfCall({ memberId: peer.id, chunk, range });
+    return this.#open(method, peer, path, method === 'PUT' ? storedBytes(chunk, range) : 0);
+  }
+
+  /** @param bodyBytes null if it isn't known yet */
+  #open(method: 'GET' | 'PUT' | 'POST', peer: Peer, path: string, bodyBytes: number | null): OpenCall {
     const { clock, secret: readSecret } = this.#parts;
     const secret = readSecret();
     if (secret === null) throw new ChunkError('unreachable', 'this member cannot read its peer secret');
-    const path = pathOfCall({ memberId: peer.id, chunk, range });
     const nonce = `${Math.floor(clock.wallMs())}-${this.#senderId}-${(this.#requests += 1)}`;
     const headers = {
       [NONCE_HEADER]: nonce,
       [PROOF_HEADER]: proofOf(secret, nonce, `${method} ${path}`),
-      'content-length': method === 'PUT' ? storedBytes(chunk, range) : 0,
+      ...(bodyBytes === null ? { 'transfer-encoding': 'chunked' } : { 'content-length': bodyBytes }),
     };
     const request = httpRequest({ agent: this.#agent, host: peer.name, method, path, headers });
     const response = new Promise<IncomingMessage | ChunkError>((resolve) => {
@@ -142,4 +184,14 @@ export class ChunkClient {
     });
     return { request, response };
   }
+}
+
+/** @throws ChunkError */
+async function replyOf(peer: Peer, { request, response }: OpenCall): Promise<ShardReply> {
+  const answer = await response;
+  const message = answer instanceof ChunkError ? null : await readMessage(answer).catch(() => null);
+  const reply = message && parseMessage(shardReply, message);
+  if (reply) return reply;
+  request.destroy();
+  throw answer instanceof ChunkError ? answer : new ChunkError('unreachable', `${peer.name}: incomplete or invalid reply`);
 }

@@ -16,6 +16,8 @@ import type { BlockRange, Chunk } from './blocks.ts';
 export const NONCE_HEADER = 'quorate-nonce';
 export const PROOF_HEADER = 'quorate-proof';
 export const DISK_FULL_STATUS = 507;
+/** Stands for the ID in a GET from another shard, which only knows the names of the members. */
+export const ANY_MEMBER = '0'.repeat(16);
 
 export interface ChunkCall {
   readonly memberId: string;

@@ -4,12 +4,23 @@ import { ByteSource } from '../system/byte-source.ts';
 import { trustConnection, writePieces } from '../system/streaming-server.ts';
 import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
 import type { Chunk } from './blocks.ts';
-import { DISK_FULL_STATUS, isProof, NONCE_HEADER, parseCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
+import { ANY_MEMBER, DISK_FULL_STATUS, isProof, NONCE_HEADER, parseCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
 import type { ChunkCall } from './chunk-protocol.ts';
 import type { ChunkStore } from './chunk-store.ts';
 import type { ReplayGuard } from './replay-guard.ts';
+import { hashOf, parseMessage, parseShardPath, readMessage, shardCall } from './shard-protocol.ts';
+import type { ShardCall, ShardReply } from './shard-protocol.ts';
+
+/** Answers the requests of shard 0 (shard-protocol.ts). */
+export interface ShardHandler {
+  readonly shard: number;
+  answer(call: ShardCall): Promise<ShardReply>;
+  /** `body` throws if the sender gives up. */
+  receive(blob: string, body: AsyncIterable<Buffer>): Promise<ShardReply>;
+}
 
 export interface ChunkServerParts {
+  readonly content: ShardHandler;
   readonly replays: ReplayGuard;
   readonly secret: () => string | null;
   /** Null while this member belongs to no cluster. */
@@ -31,8 +42,16 @@ export async function answerChunkCall(
   }
   trustConnection(request.socket);
   response.setHeader(PROOF_HEADER, proofOf(secret, nonce, 'response'));
+  const target = parseShardPath(url);
+  if (target !== null) {
+    const reply = target.shard === parts.content.shard ? await replyToShard(parts.content, target.subject, request) : null;
+    if (reply === null) response.writeHead(409).end();
+    else response.end(JSON.stringify(reply));
+    return;
+  }
   const [call, store] = [parseCall(url), await parts.store(method === 'PUT' ? 'write' : 'read')];
-  if (call === null || store?.memberId !== call.memberId) {
+  const isForAny = method === 'GET' && call?.memberId === ANY_MEMBER;
+  if (call === null || store === null || (store.memberId !== call.memberId && !isForAny)) {
     // A member with an empty volume must not look unreachable, or a recovery would wait for it.
     response.writeHead(store === null && method === 'GET' ? 404 : 409).end();
     return;
@@ -46,6 +65,21 @@ export async function answerChunkCall(
     if (method !== 'PUT') parts.onDamage(call.chunk, error.message);
     if (response.headersSent) response.destroy();
     else response.writeHead(error.code === 'disk-full' ? DISK_FULL_STATUS : 404).end();
+  }
+}
+
+/** Null if the request is invalid. */
+async function replyToShard(content: ShardHandler, subject: string, request: IncomingMessage): Promise<ShardReply | null> {
+  const body = request.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer, void, undefined>;
+  try {
+    if (request.method === 'PUT') return content.shard === 0 ? null : await content.receive(subject, body);
+    const message = await readMessage(body);
+    const call = hashOf(message) === subject ? parseMessage(shardCall, message) : null;
+    // The blobs of shard 0 belong to its objects, so nobody may drop them.
+    return call === null || (content.shard === 0 && call.type !== 'probe') ? null : await content.answer(call);
+  } finally {
+    await body.return();
+    request.resume();
   }
 }
 

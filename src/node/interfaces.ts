@@ -5,7 +5,9 @@ import type { ResolveAddress } from '../shared/address-book.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import { startEtcdServer } from './etcd/server.ts';
 import type { Log } from './log.ts';
+import { storesContent } from './node-config.ts';
 import type { NodeConfig } from './node-config.ts';
+import { startContent } from './objects/content-service.ts';
 import type { ObjectActivity } from './objects/object-metrics.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 import { startS3 } from './s3/s3-server.ts';
@@ -56,6 +58,7 @@ export async function startInterfaces(parts: Omit<InterfaceParts, 'port'>): Prom
     const port = parts.node.config[`${name}Port`];
     if (port !== undefined) running.push(await SERVERS[name]({ ...parts, port }));
   }
+  if (parts.node.config.shard !== 0 && storesContent(parts.node.config)) running.push(await startContent(parts));
   return {
     close: async (drainMsMax) => {
       await Promise.all(running.map((each) => each.close(drainMsMax)));

@@ -5,6 +5,7 @@ import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { countSlots, SLOTS } from '../shared/slots.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
+import { storesContent } from './node-config.ts';
 import { describeObjects } from './objects/copies-report.ts';
 import { objectReadings } from './objects/object-metrics.ts';
 import type { ObjectActivity } from './objects/object-metrics.ts';
@@ -107,7 +108,7 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
   quorate_chunk_free_bytes: {
     help: 'Free bytes of the volume that objects may use; NaN while unknown, and without the S3 API.',
     read: ({ diskWatch: { freeBytes } }, { config }) =>
-      freeBytes === null || config.s3Port === undefined ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax),
+      freeBytes === null || !storesContent(config) ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax),
   },
   quorate_scrub_passes: {
     help: 'Completed scrubs of the disk since the last restart.',

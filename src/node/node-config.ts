@@ -56,3 +56,8 @@ export function clusterAddressOf({ peers, clusterPort }: NodeConfig, member: str
   const port = (peer && 'clusterPort' in peer ? peer.clusterPort : undefined) ?? clusterPort;
   return peer && port !== undefined ? { host: peer.host, port } : null;
 }
+
+/** Whether the member stores the content of objects. Outside of shard 0, it does so without serving the S3 API. */
+export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean {
+  return (shard === 0 ? s3Port : chunkPort) !== undefined;
+}

@@ -11,6 +11,7 @@ import { holdersOf } from '../objects/blobs.ts';
 import { blobPages, ownersOf, ownerText } from '../objects/contents.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
+import type { SpaceView } from '../shared/space.ts';
 import type { Disk } from '../wal/disk.ts';
 import { writeDurably } from '../wal/durable-file.ts';
 
@@ -81,11 +82,17 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
     if (outcome === 'copied') copiedChunks += 1;
     else lostBlobs.add(chunk.blob);
   }
-  const names = lostBlobs.size === 0 ? [] : ownersOf(view, (id) => lostBlobs.has(id)).map(ownerText);
+  const names = lostBlobs.size === 0 ? [] : namesOf(view, lostBlobs);
   if (names.length === 0) await disk.remove(LOST_OBJECTS_FILE);
   else await writeDurably(disk, '', LOST_OBJECTS_FILE, Buffer.from(`${names.join('\n')}\n`));
   const objects = view.table('objects').size;
   return succeed({ objects, copiedChunks, lost: names.length, lostNames: names.slice(0, LOST_NAMES_MAX) });
+}
+
+/** Other shards than 0 have content, but no buckets and no names. */
+function namesOf(view: SpaceView, blobs: ReadonlySet<string>): readonly string[] {
+  if (view.table('buckets').size > 0) return ownersOf(view, (id) => blobs.has(id)).map(ownerText);
+  return [...blobs].map((id) => `blob ${id} (S3 listings show its objects with the storage class LOST)`);
 }
 
 /** Returns the error of a survivor that didn't answer, unless another one has the chunk. */

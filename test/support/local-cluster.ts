@@ -51,7 +51,7 @@ export interface LocalClusterOptions {
   readonly program: string;
   readonly limits?: Readonly<Record<string, number>>;
   readonly protocol?: ProtocolName;
-  /** Served by the members of shard 0. */
+  /** Served by the members of shard 0. With `s3`, all shards store content. */
   readonly interfaces?: readonly InterfaceName[];
   readonly minReplicasToAck?: number;
   /** Gives members the settings of a pod with this memory limit, such as `512Mi`. */
@@ -274,7 +274,7 @@ export class LocalCluster {
   #configuration(member: LocalMember, peerPorts: readonly number[]): string {
     const { memoryLimit } = this.#options;
     const interfaces = member.shard === 0 ? (this.#options.interfaces ?? []) : [];
-    const hasS3 = interfaces.includes('s3');
+    const hasS3 = this.#options.interfaces?.includes('s3') === true;
     return JSON.stringify({
       name: member.name,
       dataFolder: member.folder,
@@ -284,7 +284,8 @@ export class LocalCluster {
       clusterPort: member.clusterPort,
       peerPort: member.peerPort,
       httpPort: member.httpPort,
-      ...(hasS3 ? { s3Port: member.s3Port, chunkPort: member.chunkPort } : {}),
+      ...(interfaces.includes('s3') ? { s3Port: member.s3Port } : {}),
+      ...(hasS3 ? { chunkPort: member.chunkPort } : {}),
       ...(interfaces.includes('etcd') ? { etcdPort: member.etcdPort } : {}),
       peers: this.members.map(({ name, clusterPort, chunkPort, etcdPort }, index) => ({
         name,

@@ -8,7 +8,7 @@ import type { Peer } from '../../chunks/chunk-client.ts';
 import type { ChunkStore } from '../../chunks/chunk-store.ts';
 import { epochOf, INTENT_MS } from '../../objects/blobs.ts';
 import { hasMajority } from '../../objects/copies.ts';
-import type { ObjectOperation, OperationReply, WrittenBlob } from '../../objects/operations.ts';
+import type { ObjectOperation, OperationOf, OperationReply, WrittenBlob } from '../../objects/operations.ts';
 import type { Blob } from '../../objects/records.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import { ByteSource, lengthOf } from '../../system/byte-source.ts';
@@ -27,7 +27,8 @@ const RENEW_MS = INTENT_MS / 5;
 const ATTEMPTS_MAX = 4;
 
 export interface BlobRequest {
-  readonly bucket: string;
+  /** Null for a new copy of an existing blob. */
+  readonly bucket: string | null;
   /** An upper bound: the size of a file in an HTML form is only known at its end. */
   readonly size: number;
   /** Throws at its end if the body is incomplete or invalid. */
@@ -36,24 +37,50 @@ export interface BlobRequest {
   readonly commit: (blob: WrittenBlob) => ObjectOperation;
 }
 
-/** @throws ObjectsError, or the error of the body */
+/** Stores the blob in this member's shard. @throws ObjectsError, or the error of the body */
 export async function writeBlob(copies: ChunkCopies, request: BlobRequest): Promise<OperationReply> {
-  const store = await copies.store();
-  if (store === null) throw new ObjectsError('unavailable', copies.node.readiness().reason);
-  const { bucket, size } = request;
-  if (!(await store.hasRoom(size)))
-    throw new ObjectsError('full', `the disk of ${copies.node.config.name} has no room for ${size} bytes`);
+  const { size, body, commit } = request;
+  const store = await storeWithRoom(copies, size);
   // Each attempt has its own ID, so that a delayed one can't revive an intent that has become garbage.
   const { id, reply } = await repeating(['unavailable', 'unknown'], async () => {
     const id = copies.node.ports.random.hex(32);
-    return { id, reply: await copies.space.write({ type: 'begin', bucket, id, size }) };
+    return { id, reply: await copies.space.write(intentOf(request, id)) };
   });
-  if (reply.rejection !== null) return reply;
-  const writer = new BlobWriter(copies, store, { id, size });
+  return reply.rejection === null ? fillIntent(copies, store, { id, size }, body, commit) : reply;
+}
+
+export function intentOf({ bucket, size }: BlobRequest, id: string): OperationOf<'begin' | 'reserve'> {
+  return bucket === null ? { type: 'reserve', id, size } : { type: 'begin', bucket, id, size };
+}
+
+/** @throws ObjectsError */
+export async function openStore(copies: ChunkCopies): Promise<ChunkStore> {
+  const store = await copies.store();
+  if (store === null) throw new ObjectsError('unavailable', copies.node.readiness().reason);
+  return store;
+}
+
+/** @throws ObjectsError */
+export async function storeWithRoom(copies: ChunkCopies, size: number): Promise<ChunkStore> {
+  const store = await openStore(copies);
+  if (!(await store.hasRoom(size)))
+    throw new ObjectsError('full', `the disk of ${copies.node.config.name} has no room for ${size} bytes`);
+  return store;
+}
+
+/** Writes and commits a blob whose intent is in the log. @throws ObjectsError, or the error of the body */
+export async function fillIntent(
+  copies: ChunkCopies,
+  store: ChunkStore,
+  blob: Blob,
+  body: BlobRequest['body'],
+  commit: BlobRequest['commit'],
+): Promise<OperationReply> {
+  const writer = new BlobWriter(copies, store, blob);
   let isStored = false;
   try {
-    await writer.receive(request.body);
-    const committed = await writer.commit(request.commit);
+    await writer.receive(body);
+    const committed = await writer.commit(commit);
     isStored = committed.rejection === null;
     return committed;
   } catch (error) {
@@ -62,12 +89,33 @@ export async function writeBlob(copies: ChunkCopies, request: BlobRequest): Prom
       : error;
   } finally {
     await writer.stop();
-    // If this fails, the intent expires.
-    if (!isStored) copies.space.write({ type: 'abandon', id }).catch(() => null);
+    if (!isStored) abandon(copies, blob.id);
   }
 }
 
-async function repeating<Value>(codes: readonly ObjectsError['code'][], attempt: () => Promise<Value>): Promise<Value> {
+/** Doesn't wait for the outcome: if this fails, the intent expires. */
+export function abandon({ space }: ChunkCopies, id: string): void {
+  space.write({ type: 'abandon', id }).catch(() => null);
+}
+
+/** No chunk may be written after the intent has become garbage, because nothing would delete it. */
+export async function* renewing(
+  { clock, space }: ChunkCopies,
+  id: string,
+  body: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer, void, undefined> {
+  let renewedAtMs = clock.monotonicMs();
+  for await (const piece of body) {
+    if (clock.monotonicMs() - renewedAtMs >= RENEW_MS) {
+      renewedAtMs = clock.monotonicMs();
+      const { rejection } = await repeating(['unavailable', 'unknown'], () => space.write({ type: 'renew', id }));
+      if (rejection !== null) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
+    }
+    yield piece;
+  }
+}
+
+export async function repeating<Value>(codes: readonly ObjectsError['code'][], attempt: () => Promise<Value>): Promise<Value> {
   for (let count = 1; ; count += 1) {
     try {
       return await attempt();
@@ -95,16 +143,14 @@ class BlobWriter {
   readonly #chunks: Chunk[] = [];
   readonly #receivers = new Map<string, Receiver>();
   readonly #stopping = new AbortController();
-  #renewedAtMs: number;
   #wake: () => void = () => undefined;
 
   constructor(copies: ChunkCopies, store: ChunkStore, blob: Blob) {
     [this.#copies, this.#store, this.#blob] = [copies, store, blob];
-    this.#renewedAtMs = copies.clock.monotonicMs();
   }
 
   async receive(body: AsyncIterable<Buffer>): Promise<void> {
-    const source = new ByteSource(this.#renewing(body));
+    const source = new ByteSource(renewing(this.#copies, this.#blob.id, body));
     try {
       for (const chunk of chunksOf(this.#blob)) {
         if (await source.isAtEnd()) break;
@@ -146,21 +192,6 @@ class BlobWriter {
   async stop(): Promise<void> {
     this.#stopping.abort();
     for (const { sending } of this.#receivers.values()) await sending;
-  }
-
-  /** No chunk may be written after the intent has become garbage, because nothing would delete it. */
-  async *#renewing(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
-    const { clock, space } = this.#copies;
-    for await (const piece of body) {
-      if (clock.monotonicMs() - this.#renewedAtMs >= RENEW_MS) {
-        this.#renewedAtMs = clock.monotonicMs();
-        const { rejection } = await repeating(['unavailable', 'unknown'], () =>
-          space.write({ type: 'renew', id: this.#blob.id }),
-        );
-        if (rejection !== null) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
-      }
-      yield piece;
-    }
   }
 
   /** Waits until a majority has this many chunks, and a little longer for the other voters. */

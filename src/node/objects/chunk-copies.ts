@@ -7,11 +7,13 @@ import type { Block, BlockRange, Chunk } from '../../chunks/blocks.ts';
 import { ChunkClient } from '../../chunks/chunk-client.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
 import { answerChunkCall } from '../../chunks/chunk-server.ts';
+import type { ShardHandler } from '../../chunks/chunk-server.ts';
 import { ChunkStore } from '../../chunks/chunk-store.ts';
 import { ReplayGuard } from '../../chunks/replay-guard.ts';
 import { holdersOf } from '../../objects/blobs.ts';
+import { locationOfBlob } from '../../objects/locations.ts';
 import { CHUNK_BYTES } from '../../objects/records.ts';
-import type { Content } from '../../objects/records.ts';
+import type { Content, Location } from '../../objects/records.ts';
 import type { Address } from '../../shared/address-book.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/error-message.ts';
@@ -22,6 +24,7 @@ import { secretReader } from '../secrets.ts';
 import type { StorageNode } from '../storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
+import { OtherShards } from './other-shards.ts';
 
 /** Damaged blobs that wait to be reported. If there are more, the next scrub finds them again. */
 export const DAMAGED_BLOBS_MAX = 4096;
@@ -34,47 +37,51 @@ export class ChunkCopies {
   readonly clock: Clock;
   readonly space: ObjectSpace;
   readonly client: ChunkClient;
+  readonly shards = new OtherShards(this);
   /** Blobs that the state lists on this member, but whose files are damaged. */
   readonly damaged = new Set<string>();
   readonly activity: ObjectActivity;
-  readonly #parts: InterfaceParts;
-  readonly #server: StreamingServer;
+  readonly #parts: Omit<InterfaceParts, 'port'>;
+  readonly #secret: () => string | null;
+  #server: StreamingServer | null = null;
   readonly #suspectUntilMs = new Map<string, number>();
   #opened: { readonly memberId: string; readonly store: Promise<ChunkStore> } | null = null;
 
-  constructor(parts: InterfaceParts) {
+  constructor(parts: Omit<InterfaceParts, 'port'>) {
     const { node, log, tls } = parts;
     const { clock, random } = node.ports;
     [this.#parts, this.node, this.log, this.clock] = [parts, node, log, clock];
     this.activity = parts.objectActivity;
     this.space = new ObjectSpace(node);
-    const secret = secretReader(node.config.peerSecretFile, log);
+    this.#secret = secretReader(node.config.peerSecretFile, log);
     const dial = (name: string) => {
       const address = this.#addressOf(name);
       return address && (tls?.dial(name, address) ?? connect(address));
     };
-    this.client = new ChunkClient({ clock, random, secret, dial });
+    this.client = new ChunkClient({ clock, random, secret: this.#secret, dial });
+  }
+
+  async listen(content: ShardHandler): Promise<void> {
     const serverParts = {
-      replays: new ReplayGuard(clock),
-      secret,
+      content,
+      replays: new ReplayGuard(this.clock),
+      secret: this.#secret,
       store: this.store.bind(this),
       onDamage: this.reportDamage.bind(this),
     };
     this.#server = new StreamingServer(
       (request, response) => answerChunkCall(serverParts, request, response),
       (error) => this.reportFailure(error),
-      tls?.addGate('members', { refusal: '' }),
+      this.#parts.tls?.addGate('members', { refusal: '' }),
     );
-  }
-
-  async listen(): Promise<void> {
     const { host, chunkPort = PORTS.chunk } = this.node.config;
     await this.#server.listen(this.#parts.addresses({ host, port: chunkPort }), (error) => this.reportFailure(error));
   }
 
-  async close(): Promise<void> {
+  /** Running uploads from shard 0 still need the client. */
+  async close(drainMsMax: number): Promise<void> {
+    await this.#server?.close(drainMsMax);
     this.client.close();
-    await this.#server.close(0);
   }
 
   /**
@@ -105,11 +112,16 @@ export class ChunkCopies {
     return this.space.service.members.filter(({ id }) => id !== this.node.dataFolder.identity.memberId);
   }
 
+  /** While this is true, nothing may be reported as lost (`ObjectActivity.searchedAs`). */
+  get isSearching(): boolean {
+    return this.activity.searchedAs !== this.node.dataFolder.identity.memberId;
+  }
+
   suspect({ name }: Peer): void {
     this.#suspectUntilMs.set(name, this.clock.monotonicMs() + SUSPECT_MS);
   }
 
-  isSuspect({ name }: Peer): boolean {
+  isSuspect({ name }: Pick<Peer, 'name'>): boolean {
     return (this.#suspectUntilMs.get(name) ?? -Infinity) > this.clock.monotonicMs();
   }
 
@@ -142,16 +154,21 @@ export class ChunkCopies {
       for (const chunk of blobStart < end && blobStart + blob.size > start ? chunksOf(blob) : []) {
         const chunkStart = blobStart + chunk.index * CHUNK_BYTES;
         const [from, to] = [Math.max(0, start - chunkStart), Math.min(chunk.size, end - chunkStart)];
-        if (from < to) yield* this.#readBytes(chunk, from, to);
+        if (from < to) yield* this.#readBytes(chunk, blob.location, from, to);
       }
       blobStart += blob.size;
     }
   }
 
-  async *#readBytes(chunk: Chunk, start: number, end: number): AsyncGenerator<readonly Buffer[], void, undefined> {
+  async *#readBytes(
+    chunk: Chunk,
+    known: Location | undefined,
+    start: number,
+    end: number,
+  ): AsyncGenerator<readonly Buffer[], void, undefined> {
     const range = { from: Math.floor(start / BLOCK_BYTES), to: Math.ceil(end / BLOCK_BYTES) };
     let position = range.from * BLOCK_BYTES;
-    for await (const { content } of this.readBlocks(chunk, range)) {
+    for await (const { content } of this.#readLocated(chunk, known, range)) {
       const pieces: Buffer[] = [];
       for (const piece of content) {
         const wanted = piece.subarray(Math.max(0, start - position), Math.max(0, end - position));
@@ -159,6 +176,29 @@ export class ChunkCopies {
         position += piece.length;
       }
       yield pieces;
+    }
+  }
+
+  /** Follows a blob that moves during the download. @param known its location before it may have been deleted */
+  async *#readLocated(chunk: Chunk, known: Location | undefined, range: BlockRange): AsyncGenerator<Block, void, undefined> {
+    if (known === undefined) return yield* this.readBlocks(chunk, range);
+    const locate = (): Location => (this.space.local && locationOfBlob(this.space.local, chunk.blob)) ?? known;
+    for (let { from } = range; from < range.to;) {
+      const { shard, copy } = locate();
+      const [stored, rest] = [
+        { ...chunk, blob: copy },
+        { from, to: range.to },
+      ];
+      const blocks =
+        shard === 0 ? this.readBlocks(stored, rest) : this.#readFrom(this.shards.membersOf(shard), null, stored, rest);
+      try {
+        for await (const block of blocks) {
+          from += 1;
+          yield block;
+        }
+      } catch (error) {
+        if (!(error instanceof ObjectsError) || locate().copy === copy) throw error;
+      }
     }
   }
 
@@ -171,6 +211,16 @@ export class ChunkCopies {
     const holders = this.holdersOf(chunk.blob) ?? [];
     const rankOf = (peer: Peer): number => (this.isSuspect(peer) ? 1 : 0) + (holders.includes(peer.id) ? 0 : 2);
     const sources = [...(store ? [store] : []), ...this.peers.toSorted((left, right) => rankOf(left) - rankOf(right))];
+    yield* this.#readFrom(sources, holders, chunk, range);
+  }
+
+  /** @param holders null for the members of another shard, which are all expected to have the chunk */
+  async *#readFrom(
+    sources: readonly (ChunkStore | Peer)[],
+    holders: readonly string[] | null,
+    chunk: Chunk,
+    range: BlockRange,
+  ): AsyncGenerator<Block, void, undefined> {
     let [from, problems]: [number, string[]] = [range.from, []];
     // A source that has returned some blocks gets another turn, after the others.
     for (let turn = 0; from < range.to; turn += 1) {
@@ -189,7 +239,7 @@ export class ChunkCopies {
         if (!(error instanceof ChunkError)) throw error;
         problems.push(error.message);
         if (source instanceof ChunkStore) this.reportDamage(chunk, error.message);
-        else if (holders.includes(source.id)) this.suspect(source);
+        else if (holders?.includes(source.id) ?? true) this.suspect(source);
       }
     }
   }

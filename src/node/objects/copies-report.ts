@@ -1,14 +1,15 @@
 /** Reports the copies of chunks, and rejects removals that would endanger them (rule S26). Both work without the S3 API. */
 import type { NodeObjects } from '../../api/node-status.ts';
 import { lackingCopies, lackingCopiesWithout, sumOver } from '../../objects/copies.ts';
+import { storesContent } from '../node-config.ts';
 import type { StorageNode } from '../storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
 
-/** Undefined if the cluster has never had a bucket, and this member doesn't serve the S3 API. */
+/** Undefined if the cluster has never had a bucket, and this member doesn't store content. */
 export function describeObjects(node: StorageNode, activity: ObjectActivity | undefined): NodeObjects | undefined {
   const view = node.serving?.replica.state.spaces.view('objects');
-  if (!view || (view.bytes === 0 && node.config.s3Port === undefined)) return undefined;
+  if (!view || (view.bytes === 0 && !storesContent(node.config))) return undefined;
   const { memberIds, voterIds } = new ObjectSpace(node);
   const own = node.dataFolder.identity.memberId;
   const withoutCopies = sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id)));

@@ -16,6 +16,7 @@ import { DiskError } from '../../wal/disk.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
+import { ShardUpkeep } from './shard-upkeep.ts';
 
 /** How often an idle task checks for work. */
 export const UPKEEP_MS = 500;
@@ -54,11 +55,14 @@ export class Upkeep {
   }
 
   start(): void {
+    const shards = new ShardUpkeep(this.#copies, (error) => this.#report(error));
     const tasks: readonly Task[] = [
       (store, view) => this.#copyMissing(store, view),
       (store, view) => this.#sweep(store, view),
       (store, view) => this.#scrubNext(store, view),
       (_, view) => this.#expire(view),
+      (_, view) => shards.drop(view),
+      (_, view) => shards.move(view),
     ];
     for (const task of tasks) void this.#repeat(task);
   }

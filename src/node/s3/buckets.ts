@@ -1,16 +1,15 @@
 /** Creates, deletes and lists buckets, and lists their objects. */
-import { lackingCopies, redundancyOf } from '../../objects/copies.ts';
 import type { Redundancy } from '../../objects/copies.ts';
 import { LISTED_MAX, listPage } from '../../objects/listing.ts';
 import type { ListPage, ListRequest } from '../../objects/listing.ts';
-import { blobsIn, contentIn, hasPrefix, headIn, rowsOf, SEPARATOR } from '../../objects/records.ts';
+import { hasPrefix, headIn, rowsOf, SEPARATOR } from '../../objects/records.ts';
 import { mapConcurrently } from '../../shared/semaphore.ts';
-import type { SpaceView } from '../../shared/space.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { S3ErrorCode } from '../../wire/s3/errors.ts';
 import { uriEncodePath } from '../../wire/s3/request.ts';
 import { parseXml } from '../../wire/s3/xml.ts';
 import type { XmlFields } from '../../wire/s3/xml.ts';
+import { knownRedundancies, redundanciesOf } from '../objects/redundancies.ts';
 import { authorize, isAllowed, keysUnder } from './access.ts';
 import {
   accepted,
@@ -101,7 +100,7 @@ export function withoutSetting(code: S3ErrorCode): Handler {
 
 export interface Listing extends ListPage {
   readonly countMax: number;
-  /** For each row of objects; empty while all chunks have enough copies. */
+  /** For each row of objects; may be empty while all chunks have enough copies. */
   readonly redundancies: readonly Redundancy[];
   /** Applies `encoding-type` to a key. */
   readonly encode: (text: string | undefined) => string | undefined;
@@ -117,10 +116,11 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
   const limit = table === 'objects' ? 'max-keys' : 'max-uploads';
   const countMax = Math.min(LISTED_MAX, parseCount(limit, query.get(limit)) ?? LISTED_MAX);
   const request: ListRequest = { bucket, prefix, delimiter, after, countMax };
-  const page = await readBucket(call, bucket, (view) => {
+  const { known, ...page } = await readBucket(call, bucket, (view) => {
     const found = listPage(view, table, request);
-    return { ...found, redundancies: table === 'objects' ? redundanciesOf(call, view, found) : [] };
+    return { ...found, known: table === 'objects' ? knownRedundancies(call.copies, view, found.rows) : [] };
   });
+  const redundancies = await redundanciesOf(call.copies, known);
   const encode = (text: string | undefined) => (encoding === undefined || text === undefined ? text : uriEncodePath(text));
   const fields = {
     Prefix: encode(prefix),
@@ -129,17 +129,7 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
     IsTruncated: page.next !== null,
     CommonPrefixes: page.prefixes.map((common) => ({ Prefix: encode(common) })),
   };
-  return { ...page, countMax, encode, fields };
-}
-
-function redundanciesOf({ copies }: Call, view: SpaceView, { rows }: ListPage): readonly Redundancy[] {
-  const { voterIds, memberIds } = copies.space;
-  if (lackingCopies(view, voterIds) === 0) return [];
-  const isSearching = copies.activity.searchedAs !== copies.node.dataFolder.identity.memberId;
-  return rows.map(({ value }) => {
-    const redundancy = redundancyOf(view, blobsIn(contentIn(value)), voterIds, memberIds);
-    return redundancy === 'lost' && isSearching ? 'reduced' : redundancy;
-  });
+  return { ...page, redundancies, countMax, encode, fields };
 }
 
 function entriesOf({ rows, redundancies, encode }: Listing, further: XmlFields): readonly XmlFields[] {

@@ -1,5 +1,6 @@
 /** Types and functions that the handlers of the S3 API share. */
 import type { OutgoingHttpHeaders } from 'node:http';
+import { withLocations } from '../../objects/locations.ts';
 import type { ObjectOperation, OperationReply, Rejection } from '../../objects/operations.ts';
 import { BUCKETS_MAX, KEY_BYTES_MAX, objectOf, rowOf } from '../../objects/records.ts';
 import type { Bucket, ObjectName, StoredObject } from '../../objects/records.ts';
@@ -110,7 +111,10 @@ export function readBucket<Value>(
 }
 
 export async function readObject(call: Call, name: ObjectName): Promise<StoredObject> {
-  const stored = await readBucket(call, name.bucket, (view) => objectOf(view, name));
+  const stored = await readBucket(call, name.bucket, (view) => {
+    const found = objectOf(view, name);
+    return found && { ...found, content: withLocations(view, found.content) };
+  });
   if (!stored) throw errorOf('NoSuchKey');
   return stored;
 }

@@ -9,7 +9,7 @@ import { checkFormat, CHECKSUM_HEADER, checksumAlgorithmIn, isDigest, parseAlgor
 import { DIGEST_BYTES, isCrc } from '../../wire/s3/checksums.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { XmlElement } from '../../wire/s3/xml.ts';
-import { writeBlob } from '../objects/blob-writer.ts';
+import { placeBlob } from '../objects/placement.ts';
 import { list } from './buckets.ts';
 import {
   accepted,
@@ -84,7 +84,7 @@ export const putPart: Handler = async (call) => {
       'InvalidRequest',
       `the parts of this upload must use the checksum algorithm ${kind.algorithm.toUpperCase()}`,
     );
-  const reply = await writeBlob(call.copies, {
+  const reply = await placeBlob(call.copies, {
     bucket: name.bucket,
     size: sizeMaxOf(body),
     body,

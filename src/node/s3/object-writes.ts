@@ -9,7 +9,7 @@ import type { RequestBody } from '../../wire/s3/body.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import { splitAt, uriDecode } from '../../wire/s3/request.ts';
 import type { XmlElement, XmlFields } from '../../wire/s3/xml.ts';
-import { writeBlob } from '../objects/blob-writer.ts';
+import { placeBlob } from '../objects/placement.ts';
 import { authorize } from './access.ts';
 import { WRITES_PER_REQUEST_MAX } from './buckets.ts';
 import {
@@ -61,7 +61,7 @@ export const putObject: Handler = async (call) => {
     content,
   });
   if (size <= INLINE_BYTES_MAX) await write(call, commit((await body.read(size)).toString('base64')));
-  else accepted(await writeBlob(call.copies, { bucket: call.bucket, size, body, commit }));
+  else accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }));
   return {
     headers: { etag: quoted(body.digests.etag), 'x-amz-object-size': body.digests.size, ...checksumHeaders(checksumOf(body)) },
   };

@@ -18,9 +18,9 @@ import { parseRequest, withQueryHeaders } from '../../wire/s3/request.ts';
 import type { S3Request } from '../../wire/s3/request.ts';
 import { xmlDocument } from '../../wire/s3/xml.ts';
 import type { InterfaceParts, RunningInterface } from '../interfaces.ts';
-import { ChunkCopies } from '../objects/chunk-copies.ts';
+import type { ChunkCopies } from '../objects/chunk-copies.ts';
+import { startContent } from '../objects/content-service.ts';
 import { ObjectsError } from '../objects/object-space.ts';
-import { Upkeep } from '../objects/upkeep.ts';
 import type { User } from '../users/user.ts';
 import { authenticate, authenticateForm } from './access.ts';
 import { xmlAnswer } from './call.ts';
@@ -42,21 +42,17 @@ const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this se
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
 
 export async function startS3(parts: InterfaceParts): Promise<RunningInterface> {
-  const copies = new ChunkCopies(parts);
-  parts.node.chunkClient = copies.client;
-  const upkeep = new Upkeep(copies);
+  const content = await startContent(parts);
+  const { copies } = content;
   const api = new S3Api(parts, copies);
   const onError = (error: unknown): void => copies.reportFailure(error);
   const gate = parts.tls?.addGate('clients', { refusal: TLS_REFUSAL });
   const server = new StreamingServer((request, response) => api.respond(request, response), onError, gate);
-  await copies.listen();
   await server.listen(parts.addresses({ host: parts.node.config.host, port: parts.port }), onError);
-  upkeep.start();
   return {
     close: async (drainMsMax) => {
       await server.close(drainMsMax);
-      upkeep.stop();
-      await copies.close();
+      await content.close(0);
     },
   };
 }

@@ -11,6 +11,7 @@ import type { ShardOperation } from '../../keyspace/operation.ts';
 import { NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import type { ShardState } from '../../keyspace/shard/shard-state.ts';
 import type { ShardStep } from '../../keyspace/shard/steps.ts';
+import { usedShards } from '../../objects/locations.ts';
 import type { Address } from '../../shared/address-book.ts';
 import type { Random } from '../../shared/random.ts';
 import { joinRanges, rangeAround, SlotMap } from '../../shared/slots.ts';
@@ -206,7 +207,17 @@ export class ShardPart implements ReplicaComponent {
       outgoing: outgoing
         ? { target: outgoing.target, slots: outgoing.slots, phase: outgoing.phase, problem: this.#mover.problem }
         : null,
+      ...this.#objectShards(),
     };
+  }
+
+  /** The same state decides whether an upload may begin, so a shard that is missing here can't get content from this directory. */
+  #objectShards(): Pick<ShardReport, 'objectShards'> {
+    const view = this.#parts.replica.state.spaces.view('objects');
+    if (this.number !== 0 || !this.state || view.bytes === 0) return {};
+    const used = usedShards(view);
+    const numbers = [...new Set([...used.keys(), ...this.state.openShards])].filter((number) => number !== 0);
+    return { objectShards: numbers.map((number) => ({ number, blobs: used.get(number) ?? 0 })) };
   }
 
   /** Snapshots contain only committed entries. The steps that were still pending may not be among them. */

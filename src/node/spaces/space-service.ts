@@ -1,4 +1,4 @@
-/** Lets the server of an interface read and write its space (src/shared/space.ts), on any member of shard 0. */
+/** Lets the server of an interface read and write its space (src/shared/space.ts). Only `objects` also has data outside of shard 0. */
 import type { CoreStatus, Member } from '../../consensus/core.ts';
 import { asBuffer } from '../../shared/bytes.ts';
 import type { SpaceName, SpaceView } from '../../shared/space.ts';
@@ -44,7 +44,7 @@ export class SpaceService {
    * Concurrent writes take effect in any order. On a follower, the reply may arrive before `local` shows the change.
    */
   async write(space: SpaceName, payload: Buffer): Promise<SpaceWriteOutcome> {
-    if (this.node.config.shard !== 0) return OTHER_SHARD;
+    if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
     const outcome = await new Promise<Outcome>((resolve) => this.#connect().write({ type: 'space', space, payload }, resolve));
     if (outcome.type === 'unknown') return outcome;
     if (outcome.type === 'refused') return refusal(outcome.message, outcome.code === 'OOM' ? 'OOM' : 'LOADING');
@@ -55,7 +55,7 @@ export class SpaceService {
 
   /** Runs `read` on tables that contain every write that was acknowledged before this call. Don't keep the view. */
   async read<Value>(space: SpaceName, read: (view: SpaceView) => Value): Promise<SpaceReadOutcome<Value>> {
-    if (this.node.config.shard !== 0) return OTHER_SHARD;
+    if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
     const { serving } = this.node;
     const outcome = await new Promise<Outcome>((resolve) => this.#connect().catchUp(resolve));
     if (outcome.type !== 'replied') return refusal(outcome.message);

@@ -114,6 +114,7 @@ describe('between members', () => {
     const { store } = await stored();
     const parts = {
       replays: new ReplayGuard(systemClock),
+      content: { shard: 0, answer: () => Promise.resolve({}), receive: () => Promise.resolve({}) },
       secret: () => 'secret',
       store: () => Promise.resolve(store),
       onDamage: () => undefined,

@@ -1,0 +1,126 @@
+/** Calls the members of other shards from a member of shard 0 (src/chunks/shard-protocol.ts). The directory has their names. */
+import { crc32 } from 'node:zlib';
+import { ChunkError } from '../../chunks/blocks.ts';
+import type { Peer } from '../../chunks/chunk-client.ts';
+import { ANY_MEMBER } from '../../chunks/chunk-protocol.ts';
+import { BLOBS_PER_QUERY_MAX } from '../../chunks/shard-protocol.ts';
+import type { ShardCall, ShardReply } from '../../chunks/shard-protocol.ts';
+import { quorumSize } from '../../consensus/quorum.ts';
+import type { Directory } from '../../keyspace/shard/shard-state.ts';
+import type { Redundancy } from '../../objects/copies.ts';
+import type { ChunkCopies } from './chunk-copies.ts';
+import { ObjectsError } from './object-space.ts';
+
+/** How long a member may take to answer. Clients wait for all calls except `drop`. */
+const CALL_MS_MAX: Readonly<Record<ShardCall['type'], number>> = { probe: 2000, reserve: 3000, redundancy: 2000, drop: 10_000 };
+
+export class OtherShards {
+  readonly #copies: ChunkCopies;
+
+  constructor(copies: ChunkCopies) {
+    this.#copies = copies;
+  }
+
+  /** Includes shard 0. Empty if the cluster has never had another shard. */
+  get directory(): Directory['shards'] {
+    return this.#copies.node.serving?.shards.committed?.directory.shards ?? [];
+  }
+
+  /** In a random order, which spreads the load, but with those that have just failed last. */
+  membersOf(shard: number): readonly Peer[] {
+    const copies = this.#copies;
+    const names = copies.node.serving?.shards.membersOf(shard) ?? [];
+    const start = names.length === 0 ? 0 : copies.node.ports.random.below(names.length);
+    return [...names.slice(start), ...names.slice(0, start)]
+      .map((name) => ({ id: ANY_MEMBER, name }))
+      .sort((left, right) => Number(copies.isSuspect(left)) - Number(copies.isSuspect(right)));
+  }
+
+  /** @throws ObjectsError */
+  ask(shard: number, peer: Peer, call: ShardCall): Promise<ShardReply> {
+    return this.#replyOf(shard, peer, this.#copies.client.ask(peer, shard, call, CALL_MS_MAX[call.type]));
+  }
+
+  /** Tries the members in turn, so the call must be idempotent. @throws ObjectsError */
+  async askAny(shard: number, call: ShardCall): Promise<ShardReply> {
+    let failure = notListed(shard);
+    for (const peer of this.membersOf(shard)) {
+      try {
+        return await this.ask(shard, peer, call);
+      } catch (error) {
+        if (!(error instanceof ObjectsError)) throw error;
+        failure = error;
+        // The others would only wait for the same leader.
+        if (!(error.cause instanceof ChunkError)) break;
+      }
+    }
+    throw failure;
+  }
+
+  /** Resolves with one of them once a majority of the voters has a leader and room for the blob. @throws ObjectsError */
+  probe(shard: number, size: number): Promise<Peer> {
+    const peers = this.membersOf(shard);
+    if (peers.length === 0) return Promise.reject(notListed(shard));
+    const [needed, able] = [quorumSize(peers.length), new Set<Peer>()];
+    let failures = 0;
+    return new Promise((resolve, reject) => {
+      const succeed = (peer: Peer): void => {
+        if (able.add(peer).size === needed) resolve(peers.find((each) => able.has(each)) ?? peer);
+      };
+      const fail = (error: Error): void => {
+        failures += 1;
+        if (failures > peers.length - needed) reject(error);
+      };
+      for (const peer of peers) this.ask(shard, peer, { type: 'probe', size }).then(() => succeed(peer), fail);
+    });
+  }
+
+  /** Resolves with the size of the body, once the shard has committed the blob. @throws ObjectsError, or the error of the body */
+  async upload(shard: number, peer: Peer, id: string, body: AsyncIterable<Buffer>): Promise<number> {
+    let [size, crc] = [0, 0];
+    async function* summed(): AsyncGenerator<Buffer, void, undefined> {
+      for await (const piece of body) {
+        // zlib returns 0 for some empty buffers.
+        if (piece.length === 0) continue;
+        [size, crc] = [size + piece.length, crc32(piece, crc)];
+        yield piece;
+      }
+    }
+    const { stored } = await this.#replyOf(shard, peer, this.#copies.client.upload(peer, shard, id, summed()));
+    if (stored?.size !== size || stored.crc !== crc)
+      throw new ObjectsError('unavailable', `the content was damaged on its way to ${peer.name}`);
+    return size;
+  }
+
+  /** The copies that are not known to be on a majority of their shard. If the shard doesn't answer, they count as `reduced`. */
+  async lackingIn(shard: number, copies: readonly string[]): Promise<ReadonlyMap<string, Redundancy>> {
+    const found = new Map<string, Redundancy>();
+    let at = 0;
+    try {
+      for (; at < copies.length; at += BLOBS_PER_QUERY_MAX) {
+        const blobs = copies.slice(at, at + BLOBS_PER_QUERY_MAX);
+        const { lacking = {} } = await this.askAny(shard, { type: 'redundancy', blobs });
+        for (const [copy, redundancy] of Object.entries(lacking)) found.set(copy, redundancy);
+      }
+    } catch (error) {
+      if (!(error instanceof ObjectsError)) throw error;
+      for (const copy of copies.slice(at)) found.set(copy, 'reduced');
+    }
+    return found;
+  }
+
+  async #replyOf(shard: number, peer: Peer, pending: Promise<ShardReply>): Promise<ShardReply> {
+    const reply = await pending.catch((error: unknown) => {
+      if (!(error instanceof ChunkError)) throw error;
+      this.#copies.suspect(peer);
+      throw new ObjectsError('unavailable', `shard ${shard}: ${error.message}`, { cause: error });
+    });
+    if (!reply.failure) return reply;
+    // Whatever happened in that shard, no object has changed.
+    throw new ObjectsError(reply.failure.code === 'full' ? 'full' : 'unavailable', `shard ${shard}: ${reply.failure.message}`);
+  }
+}
+
+function notListed(shard: number): ObjectsError {
+  return new ObjectsError('unavailable', `shard ${shard} is not in the directory`);
+}

@@ -1,0 +1,99 @@
+/** Keeps content for shard 0 on a member of any shard (src/chunks/shard-protocol.ts). Each blob has one reference, until shard 0 drops it. */
+import { crc32 } from 'node:zlib';
+import type { ShardHandler } from '../../chunks/chunk-server.ts';
+import type { ShardCall, ShardReply } from '../../chunks/shard-protocol.ts';
+import { redundancyOf } from '../../objects/copies.ts';
+import type { OperationReply } from '../../objects/operations.ts';
+import { rowOf } from '../../objects/records.ts';
+import { assertNever } from '../../shared/assert.ts';
+import { Semaphore } from '../../shared/semaphore.ts';
+import type { SpaceView } from '../../shared/space.ts';
+import { fillIntent, openStore, storeWithRoom } from './blob-writer.ts';
+import type { ChunkCopies } from './chunk-copies.ts';
+import { ObjectsError } from './object-space.ts';
+
+/** Each holds up to about 1 MiB. Further uploads wait, without reading their bodies. */
+const UPLOADS_MAX = 128;
+
+export class ShardContent implements ShardHandler {
+  readonly shard: number;
+  readonly #copies: ChunkCopies;
+  readonly #uploads = new Semaphore(UPLOADS_MAX);
+
+  constructor(copies: ChunkCopies) {
+    this.#copies = copies;
+    this.shard = copies.node.config.shard;
+  }
+
+  answer(call: ShardCall): Promise<ShardReply> {
+    return replyOf(this.#answer(call));
+  }
+
+  receive(id: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+    return replyOf(this.#uploads.run(() => this.#receive(id, body)));
+  }
+
+  async #answer(call: ShardCall): Promise<ShardReply> {
+    const { space, node } = this.#copies;
+    switch (call.type) {
+      case 'probe':
+        await storeWithRoom(this.#copies, call.size);
+        if (!node.readiness().ready || !space.service.status?.leader)
+          throw new ObjectsError('unavailable', `${node.config.name} is not ready: ${node.readiness().reason}`);
+        return {};
+      case 'reserve':
+      case 'drop':
+        requireAccepted(await space.write(call));
+        return {};
+      case 'redundancy': {
+        // An outdated state may lack a new blob, so only good news can do without the leader.
+        const { local } = space;
+        if (local && Object.keys(this.#lacking(local, call.blobs)).length === 0) return {};
+        return { lacking: await space.read((view) => this.#lacking(view, call.blobs)) };
+      }
+      default:
+        return assertNever(call);
+    }
+  }
+
+  async #receive(id: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+    const copies = this.#copies;
+    // Nothing would delete the chunks of a blob without an intent.
+    const intent = await copies.space.read((view) => rowOf(view, 'intents', id));
+    if (!intent) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
+    const stored = { size: 0, crc: 0 };
+    async function* summed(): AsyncGenerator<Buffer, void, undefined> {
+      for await (const piece of body) {
+        [stored.size, stored.crc] = [stored.size + piece.length, crc32(piece, stored.crc)];
+        yield piece;
+      }
+    }
+    const blob = { id, size: intent.size };
+    requireAccepted(await fillIntent(copies, await openStore(copies), blob, summed(), (content) => ({ type: 'keep', content })));
+    return { stored };
+  }
+
+  #lacking(view: SpaceView, blobs: readonly string[]): NonNullable<ShardReply['lacking']> {
+    const { space, isSearching } = this.#copies;
+    const { voterIds, memberIds } = space;
+    return Object.fromEntries(
+      blobs.flatMap((id) => {
+        const redundancy = redundancyOf(view, [{ id }], voterIds, memberIds);
+        return redundancy === 'full' ? [] : [[id, isSearching ? 'reduced' : redundancy] as const];
+      }),
+    );
+  }
+}
+
+function requireAccepted({ rejection }: OperationReply): void {
+  if (rejection !== null) throw new ObjectsError('unavailable', `the operation was rejected: ${rejection}`);
+}
+
+async function replyOf(answer: Promise<ShardReply>): Promise<ShardReply> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!(error instanceof ObjectsError)) throw error;
+    return { failure: { code: error.code, message: error.message } };
+  }
+}
