@@ -419,7 +419,8 @@ spec:
                 interfaces:
                   description: >-
                     APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of
-                    Redis clients. A change restarts these members one at a time.
+                    Redis clients. A change restarts these members one at a time. All shards store the content of objects, so
+                    enabling s3 restarts their members, too.
                   type: object
                   properties:
                     s3:
@@ -2100,7 +2101,7 @@ spec:
                           minimum: 0
                           format: int64
                         contentBytes:
-                          description: Size of the content of objects and uploads on the volume of each member.
+                          description: Size of one copy of the content of objects and uploads, in all shards together.
                           type: integer
                           minimum: 0
                           format: int64

@@ -164,6 +164,8 @@ export const BLOCKING_GATES = [
   'SlotMove',
   /** The keys of a shard that should be removed don't fit into the others. */
   'ShardRoom',
+  /** S26: a shard that should be removed still has content of objects. */
+  'ShardObjects',
 ] as const;
 export type BlockingGate = (typeof BLOCKING_GATES)[number];
 

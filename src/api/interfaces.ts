@@ -1,4 +1,4 @@
-/** The APIs that a StorageCluster serves besides the Redis protocol. Their data is in shard 0, so only its members serve them. */
+/** The APIs that a StorageCluster serves besides the Redis protocol. Their names and keys are in shard 0, so only its members serve them. */
 import * as z from 'zod';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
@@ -25,7 +25,7 @@ export const interfacesField = field(
       etcd: field(etcdSpec.optional(), 'A versioned key-value store with the etcd API, on port 2379.'),
     })
     .optional(),
-  'APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of Redis clients. A change restarts these members one at a time.',
+  'APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of Redis clients. A change restarts these members one at a time. All shards store the content of objects, so enabling s3 restarts their members, too.',
 );
 
 interface SpecWithInterfaces {
@@ -88,7 +88,7 @@ const s3Status = z.object({
   buckets: count('Number of buckets.'),
   objects: count('Number of objects in all buckets.'),
   uploads: count('Number of multipart uploads in progress.'),
-  contentBytes: count('Size of the content of objects and uploads on the volume of each member.'),
+  contentBytes: count('Size of one copy of the content of objects and uploads, in all shards together.'),
   memoryBytes: count('Memory for names, and for objects of up to 1 KiB. It counts towards spec.limits.dataBytesMax.'),
   chunksLackingCopies: count('Number of chunks that are not on a majority of the voters, including the lost ones.'),
   chunksLost: count('Number of chunks of which no member has an intact copy.'),

@@ -39,7 +39,7 @@ export type ShardCall = { readonly shard: number } & (
 export interface ShardPlan {
   /** Independent of each other. */
   readonly calls: readonly ShardCall[];
-  /** Shards that own no slots, and that no other shard refers to. They can be deleted with their data. */
+  /** Shards that own no slots, have no content of objects, and that no other shard refers to. They can be deleted with their data. */
   readonly removable: readonly number[];
   /** Approximately how many slots still have to move; null if a shard didn't report. */
   readonly slotsLeft: number | null;
@@ -47,6 +47,8 @@ export interface ShardPlan {
   readonly unclaimed: readonly SlotRange[];
   /** Shards that aren't wanted any more, but whose data doesn't fit into the others. */
   readonly withoutRoom: readonly number[];
+  /** Shards that aren't wanted any more, but still have this many blobs of objects. */
+  readonly withObjects: readonly { readonly number: number; readonly blobs: number }[];
   /** Nothing is left to do. */
   readonly isDone: boolean;
 }
@@ -59,11 +61,14 @@ export function planShards(shards: readonly ShardObservation[], goal: ShardGoal)
   const isComplete = unclaimed.length === 0;
   const moves = shards.flatMap(({ number, report }) => (report?.outgoing ? [{ source: number, ...report.outgoing }] : []));
   const busy = new Set(moves.flatMap(({ source, target }) => [source, target]));
-  const inUse = new Set([...map.claims.map(({ shard }) => shard), ...busy]);
+  // S26: only shard 0 knows where content is. Without its report, no shard is removable, because it must confirm the directory.
+  const listed = shards.find(({ number }) => number === 0)?.report?.objectShards;
+  const objectShards = listed ?? [];
+  const inUse = new Set([...map.claims.map(({ shard }) => shard), ...busy, ...objectShards.map(({ number }) => number)]);
   // A shard that doesn't report may own slots, even if another one claims them: that one may have been restored to an earlier time.
   const isNeeded = ({ number, report, members, hasVolumes = false }: ShardObservation): boolean =>
     number < goal.shards || inUse.has(number) || (report === null && (!isComplete || members.length > 0 || hasVolumes));
-  const directory = directoryOf(shards.filter(isNeeded), map);
+  const directory = directoryOf(shards.filter(isNeeded), map, listed === undefined ? Infinity : goal.shards);
 
   const wanted = shards.filter(({ number }) => number < goal.shards);
   const reported = shards.filter(({ report }) => report !== null);
@@ -91,6 +96,9 @@ export function planShards(shards: readonly ShardObservation[], goal: ShardGoal)
     slotsLeft: balanced?.slotsLeft ?? null,
     unclaimed,
     withoutRoom: balanced?.withoutRoom ?? [],
+    withObjects: objectShards.filter(
+      ({ number, blobs }) => number >= goal.shards && blobs > 0 && shards.some((shard) => shard.number === number),
+    ),
     isDone: balanced?.slotsLeft === 0 && calls.length + moves.length === 0 && shards.length === goal.shards,
   };
 }
@@ -101,11 +109,18 @@ function cancellationOf({ source, target }: { readonly source: number; readonly 
 
 const HASH_DIGITS = 12;
 
-/** The id is a hash of the list of shards, followed by a hash of the owners. */
-function directoryOf(listed: readonly ShardObservation[], { claims }: SlotMap): DirectoryRequest {
+/**
+ * The id is a hash of the list of shards, followed by a hash of the owners.
+ * @param firstLeaving the shards from this number on must give up the content of objects
+ */
+function directoryOf(listed: readonly ShardObservation[], { claims }: SlotMap, firstLeaving: number): DirectoryRequest {
   const shards = listed
     .filter(({ members }) => members.length > 0)
-    .map(({ number, members }) => ({ number, members: members.toSorted() }))
+    .map(({ number, members }) => ({
+      number,
+      members: members.toSorted(),
+      ...(number >= firstLeaving && { isLeaving: true as const }),
+    }))
     .sort((left, right) => left.number - right.number);
   const hash = (part: object): string => createHash('sha256').update(JSON.stringify(part)).digest('hex').slice(0, HASH_DIGITS);
   return { id: hash(shards) + hash(claims), shards, slots: claims };

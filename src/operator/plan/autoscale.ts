@@ -89,7 +89,7 @@ function planData(
 
   const { memory: given } = spec.podTemplate.spec.resources.limits;
   const most = (read: (report: NodeStatus) => number): number => Math.max(0, ...(reports[0] ?? []).map(read));
-  const chunkBytes = most(({ objects }) => objects?.chunkBytes ?? 0);
+  const chunkBytes = reports.flat().reduce((bytes, { objects }) => Math.max(bytes, objects?.chunkBytes ?? 0), 0);
   const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
   const wanted = Math.max(bytesOf(given) * GROWTH_MIN, fullest / FILL_WANTED / DATA_MEMORY_FRACTION);
   const memory = quantityOf(Math.max(0, Math.min(wanted, fitsVolume, bytesOf(memoryMax))));

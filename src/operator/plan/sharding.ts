@@ -222,7 +222,7 @@ function takenGates({ cluster, taken }: ShardingObservation, missing: readonly n
 function slotGates(
   seen: ShardingObservation,
   observations: readonly ShardObservation[],
-  { unclaimed, withoutRoom, slotsLeft }: ShardPlan,
+  { unclaimed, withoutRoom, withObjects, slotsLeft }: ShardPlan,
   moves: readonly MoveStatus[],
   lacksOwner: boolean,
 ): readonly Gate[] {
@@ -245,12 +245,21 @@ function slotGates(
     const message = `The keys of ${shardsText(withoutRoom)} do not fit into the ${seen.cluster.spec.shards} remaining shards.`;
     gates.push(gate('ShardRoom', null, message, 'Delete keys, raise the memory limit, or raise spec.shards again.'));
   }
+  if (withObjects.length > 0) gates.push(objectsGate(withObjects));
   const failing = moves.find(({ problem }) => problem !== undefined);
   if (failing !== undefined) {
     const message = `The move from shard ${failing.source} to shard ${failing.target} keeps failing: ${failing.problem ?? ''}`;
     gates.push(gate('SlotMove', null, message, 'The members retry. Check the members of both shards and their logs.'));
   } else if (moves.length === 0 && (slotsLeft ?? 0) > 0) gates.push(...idleGates(seen, observations));
   return gates;
+}
+
+function objectsGate(shards: ShardPlan['withObjects']): Gate {
+  const blobs = shards.reduce((sum, shard) => sum + shard.blobs, 0);
+  const message = `The content of objects must leave ${shardsText(shards.map(({ number }) => number))} first: ${blobs === 1 ? '1 blob is' : `${blobs} blobs are`} left.`;
+  const unblock =
+    'Waiting for the leader of shard 0 to move them. If the number does not fall, check its log and the free disk space of the remaining shards, and delete objects with the storage class LOST.';
+  return gate('ShardObjects', null, message, unblock);
 }
 
 /** Why no move starts although slots have to move. */

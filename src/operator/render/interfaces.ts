@@ -10,7 +10,7 @@ import { shardNumber } from './names.ts';
  * other shards, and those that have not been updated yet.
  */
 export function interfacePortsOf(cluster: StorageCluster): readonly (InterfaceName | 'chunk')[] {
-  if (shardNumber(cluster) !== 0) return [];
+  if (shardNumber(cluster) !== 0) return interfacesOf(cluster.spec).includes('s3') ? ['chunk'] : [];
   return interfacesOf(cluster.spec).flatMap((name) => (name === 's3' ? ([name, 'chunk'] as const) : [name]));
 }
 

@@ -3,15 +3,18 @@ import type { ShardingStatus } from '../../api/sharding-fields.ts';
 import { BLOCKED_BY_MAX, CONDITION_TYPES, conditionOf, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, ConditionType, StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { quorumOf } from '../plan/facts.ts';
+import type { Facts } from '../plan/facts.ts';
 import type { ShardingPlan } from '../plan/sharding.ts';
 import { condition, wasTrue } from './conditions.ts';
 import type { Finding } from './conditions.ts';
 import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
+import { shardedInterfaces, shardsWithContent } from './shard-interfaces.ts';
 import { truncate } from './text.ts';
 
 export interface ShardStatus {
   readonly number: number;
+  readonly facts: Facts;
   readonly status: StorageClusterStatus;
 }
 
@@ -33,13 +36,25 @@ type Candidate = AnyFinding & { readonly shard: number | null };
 
 const HEALTHY = 9;
 
+/** A minor problem of one shard must not hide lost data in another. */
+const DEGRADED_RANKS: Partial<Record<AnyFinding['reason'], number>> = {
+  NoQuorum: 0,
+  StateDiverged: 1,
+  VolumesTerminating: 1,
+  MembersHalted: 1,
+  SlotsUnclaimed: 1,
+  ChunksLost: 1,
+  Full: 2,
+  ChunksLackCopies: 2,
+};
+
 /** The lowest rank is reported. */
 const RANKS: Readonly<Record<ConditionType, (finding: AnyFinding) => number>> = {
   Ready: ({ status, reason }) => (status === 'True' ? HEALTHY : reason === 'Updating' ? 2 : Number(status === 'Unknown')),
   QuorumAvailable: ({ status, reason }) =>
     status === 'True' ? HEALTHY : reason === 'QuorumLost' ? 0 : status === 'Unknown' ? 1 : 2,
   Progressing: ({ status, reason }) => (reason === 'Stable' ? HEALTHY : Number(status !== 'True')),
-  Degraded: ({ status, reason }) => (status === 'False' ? HEALTHY : reason === 'NoQuorum' ? 0 : status === 'True' ? 1 : 2),
+  Degraded: ({ status, reason }) => (status === 'False' ? HEALTHY : status === 'True' ? (DEGRADED_RANKS[reason] ?? 3) : 4),
   Updated: ({ status, reason }) => (status === 'True' ? HEALTHY : reason === 'RolledBack' ? 0 : status === 'False' ? 1 : 2),
   Reconciling: ({ status, reason }) => (reason === 'Stalled' ? 0 : status === 'True' ? 1 : HEALTHY),
   Stalled: ({ status }) => (status === 'True' ? 0 : HEALTHY),
@@ -63,7 +78,8 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
   const next = {
     ...shards[0]?.status,
     ready,
-    quorum: weakestQuorum(shards.filter((shard) => mayOwnSlots(shard, plan))),
+    interfaces: shardedInterfaces(shards.map(({ facts }) => facts)),
+    quorum: weakestQuorum(shards.filter(hasDataIn(snapshot))),
     version: versions.sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))[0],
     sharding,
     ...(sharding === undefined && { slots: undefined }),
@@ -74,15 +90,17 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
   return withObservedAt(previous, next, nowMs);
 }
 
-/** A shard that is being added or removed doesn't make the cluster unavailable. */
-function mayOwnSlots({ number, status }: ShardStatus, { isCovered }: ShardingPlan): boolean {
-  return number === 0 || !isCovered || (status.slots ?? 0) > 0;
+/** A shard that is being added or removed doesn't make the cluster unavailable, unless it may have keys or content. */
+function hasDataIn({ shards, plan }: ShardingSnapshot): (shard: ShardStatus) => boolean {
+  const withContent = shardsWithContent(shards[0]?.facts);
+  return ({ number, status }) => number === 0 || !plan.isCovered || (status.slots ?? 0) > 0 || withContent.has(number);
 }
 
 function worstOf(type: ConditionType, snapshot: ShardingSnapshot, own: AnyFinding | undefined): AnyFinding {
   const { shards, plan } = snapshot;
+  const hasData = hasDataIn(snapshot);
   const ofShards = shards.flatMap((shard): readonly Candidate[] => {
-    const found = findingOf(type, shard, mayOwnSlots(shard, plan));
+    const found = findingOf(type, shard, hasData(shard));
     return found === null ? [] : [{ ...found, shard: shard.number }];
   });
   // Among equals, a shard that is being disrupted says more than those that wait for it.
@@ -105,11 +123,11 @@ function healthyText(type: ConditionType, shards: number): string | null {
 }
 
 /** Null if this shard's condition says nothing about the cluster. */
-function findingOf(type: ConditionType, { number, status }: ShardStatus, ownsSlots: boolean): AnyFinding | null {
+function findingOf(type: ConditionType, { number, status }: ShardStatus, hasData: boolean): AnyFinding | null {
   const found = conditionOf(status.conditions ?? [], type) ?? HIBERNATED;
   if (number === 0) return found;
   if (found.reason === 'Bootstrapping') return { ...found, reason: type === 'Ready' ? 'Updating' : 'Resharding' };
-  if (ownsSlots) return found;
+  if (hasData) return found;
   const isStarting = conditionOf(status.conditions ?? [], 'Progressing')?.status === 'True';
   const isExpected = isStarting && ['NotObserved', 'MembersNotReady'].includes(found.reason);
   return type === 'QuorumAvailable' || (type === 'Degraded' && isExpected) ? null : found;

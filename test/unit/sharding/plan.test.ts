@@ -177,3 +177,25 @@ describe('the slot map', () => {
     expect(otherSlots(map.claims)).toEqual([]);
   });
 });
+
+describe('a shard without slots', () => {
+  function planWith(objectShards: ShardReport['objectShards'] | null): ShardPlan {
+    const model = new Model();
+    model.run(2);
+    expect(model.run(1).removable).toEqual([1]);
+    const [first, second] = model.observe();
+    const report = objectShards === null ? null : { ...first!.report!, objectShards };
+    return planShards([{ ...first!, report }, second!], { shards: 1, movesMax: 1 });
+  }
+
+  test.each([0, 7])('stays in the directory as leaving while shard 0 lists it with %i blobs (S26)', (blobs) => {
+    const { removable, calls, withObjects } = planWith([{ number: 1, blobs }]);
+    expect(removable).toEqual([]);
+    expect(withObjects).toEqual(blobs === 0 ? [] : [{ number: 1, blobs }]);
+    expect(calls[0]).toMatchObject({ shard: 0, request: { shards: [{ number: 0 }, { number: 1, isLeaving: true }] } });
+  });
+
+  test('is not removed while shard 0 has no leader (S26)', () => {
+    expect(planWith(null).removable).toEqual([]);
+  });
+});

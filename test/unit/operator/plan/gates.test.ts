@@ -178,6 +178,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   SlotOwner: twoShards(2, half(0), {}),
   SlotMove: twoShards(2, half(0), { ...half(8192), outgoing: { target: 0, slots: [], phase: 'copying', problem: 'no answer' } }),
   ShardRoom: twoShards(1, half(0, 2 ** 40), half(8192, 2 ** 40)),
+  ShardObjects: twoShards(1, { ...half(0), objectShards: [{ number: 1, blobs: 7 }] }, half(8192)),
   NameTaken: { ...healthy(3), children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] },
 };
 

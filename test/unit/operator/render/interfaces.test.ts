@@ -44,10 +44,17 @@ test('only members can connect to the port for chunks', () => {
   });
 });
 
-test('disabled interfaces change no pod, and enabled ones change no pod of another shard', () => {
+test('disabled interfaces change no pod, and the etcd API changes no pod of another shard', () => {
   const disabled = { interfaces: { s3: { enabled: false }, etcd: {} } };
   expect(podTemplate(clusterWith(disabled), settings)).toEqual(podTemplate(clusterWith({}), settings));
-  expect(podTemplate(clusterWith(both, 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+  const etcd = { interfaces: { etcd: { enabled: true } } };
+  expect(podTemplate(clusterWith(etcd, 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+});
+
+test('the pods of other shards open only the port for chunks', () => {
+  const template = podTemplate(clusterWith(both, 1), settings);
+  expect(portsIn(template)).toEqual([6379, 6380, 7946, 8080, 7947]);
+  expect(JSON.stringify(template)).toContain('{"name":"QUORATE_CHUNK_PORT","value":"7947"}');
 });
 
 test('the pods that serve the etcd API mount only the certificate of its client CA', () => {

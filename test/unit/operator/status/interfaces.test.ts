@@ -7,11 +7,14 @@ import { clusterView, STALE_AFTER_MS } from '../../../../src/cli/view/cluster-vi
 import { plain } from '../../../../src/cli/view/paint.ts';
 import { statusTree } from '../../../../src/cli/view/status-tree.ts';
 import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
+import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
+import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
 import { chunkWarnings, INTERFACES_REFRESH_MS } from '../../../../src/operator/status/interfaces.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
+import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 import { unseenStatus } from '../../../../src/operator/status/unreadable.ts';
 import { answered, healthy, leaderOf, nodeStatus, NOW_MS, planOf, voters } from '../../../support/operator-observation.ts';
 
@@ -116,6 +119,37 @@ describe('status', () => {
   test('reports missing copies immediately, even if Degraded has a more serious reason', () => {
     const full = statusOf(observed({ full: 'memory' }));
     expect(statusOf(observed({ ...lacking, full: 'memory' }), full, 1000).interfaces?.s3?.chunksLackingCopies).toBe(3);
+  });
+});
+
+describe('status with two shards', () => {
+  /** Shard 0 keeps content in shard 1, and its clock is wrong. */
+  function statusWith(second: Observation): StorageClusterStatus {
+    const shard = { number: 0, directory: null, owned: [], load: [], outgoing: null, objectShards: [{ number: 1, blobs: 9 }] };
+    const own = observed({ shard, clockOffsetMs: 60_000 }, { shards: 2 });
+    const reference = { number: 1, clusterId: 'other', uid: 'shard', resourceVersion: '1' };
+    const shards = [own, second].map((observation, number) => {
+      const facts = { ...factsOf(observation), cluster: { ...own.cluster, ...(number > 0 && { shard: reference }) } };
+      return { number, facts, plan: planOf(observation), status: statusOf(observation) };
+    });
+    const { cluster } = own;
+    const others = { removing: [], lost: new Map(), unowned: [], taken: new Map(), hasArchiver: false };
+    const plan = planSharding({ cluster, shards, ...others });
+    return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
+  }
+
+  test('counts the content of both, and reports lost chunks of the second (S26)', () => {
+    const { interfaces, conditions = [] } = statusWith(observed({ ...lost, diskFreeBytes: 3 * GIB }));
+    const counts = { objects: 1204, contentBytes: 3 * GIB, chunksLackingCopies: 3, chunksLost: 1, volumeUsedBytes: 7 * GIB };
+    expect(interfaces?.s3).toMatchObject(counts);
+    expect(conditionOf(conditions, 'Degraded')).toMatchObject({
+      reason: 'ChunksLost',
+      message: expect.stringMatching(/^Shard 1/),
+    });
+  });
+
+  test('has no numbers for objects while a shard with content has no leader (S20)', () => {
+    expect(Object.keys(statusWith({ ...observed(), leader: null }).interfaces ?? {})).toEqual(['etcd']);
   });
 });
 
