@@ -8,7 +8,7 @@ import type { BlobRequest } from './blob-writer.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
 
-/** How many shards an upload tries before it fails. */
+/** How many shards an upload tries before it falls back to shard 0. */
 const SHARDS_TRIED_MAX = 16;
 
 /** Reads the body, and commits the blob. */
@@ -18,18 +18,21 @@ type Upload = () => Promise<OperationReply>;
 export async function placeBlob(copies: ChunkCopies, request: BlobRequest): Promise<OperationReply> {
   const shards = candidatesOf(copies);
   if (shards.every((shard) => shard === 0)) return writeBlob(copies, request);
-  const failures: ObjectsError[] = [];
+  const failures = new Map<number, ObjectsError>();
   for (const shard of shards) {
     const upload = await (shard === 0 ? prepareHere(copies, request) : prepareIn(copies, shard, request)).catch(
       (error: unknown) => {
         if (!(error instanceof ObjectsError)) throw error;
-        failures.push(error);
+        failures.set(shard, error);
       },
     );
     if (upload) return upload();
   }
-  const code = failures.every((failure) => failure.code === 'full') ? 'full' : 'unavailable';
-  throw new ObjectsError(code, `no shard can store the content: ${failures.map(({ message }) => message).join('; ')}`);
+  // The probes may only have been slow. Shard 0 is needed anyway, so the upload waits for it as with one shard.
+  if (failures.get(0)?.code !== 'full') return writeBlob(copies, request);
+  const errors = [...failures.values()];
+  const code = errors.every((error) => error.code === 'full') ? 'full' : 'unavailable';
+  throw new ObjectsError(code, `no shard can store the content: ${errors.map(({ message }) => message).join('; ')}`);
 }
 
 /** In a random order. Shards of which no member has answered lately come last. */
