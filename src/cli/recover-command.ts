@@ -143,7 +143,11 @@ function recoveredText({ name, memberId, generation, last, keys, s3, asideFolder
 }
 
 function objectLines({ objects, copiedChunks, lost, lostNames }: RecoveredObjects): readonly string[] {
-  const summary = `It has ${objects} S3 objects, and copied ${copiedChunks} of their chunks from other members.`;
+  // Other shards than 0 have the content of objects, but can't count them.
+  const summary =
+    objects === 0
+      ? `It copied ${copiedChunks} chunks of S3 objects from other members.`
+      : `It has ${objects} S3 objects, and copied ${copiedChunks} of their chunks from other members.`;
   if (lost === 0) return [`${summary} No chunk is missing; the member verifies their checksums once it runs.`];
   return [
     summary,
