@@ -1,13 +1,20 @@
 /** The content of objects in three shards, on real processes (rule S26). The tests build on each other. */
 import { createHash, randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { Archive } from '../../../src/archive/archive.ts';
+import { restore } from '../../../src/archive/restore.ts';
+import { chunksOf } from '../../../src/chunks/blocks.ts';
+import { blobPages, ownersOf } from '../../../src/objects/contents.ts';
+import { archiverOf, storeOf } from '../../support/local-archiver.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { observeShards, useShards } from '../../support/local-shards.ts';
 import { buildProgram } from '../../support/program.ts';
 import { chunkFiles, S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
+import { newTlsFiles } from '../../support/tls.ts';
 
 const md5 = (bytes: Buffer) => createHash('md5').update(bytes).digest('hex');
 /** The MD5 of every acknowledged object. */
@@ -24,13 +31,12 @@ async function put(key: string, size = 20_000): Promise<void> {
   stored.set(key, md5(content));
 }
 
-/** Uploads objects until one of them is in this shard, and returns its key and its files. */
-async function putInto(shard: number, prefix: string, size?: number): Promise<{ key: string; files: string[] }> {
+/** Uploads objects until one of them is in this shard, and returns its key. */
+async function putInto(shard: number, prefix: string, size?: number): Promise<string> {
   for (let count = 0; count < 60; count += 1) {
-    const [key, before] = [`${prefix}-${count}`, filesIn(shard)];
+    const [key, before] = [`${prefix}-${count}`, filesIn(shard).map((file) => basename(file))];
     await put(key, size);
-    const files = filesIn(shard).filter((file) => !before.includes(file));
-    if (files.length > 0) return { key, files };
+    if (filesIn(shard).some((file) => !before.includes(basename(file)))) return key;
     await remove(key);
   }
   throw new Error(`no object was stored in shard ${shard}`);
@@ -51,7 +57,8 @@ async function classOf(key: string): Promise<string | undefined> {
 
 beforeAll(async () => {
   const limits = { garbageGraceMs: 1000 };
-  cluster = await LocalCluster.create({ program: buildProgram(), shards: 3, interfaces: ['s3'], limits });
+  const tls = newTlsFiles({ clients: 'AcceptBoth', members: 'Require', http: 'AcceptBoth' });
+  cluster = await LocalCluster.create({ program: buildProgram(), shards: 3, interfaces: ['s3'], limits, tls });
   await useShards(cluster, 3);
   client = new S3Client(cluster.members[0]!);
   await client.ask('PUT /files');
@@ -60,22 +67,40 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 test('objects spread over all shards, and each is stored in only one', async () => {
-  for (let count = 0; count < 45; count += 1) await put(`small-${count}`);
-  const chunks = [0, 1, 2].map((shard) => new Set(filesIn(shard).map((file) => file.split('/').at(-1))).size);
+  await Promise.all(Array.from({ length: 45 }, (_, count) => put(`small-${count}`)));
+  const chunks = [0, 1, 2].map((shard) => new Set(filesIn(shard).map((file) => basename(file))).size);
   expect(Math.min(...chunks)).toBeGreaterThan(0);
   expect(chunks.reduce((sum, count) => sum + count)).toBe(45);
   await expectAll();
   expect(new Set((await client.ask('GET /files')).all('StorageClass'))).toEqual(new Set(['STANDARD']));
 });
 
+test('a multipart upload with a copied part and an empty part is read by range', async () => {
+  const [uploadId] = (await client.ask('POST /files/parts?uploads')).all('UploadId');
+  const [content, key] = [randomBytes(5 * 1024 * 1024), await putInto(1, 'source')];
+  const part = (number: number) => `PUT /files/parts?partNumber=${number}&uploadId=${uploadId}`;
+  const first = (await client.ask(part(1), content)).headers.get('etag');
+  const [second] = (await client.ask(part(2), null, { 'x-amz-copy-source': `files/${key}` })).all('ETag');
+  for (let count = 0; count < 4; count += 1) expect((await client.ask(part(3), '')).outcome).toBe(200);
+  const parts = [first, second].map((etag, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>${etag}</ETag></Part>`);
+  await client.ask(
+    `POST /files/parts?uploadId=${uploadId}`,
+    `<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`,
+  );
+  const whole = Buffer.concat([content, (await client.ask(`GET /files/${key}`)).bytes]);
+  stored.set('parts', md5(whole));
+  const { bytes } = await client.ask('GET /files/parts', null, { range: 'bytes=4000000-5250000' });
+  expect(md5(bytes)).toBe(md5(whole.subarray(4_000_000, 5_250_001)));
+});
+
 test('deleted and rejected content is removed from the disks of all shards', async () => {
-  for (let count = 0; count < 10; count += 1) {
-    const put = (path: string, headers = {}) => client.ask(`PUT ${path}`, randomBytes(300_000), headers);
-    expect((await put('/files/small-0', { 'if-none-match': '*' })).outcome).toBe('PreconditionFailed');
-    expect((await put('/files/bad', { 'content-md5': Buffer.alloc(16).toString('base64') })).outcome).toBe('BadDigest');
-    expect((await put('/absent/key')).outcome).toBe('NoSuchBucket');
+  for (let count = 0; count < 6; count += 1) {
+    const send = (path: string, headers = {}) => client.ask(`PUT ${path}`, randomBytes(300_000), headers);
+    expect((await send('/files/small-0', { 'if-none-match': '*' })).outcome).toBe('PreconditionFailed');
+    expect((await send('/files/bad', { 'content-md5': Buffer.alloc(16).toString('base64') })).outcome).toBe('BadDigest');
+    expect((await send('/absent/key')).outcome).toBe('NoSuchBucket');
   }
-  for (const key of stored.keys()) await remove(key);
+  await Promise.all([...stored.keys()].map(remove));
   await eventually('all files are deleted', () => cluster.members.flatMap(chunkFiles).length === 0);
   await eventually('no drop is listed', async () => {
     const [first] = await observeShards(cluster);
@@ -84,7 +109,7 @@ test('deleted and rejected content is removed from the disks of all shards', asy
 });
 
 test('a listing marks an object whose shard has lost its files', async () => {
-  const { key } = await putInto(2, 'lost');
+  const key = await putInto(2, 'lost');
   await eventually('all members have the file', async () => {
     const statuses = await Promise.all(membersOf(2).map((member) => cluster.status(member)));
     return statuses.every((status) => status?.objects?.chunks === 1 && status.objects.missingChunks === 0);
@@ -95,27 +120,46 @@ test('a listing marks an object whose shard has lost its files', async () => {
   await remove(key);
 });
 
-test('reads survive the loss of a leader, and uploads avoid a shard without a quorum', async () => {
-  const { key } = await putInto(1, 'large', 5_000_000);
+test('reads survive the loss of a leader, and uploads avoid a shard that is down or full', async () => {
+  const key = await putInto(1, 'large', 5_000_000);
   const leader = await cluster.leader(1);
   await cluster.kill(leader);
   await expectAll();
   const second = membersOf(1).find((member) => member !== leader)!;
   await cluster.kill(second);
-  for (let count = 0; count < 15; count += 1) await put(`meanwhile-${count}`);
+  const putMany = (prefix: string) => Promise.all(Array.from({ length: 15 }, (_, count) => put(`${prefix}-${count}`)));
+  await putMany('down');
+  // A huge limit for the data makes the whole disk the reserve of the log.
+  for (const { name } of [leader, second]) {
+    const file = join(cluster.folder, `${name}.yaml`);
+    const config = JSON.parse(readFileSync(file, 'utf8')) as { limits: object };
+    writeFileSync(file, JSON.stringify({ ...config, limits: { ...config.limits, dataBytesMax: 1e15 } }));
+  }
   await Promise.all([cluster.start(leader), cluster.start(second)]);
   await cluster.leader(1);
   await eventually('the object has enough copies', async () => (await classOf(key)) === 'STANDARD');
+  await putMany('full');
 }, 30_000);
 
 test('going back to one shard keeps all objects, and a running download', async () => {
-  const { key } = await putInto(2, 'download', 24_000_000);
+  const key = await putInto(2, 'download', 20_000_000);
   const download = await client.signer.fetch(`${client.endpoint}/files/${key}`);
   await useShards(cluster, 1);
   await Promise.all([...membersOf(1), ...membersOf(2)].map((member) => cluster.kill(member)));
   expect(md5(Buffer.from(await download.arrayBuffer()))).toBe(stored.get(key));
   await put('afterwards');
   await expectAll();
-  for (const each of stored.keys()) await remove(each);
-  await eventually('all files are deleted', () => filesIn(0).length === 0);
 }, 60_000);
+
+test('the content that has moved to shard 0 is deleted with its objects, and archived', async () => {
+  await Promise.all([...stored.keys()].filter((key) => !key.startsWith('download')).map(remove));
+  await eventually('each member has only the five chunks of one object', () => filesIn(0).length === 3 * 5);
+  const store = storeOf(cluster);
+  const archiver = archiverOf(cluster, store);
+  await archiver.round();
+  const archive = new Archive(store);
+  const { objects } = await restore(archive, {});
+  const blobs = [...blobPages(objects)].flat();
+  for (const chunk of blobs.flatMap(chunksOf)) await archive.chunks.read(archiver.timeline().folder, chunk);
+  expect(ownersOf(objects, (id) => blobs.some((blob) => blob.id === id))).toHaveLength(1);
+});

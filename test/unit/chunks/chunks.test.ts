@@ -8,8 +8,10 @@ import { allBlocks, BLOCK_BYTES, sealBlocks } from '../../../src/chunks/blocks.t
 import type { Block, Chunk } from '../../../src/chunks/blocks.ts';
 import { ChunkClient } from '../../../src/chunks/chunk-client.ts';
 import { answerChunkCall } from '../../../src/chunks/chunk-server.ts';
+import type { ShardHandler } from '../../../src/chunks/chunk-server.ts';
 import { ChunkStore } from '../../../src/chunks/chunk-store.ts';
 import { NONCE_AGE_MS_MAX, NONCES_PER_SENDER_MAX, ReplayGuard } from '../../../src/chunks/replay-guard.ts';
+import { readMessage } from '../../../src/chunks/shard-protocol.ts';
 import { joinBlocks, splitBlocks } from '../../../src/chunks/whole-chunk.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { ByteSource } from '../../../src/system/byte-source.ts';
@@ -110,11 +112,11 @@ test('a member with a new ID keeps the chunks that it adopts, and drops the othe
 });
 
 describe('between members', () => {
-  async function twoMembers(secret: string) {
+  async function twoMembers(secret: string, handler: Partial<ShardHandler> = {}) {
     const { store } = await stored();
     const parts = {
       replays: new ReplayGuard(systemClock),
-      content: { shard: 0, answer: () => Promise.resolve({}), receive: () => Promise.resolve({}) },
+      content: { shard: 0, answer: () => Promise.resolve({}), receive: () => Promise.resolve({}), ...handler },
       secret: () => 'secret',
       store: () => Promise.resolve(store),
       onDamage: () => undefined,
@@ -165,6 +167,47 @@ describe('between members', () => {
     const { status } = await fetch(`http://127.0.0.1:${port}${url}`, { headers: recorded });
     await close();
     expect([read, recorded.length, status]).toEqual([true, 2, 403]);
+  });
+
+  test.each([
+    ['is answered by its shard', 1, 1, true],
+    ['is rejected by another shard', 2, 1, false],
+    ['is rejected by shard 0, whose blobs belong to objects', 0, 0, false],
+  ])('a drop %s (S26)', async (_, shard, addressed, succeeds) => {
+    const { client, close } = await twoMembers('secret', { shard });
+    const reply = await client
+      .ask({ id: ID, name: 'member' }, addressed, { type: 'drop', blobs: [chunk.blob] }, 5000)
+      .catch(() => null);
+    await close();
+    expect(reply).toEqual(succeeds ? {} : null);
+  });
+
+  test('an upload whose body fails never looks complete to the other shard (S26)', async () => {
+    let onReceive: (outcome: { readonly ended: Promise<Buffer> }) => void = () => undefined;
+    const received = new Promise<Parameters<typeof onReceive>[0]>((resolve) => (onReceive = resolve));
+    const receive: ShardHandler['receive'] = async (_, body) => {
+      const ended = readMessage(body);
+      onReceive({ ended });
+      await ended;
+      return {};
+    };
+    async function* body(): AsyncGenerator<Buffer, void, undefined> {
+      yield Buffer.from('start');
+      await received;
+      throw new Error('bad digest');
+    }
+    const { client, close } = await twoMembers('secret', { shard: 1, receive });
+    await expect(client.upload({ id: ID, name: 'member' }, 1, chunk.blob, body())).rejects.toThrow('bad digest');
+    await expect((await received).ended).rejects.toMatchObject({ code: 'ECONNRESET' });
+    await close();
+  });
+
+  test('an endless upload stops with the failure that the other shard reports', async () => {
+    const failure = { code: 'full', message: 'no room' } as const;
+    const { client, close } = await twoMembers('secret', { shard: 1, receive: () => Promise.resolve({ failure }) });
+    const endless = new Readable({ read: () => void endless.push(Buffer.alloc(BLOCK_BYTES)) });
+    expect(await client.upload({ id: ID, name: 'member' }, 1, chunk.blob, endless)).toEqual({ failure });
+    await close();
   });
 
   test('nonces are accepted once and in any order, and stay rejected after they are forgotten', () => {
