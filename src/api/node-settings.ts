@@ -71,7 +71,7 @@ export const nodeSettings = z.strictObject({
   chunkPort: wholeNumber(1, 65_535)
     .optional()
     .describe(
-      `port for the content of objects; ${PORTS.chunk} by default with s3Port; other shards than 0 store content only if it is set`,
+      `port for the content of objects; ${PORTS.chunk} by default with s3Port; shards other than 0 store content only if it is set`,
     ),
   etcdPort: wholeNumber(1, 65_535).optional().describe('port for the etcd API, 1 to 65535; omit it to run without this API'),
   etcdClientCaFile: file()

@@ -41,8 +41,8 @@ export const shardReport = z.object({
     })
     .nullable(),
   /**
-   * Only in shard 0, if it has a directory and objects: the other shards that have content of objects or may get some, with their number of blobs.
-   * They must not be removed (S26).
+   * The other shards that store content of objects or may get some. They must not be removed (S26). `blobs` includes running uploads and
+   * unconfirmed drops. Only shard 0 reports this, and only if it has a directory and objects.
    */
   objectShards: boundedList(z.object({ number: shardNumber, blobs: count }), SHARDS_MAX).optional(),
 });

@@ -43,7 +43,7 @@ export class ChunkLostError extends Error {
 export class ChunkUnreachableError extends Error {
   override readonly name = 'ChunkUnreachableError';
   readonly code = 'CHUNK_UNREACHABLE';
-  /** For this long, no chunk could be fetched. */
+  /** How long all attempts to fetch a chunk have been failing. */
   readonly failingMs: number;
 
   constructor(chunk: Chunk, failures: readonly string[], failingMs: number) {

@@ -13,7 +13,10 @@ import { restore, sendChunks, sendToMember } from './restore.ts';
 import type { RestoreTarget } from './restore.ts';
 import { timeText } from './timeline.ts';
 
-/** Every attempt reads the archive again, so the pause grows up to this many times the length of an attempt, within the other limits. */
+/**
+ * The pause doubles from `firstMs` to `shortMs`. Every attempt reads the archive again, so after a slow attempt the pause may grow to
+ * `perAttempt` times its duration, but never beyond `maxMs`.
+ */
 const RETRY = { firstMs: 1000, shortMs: 5000, maxMs: 60_000, perAttempt: 10 } as const;
 
 export interface RestorerParts {

@@ -23,7 +23,7 @@ import type { Span } from './timeline.ts';
 const BACKUP_AGE_MS_MAX = 25 * 3_600_000;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;
 const LOG_BYTES_PER_DATA_BYTE = 4;
-/** Then a gap is better than no backups at all: the chunk may belong to a deleted object, which a new backup doesn't need. */
+/** After this long, the verifier accepts a gap and takes a new backup. That succeeds if the chunk's object has been deleted. */
 export const UNREACHABLE_CHUNK_MS_MAX = 15 * 60_000;
 
 export interface VerifierParts extends CopierParts {

@@ -114,7 +114,7 @@ export class ChunkClient {
     }
   }
 
-  /** Calls a member of this shard. @throws ChunkError */
+  /** Calls a member of `shard`. @throws ChunkError */
   async ask(peer: Peer, shard: number, call: ShardCall, timeoutMs: number): Promise<ShardReply> {
     const message = Buffer.from(JSON.stringify(call));
     const open = this.#open('POST', peer, shardPath(shard, hashOf(message)), message.length);
@@ -122,7 +122,7 @@ export class ChunkClient {
     return this.#within(timeoutMs, open, replyOf(peer, open));
   }
 
-  /** Streams a blob that this shard has reserved. If `body` throws, the shard doesn't commit it. @throws ChunkError, or that error */
+  /** Streams a blob that `shard` has reserved. If `body` throws, the shard doesn't commit it. @throws ChunkError, or that error */
   async upload(peer: Peer, shard: number, blob: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
     const open = this.#open('PUT', peer, shardPath(shard, blob), null);
     const { request } = open;

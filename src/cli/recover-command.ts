@@ -143,7 +143,7 @@ function recoveredText({ name, memberId, generation, last, keys, s3, asideFolder
 }
 
 function objectLines({ objects, copiedChunks, lost, lostNames }: RecoveredObjects): readonly string[] {
-  // Other shards than 0 have the content of objects, but can't count them.
+  // Only shard 0 can count objects. The other shards store just their content.
   const summary =
     objects === 0
       ? `It copied ${copiedChunks} chunks of S3 objects from other members.`

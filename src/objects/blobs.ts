@@ -1,6 +1,7 @@
 /**
  * A blob starts as an intent, may then be stored, and ends as garbage. It is in exactly one of these tables and never moves back. Members
- * delete a chunk only if the garbage names it, never because it is missing from a list (rule S26).
+ * delete a chunk only if the garbage names it, never because it is missing from a list (rule S26). For content in another shard, a
+ * location and a drop take the place of the last two steps (locations.ts).
  */
 import { createHash } from 'node:crypto';
 import { present } from '../shared/assert.ts';

@@ -29,7 +29,7 @@ export function* blobsInShard(view: SpaceView, shard: number, after: string): Ge
   for (const [key, size] of rowsOf(view, 'located', prefix, `${prefix}${after}\0`)) yield { id: key.slice(prefix.length), size };
 }
 
-/** The copies that this shard must drop. Don't change the tables during the iteration. */
+/** The copies that `shard` must drop. Don't change the tables during the iteration. */
 export function* dropsOf(view: SpaceView, shard: number): Generator<string, void, undefined> {
   const prefix = shardKey(shard);
   for (const [key] of rowsOf(view, 'drops', prefix)) yield key.slice(prefix.length);

@@ -89,7 +89,7 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
   return succeed({ objects, copiedChunks, lost: names.length, lostNames: names.slice(0, LOST_NAMES_MAX) });
 }
 
-/** Other shards than 0 have content, but no buckets and no names. */
+/** Only shard 0 has buckets and names. In the other shards, this lists the blobs. */
 function namesOf(view: SpaceView, blobs: ReadonlySet<string>): readonly string[] {
   if (view.table('buckets').size > 0) return ownersOf(view, (id) => blobs.has(id)).map(ownerText);
   return [...blobs].map((id) => `blob ${id} (S3 listings show its objects with the storage class LOST)`);

@@ -302,7 +302,7 @@ class Connection implements UnauthenticatedClient {
     this.#session.drain();
   }
 
-  /** Clients replace a closed connection by themselves, but not between WATCH and EXEC. JuiceFS would then fail with EIO. */
+  /** Clients can reconnect, but not between WATCH and EXEC: JuiceFS would fail with EIO. `flush` repeats this check. */
   drainAfterTransaction(): void {
     const { queuedCommands, watchedKeys, lastCommand } = this.#session.client;
     this.#drainsAfterTransaction = queuedCommands >= 0 || watchedKeys > 0 || lastCommand === 'watch';

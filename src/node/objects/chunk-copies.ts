@@ -179,7 +179,7 @@ export class ChunkCopies {
     }
   }
 
-  /** Follows a blob that moves during the download. @param known its location before it may have been deleted */
+  /** Follows a blob that moves during the download. @param known the location to use if the blob has been deleted since */
   async *#readLocated(chunk: Chunk, known: Location | undefined, range: BlockRange): AsyncGenerator<Block, void, undefined> {
     if (known === undefined) return yield* this.readBlocks(chunk, range);
     const locate = (): Location => (this.space.local && locationOfBlob(this.space.local, chunk.blob)) ?? known;

@@ -1,4 +1,4 @@
-/** Calls the members of other shards from a member of shard 0 (src/chunks/shard-protocol.ts). The directory has their names. */
+/** Lets a member of shard 0 call the voters in the directory (src/chunks/shard-protocol.ts). Only `probe` also goes to shard 0. */
 import { crc32 } from 'node:zlib';
 import { ChunkError } from '../../chunks/blocks.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
@@ -57,7 +57,7 @@ export class OtherShards {
     throw failure;
   }
 
-  /** Resolves with one of them once a majority of the voters has a leader and room for the blob. @throws ObjectsError */
+  /** Waits until a majority of the voters has a leader and room for the blob, and returns one of these. @throws ObjectsError */
   probe(shard: number, size: number): Promise<Peer> {
     const peers = this.membersOf(shard);
     if (peers.length === 0) return Promise.reject(notListed(shard));

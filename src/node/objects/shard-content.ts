@@ -46,7 +46,7 @@ export class ShardContent implements ShardHandler {
         requireAccepted(await space.write(call));
         return {};
       case 'redundancy': {
-        // An outdated state may lack a new blob, so only good news can do without the leader.
+        // The local state may be outdated and lack a new blob, so confirm missing copies with the leader.
         const { local } = space;
         if (local && Object.keys(this.#lacking(local, call.blobs)).length === 0) return {};
         return { lacking: await space.read((view) => this.#lacking(view, call.blobs)) };
