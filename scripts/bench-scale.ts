@@ -116,6 +116,9 @@ try {
     WAIT_MS,
   );
   console.log(`restart until a leader answers: ${((performance.now() - killedAtMs) / 1000).toFixed(1)} s`);
+  const client = await connect(first);
+  const size = await client.call('DBSIZE').finally(() => client.close());
+  assert(size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys, 'the restart keeps every key');
 } finally {
   await cluster.stop();
 }

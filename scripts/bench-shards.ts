@@ -232,6 +232,7 @@ async function measureMove(): Promise<string> {
   const moving = await rowsDuring('during the move', useShards(cluster, 2, MOVE_MS_MAX));
   const seconds = (performance.now() - beganMs) / 1000;
   const movedMib = (await connect(await cluster.leader(1), 'clusterPort').keys('data:*')).length / 1024;
+  assert((await plain.keys('data:*')).length === FILLED_MIB * 1024, 'the move keeps every key');
   const waits = table(['when', 'client', 'writes', 'median wait', 'longest wait'], [...quiet, ...moving]);
   return `The second shard received ${movedMib.toFixed(1)} MiB of values in ${seconds.toFixed(1)} s. No write failed.\n\n${waits}`;
 }

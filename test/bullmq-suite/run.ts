@@ -35,10 +35,10 @@ const PORT = 6379;
 /** Many tests have time limits that a busy machine can exceed. */
 const REPEATS = 2;
 /**
- * One test needs scripts that take about 3 ms. On two cores, that needs a connection to the leader, as through the Service `<name>-leader`,
- * and members that have run a few hundred scripts since their start.
+ * This test needs scripts that take about 3 ms. On two cores, that needs a connection to the leader, as through the Service
+ * `<name>-leader`, and members that have run a few hundred scripts since their start. All other tests must pass on any member.
  */
-const REPEATS_ON_LEADER = 10;
+const NEEDS_LEADER = { name: 'keeps locks for all the jobs that are processed concurrently', repeats: 10 };
 
 copyFileSync('test/bullmq-suite/reporter.mjs', join(suite, 'reporter.mjs'));
 const listed = execFileSync(process.execPath, [VITEST, 'list', '--filesOnly', ...only], { cwd: suite, encoding: 'utf8' });
@@ -71,7 +71,8 @@ async function runSuite(): Promise<boolean> {
     `${results.filter(ranDuringOutage).length} tests ran during a kill, and ${failed.filter(ranDuringOutage).length} of them failed`,
   );
   show(failed);
-  for (let repeat = 0; repeat < REPEATS + REPEATS_ON_LEADER && failed.length > 0; repeat += 1) {
+  for (let repeat = 0; repeat < REPEATS + NEEDS_LEADER.repeats && failed.length > 0; repeat += 1) {
+    if (repeat >= REPEATS && !failed.every(({ name }) => name.endsWith(NEEDS_LEADER.name))) break;
     if (repeat === REPEATS) port = await server.leaderPort();
     const results: Result[] = [];
     for (const file of new Set(failed.map((test) => test.file)))

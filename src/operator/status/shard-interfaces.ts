@@ -25,15 +25,12 @@ export function shardedInterfaces(shards: readonly Facts[]): StorageClusterStatu
     );
   // The volume is the fullest one of all shards.
   const fullest = all.reduce((left, right) => ((right.freeBytes ?? Infinity) < (left.freeBytes ?? Infinity) ? right : left));
-  const { buckets, objects, uploads, memoryBytes } = s3;
+  const { freeBytes, volumeUsedBytes, volumeBytes } = fullest;
   return {
     ...rest,
     s3: {
-      ...fullest,
-      buckets,
-      objects,
-      uploads,
-      memoryBytes,
+      ...s3,
+      ...(freeBytes !== undefined && { freeBytes, volumeUsedBytes, volumeBytes }),
       contentBytes: sumOf('contentBytes'),
       chunksLackingCopies: sumOf('chunksLackingCopies'),
       chunksLost: sumOf('chunksLost'),
