@@ -92,8 +92,16 @@ export class OtherShards {
     return size;
   }
 
-  /** The copies that are not known to be on a majority of their shard. If the shard doesn't answer, they count as `reduced`. */
-  async lackingIn(shard: number, copies: readonly string[]): Promise<ReadonlyMap<string, Redundancy>> {
+  /**
+   * The copies that are not known to be on a majority of their shard. If the shard doesn't answer, they count as `reduced`.
+   * @param silent collects the shards that didn't answer, so that a series of calls waits for each only once
+   */
+  async lackingIn(
+    shard: number,
+    copies: readonly string[],
+    silent = new Set<number>(),
+  ): Promise<ReadonlyMap<string, Redundancy>> {
+    if (silent.has(shard)) return new Map(copies.map((copy) => [copy, 'reduced']));
     const found = new Map<string, Redundancy>();
     let at = 0;
     try {
@@ -104,6 +112,7 @@ export class OtherShards {
       }
     } catch (error) {
       if (!(error instanceof ObjectsError)) throw error;
+      silent.add(shard);
       for (const copy of copies.slice(at)) found.set(copy, 'reduced');
     }
     return found;

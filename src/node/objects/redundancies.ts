@@ -2,47 +2,73 @@
 import { lackingCopies, redundancyOf } from '../../objects/copies.ts';
 import type { Redundancy } from '../../objects/copies.ts';
 import { locationOfBlob } from '../../objects/locations.ts';
-import { blobsIn, contentIn } from '../../objects/records.ts';
+import { blobsIn, contentIn, rowOf } from '../../objects/records.ts';
 import type { Location } from '../../objects/records.ts';
 import { mapConcurrently } from '../../shared/semaphore.ts';
 import type { SpaceView } from '../../shared/space.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 
 const SHARDS_AT_ONCE_MAX = 32;
+/** Rows that are checked in one turn: about 4,000 blobs. A whole page can have millions, which would stall the member and fill its heap. */
+const BATCH_BYTES_MAX = 256 * 1024;
+
+interface ObjectRow {
+  readonly value: Buffer;
+}
 
 /** What shard 0 knows about an object. */
-export interface KnownRedundancy {
+interface KnownRedundancy {
   /** Of the blobs that shard 0 stores. */
   readonly here: Redundancy;
   readonly elsewhere: readonly (Location & { readonly id: string })[];
 }
 
-/** For each row of an object; empty if shard 0 has all content, and all chunks have enough copies. */
-export function knownRedundancies(
-  { space, isSearching }: ChunkCopies,
-  view: SpaceView,
-  rows: readonly { readonly value: Buffer }[],
-): readonly KnownRedundancy[] {
-  const { voterIds, memberIds } = space;
-  if (lackingCopies(view, voterIds) === 0 && view.table('shards').size === 0) return [];
-  return rows.map(({ value }) => {
-    const blobs = blobsIn(contentIn(value)).map(({ id }) => ({ id, ...(locationOfBlob(view, id) ?? { shard: 0, copy: id }) }));
-    const own = blobs.filter(({ shard }) => shard === 0).map(({ copy }) => ({ id: copy }));
-    const here = redundancyOf(view, own, voterIds, memberIds);
-    return {
-      here: here === 'lost' && isSearching ? 'reduced' : here,
-      elsewhere: blobs.filter(({ shard }) => shard !== 0),
-    };
-  });
+/** False if shard 0 has all content, and all chunks have enough copies. */
+export function mayLackCopies({ space }: ChunkCopies, view: SpaceView): boolean {
+  return view.table('shards').size > 0 || lackingCopies(view, space.voterIds) > 0;
+}
+
+/** For each row of an object. @throws ObjectsError */
+export async function redundanciesOf(copies: ChunkCopies, rows: readonly ObjectRow[]): Promise<readonly Redundancy[]> {
+  const found: Redundancy[] = [];
+  const silent = new Set<number>();
+  for (const batch of batchesOf(rows)) {
+    if (found.length > 0) await new Promise<void>((resolve) => copies.clock.schedule(0, resolve));
+    const known = await copies.space.read((view) => batch.map((row) => knownRedundancy(copies, view, row)));
+    found.push(...(await withOtherShards(copies, known, silent)));
+  }
+  return found;
+}
+
+function* batchesOf(rows: readonly ObjectRow[]): Generator<readonly ObjectRow[], void, undefined> {
+  let [start, bytes] = [0, 0];
+  for (const [at, { value }] of rows.entries()) {
+    bytes += value.length;
+    if (bytes < BATCH_BYTES_MAX && at + 1 < rows.length) continue;
+    yield rows.slice(start, at + 1);
+    [start, bytes] = [at + 1, 0];
+  }
+}
+
+function knownRedundancy({ space, isSearching }: ChunkCopies, view: SpaceView, { value }: ObjectRow): KnownRedundancy {
+  const blobs = blobsIn(contentIn(value)).map(({ id }) => ({ id, ...(locationOfBlob(view, id) ?? { shard: 0, copy: id }) }));
+  // A blob that was deleted since the listing began isn't lost.
+  const own = blobs.filter(({ shard, copy }) => shard === 0 && rowOf(view, 'blobs', copy)).map(({ copy }) => ({ id: copy }));
+  const here = redundancyOf(view, own, space.voterIds, space.memberIds);
+  return { here: here === 'lost' && isSearching ? 'reduced' : here, elsewhere: blobs.filter(({ shard }) => shard !== 0) };
 }
 
 /** Asks the other shards about their blobs. Each object gets the worst result of its blobs. */
-export async function redundanciesOf(copies: ChunkCopies, objects: readonly KnownRedundancy[]): Promise<readonly Redundancy[]> {
+async function withOtherShards(
+  copies: ChunkCopies,
+  objects: readonly KnownRedundancy[],
+  silent: Set<number>,
+): Promise<readonly Redundancy[]> {
   const byShard = new Map<number, Set<string>>();
   for (const { shard, copy } of objects.flatMap(({ elsewhere }) => elsewhere))
     byShard.set(shard, (byShard.get(shard) ?? new Set<string>()).add(copy));
   const answers = await mapConcurrently([...byShard], SHARDS_AT_ONCE_MAX, ([shard, ids]) =>
-    copies.shards.lackingIn(shard, [...ids]),
+    copies.shards.lackingIn(shard, [...ids], silent),
   );
   const lacking = new Map(answers.flatMap((answer) => [...answer]));
   // A copy that was dropped since the listing began isn't lost: its blob has moved, or was deleted.

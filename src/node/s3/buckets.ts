@@ -9,7 +9,7 @@ import type { S3ErrorCode } from '../../wire/s3/errors.ts';
 import { uriEncodePath } from '../../wire/s3/request.ts';
 import { parseXml } from '../../wire/s3/xml.ts';
 import type { XmlFields } from '../../wire/s3/xml.ts';
-import { knownRedundancies, redundanciesOf } from '../objects/redundancies.ts';
+import { mayLackCopies, redundanciesOf } from '../objects/redundancies.ts';
 import { authorize, isAllowed, keysUnder } from './access.ts';
 import {
   accepted,
@@ -116,11 +116,11 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
   const limit = table === 'objects' ? 'max-keys' : 'max-uploads';
   const countMax = Math.min(LISTED_MAX, parseCount(limit, query.get(limit)) ?? LISTED_MAX);
   const request: ListRequest = { bucket, prefix, delimiter, after, countMax };
-  const { known, ...page } = await readBucket(call, bucket, (view) => {
-    const found = listPage(view, table, request);
-    return { ...found, known: table === 'objects' ? knownRedundancies(call.copies, view, found.rows) : [] };
-  });
-  const redundancies = await redundanciesOf(call.copies, known);
+  const { isChecked, ...page } = await readBucket(call, bucket, (view) => ({
+    ...listPage(view, table, request),
+    isChecked: table === 'objects' && mayLackCopies(call.copies, view),
+  }));
+  const redundancies = isChecked ? await redundanciesOf(call.copies, page.rows) : [];
   const encode = (text: string | undefined) => (encoding === undefined || text === undefined ? text : uriEncodePath(text));
   const fields = {
     Prefix: encode(prefix),

@@ -1,11 +1,14 @@
 /** The replicated state of content in other shards (rule S26). */
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import type { ChunkCopies } from '../../../src/node/objects/chunk-copies.ts';
+import { redundanciesOf } from '../../../src/node/objects/redundancies.ts';
 import { INTENT_MS } from '../../../src/objects/blobs.ts';
 import { blobsAfter, ownersOf } from '../../../src/objects/contents.ts';
 import { blobsInShard, dropsOf, locationOfBlob, usedShards } from '../../../src/objects/locations.ts';
 import { blobStoredBy } from '../../../src/objects/machine.ts';
 import type { ObjectOperation, OperationReply } from '../../../src/objects/operations.ts';
-import { objectOf, rowsOf } from '../../../src/objects/records.ts';
+import { objectOf, objectRow, rowsOf } from '../../../src/objects/records.ts';
+import type { SpaceView } from '../../../src/shared/space.ts';
 import { Driver } from '../keyspace/driver.ts';
 
 const [X, Y, Z] = ['1', '2', '3'].map((digit) => digit.repeat(32)) as [string, string, string];
@@ -128,4 +131,20 @@ test('a blob that has moved to shard 0 is archived, named and deleted like its o
   expect(ownersOf(first.view, (id) => id === Y)).toEqual([{ bucket, key: 'x' }]);
   first.apply({ type: 'delete', ...common, key: 'x' });
   expect([first.garbage, first.view.table('locations').size]).toEqual([[Y], 0]);
+});
+
+test('a listing of objects with many parts lets other work run, and a deleted blob is not lost', async () => {
+  const first = withObject();
+  const head = { headers: [], size, etag: 'etag', modifiedMs: 0 };
+  const rowWith = (id: string) => ({ value: objectRow({ head, content: Array.from({ length: 1000 }, () => ({ id, size })) }) });
+  const schedule = jest.fn((delayMs: number, run: () => void) => setTimeout(run, delayMs));
+  const copies = {
+    isSearching: false,
+    clock: { schedule },
+    space: { voterIds: [], memberIds: [], read: (read: (view: SpaceView) => unknown) => Promise.resolve(read(first.view)) },
+    shards: { lackingIn: () => Promise.resolve(new Map([[X, 'reduced']])) },
+  } as unknown as ChunkCopies;
+  const rows = [...Array.from({ length: 29 }, () => rowWith(X)), rowWith(Y)];
+  expect(await redundanciesOf(copies, rows)).toEqual([...Array.from({ length: 29 }, () => 'reduced'), 'full']);
+  expect(schedule.mock.calls.length).toBeGreaterThan(3);
 });
