@@ -3,7 +3,7 @@ import { blobsInShard, dropsOf, locationOfBlob, usedShards } from '../../objects
 import { BLOBS_PER_OPERATION_MAX } from '../../objects/operations.ts';
 import { firstOf } from '../../objects/records.ts';
 import type { Blob, Location } from '../../objects/records.ts';
-import { mapConcurrently } from '../../shared/semaphore.ts';
+import { mapConcurrently, Semaphore } from '../../shared/semaphore.ts';
 import type { SpaceView } from '../../shared/space.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
@@ -20,6 +20,8 @@ type LocatedBlob = Blob & { readonly location: Location };
 export class ShardUpkeep {
   readonly #copies: ChunkCopies;
   readonly #report: (error: unknown) => void;
+  readonly #drops = new Semaphore(SHARDS_AT_ONCE_MAX);
+  readonly #dropping = new Set<number>();
   /** The last blob that this pass has tried to move. */
   #cursor = { shard: 0, id: '' };
   #hasFailed = false;
@@ -29,20 +31,28 @@ export class ShardUpkeep {
     [this.#copies, this.#report] = [copies, report];
   }
 
-  /** Asks the shards to drop the listed copies. A row stays until its shard has confirmed that. True if more is waiting. */
-  async drop(view: SpaceView): Promise<boolean> {
+  /** Asks the shards to drop the listed copies. It doesn't wait for them, so that a shard that hangs can't hold up the others. */
+  drop(view: SpaceView): Promise<false> {
+    for (const shard of this.#copies.space.service.isLeader ? usedShards(view).keys() : []) {
+      if (this.#dropping.has(shard) || firstOf(dropsOf(view, shard), 1).length === 0) continue;
+      this.#dropping.add(shard);
+      void this.#succeeds(() => this.#dropAll(shard)).then(() => this.#dropping.delete(shard));
+    }
+    return Promise.resolve(false);
+  }
+
+  async #dropAll(shard: number): Promise<void> {
+    while (await this.#drops.run(() => this.#dropNext(shard)));
+  }
+
+  /** A row stays until its shard has confirmed the drop. True if more is waiting. */
+  async #dropNext(shard: number): Promise<boolean> {
     const { space, shards } = this.#copies;
-    if (!space.service.isLeader) return false;
-    const due = [...usedShards(view).keys()]
-      .map((shard) => ({ shard, blobs: firstOf(dropsOf(view, shard), BLOBS_PER_OPERATION_MAX) }))
-      .filter(({ blobs }) => blobs.length > 0);
-    const hasMore = await mapConcurrently(due, SHARDS_AT_ONCE_MAX, ({ shard, blobs }) =>
-      this.#succeeds(async () => {
-        await shards.askAny(shard, { type: 'drop', blobs });
-        await space.write({ type: 'dropped', shard, blobs });
-      }).then((isDone) => isDone && blobs.length === BLOBS_PER_OPERATION_MAX),
-    );
-    return hasMore.includes(true);
+    const blobs = space.service.isLeader && space.local ? firstOf(dropsOf(space.local, shard), BLOBS_PER_OPERATION_MAX) : [];
+    if (blobs.length === 0) return false;
+    await shards.askAny(shard, { type: 'drop', blobs });
+    await space.write({ type: 'dropped', shard, blobs });
+    return blobs.length === BLOBS_PER_OPERATION_MAX;
   }
 
   /** Moves the next blobs out of the shards that are being removed. True if more is waiting. */

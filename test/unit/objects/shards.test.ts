@@ -1,7 +1,9 @@
 /** The replicated state of content in other shards (rule S26). */
+import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import type { ChunkCopies } from '../../../src/node/objects/chunk-copies.ts';
 import { redundanciesOf } from '../../../src/node/objects/redundancies.ts';
+import { ShardUpkeep } from '../../../src/node/objects/shard-upkeep.ts';
 import { INTENT_MS } from '../../../src/objects/blobs.ts';
 import { blobsAfter, ownersOf } from '../../../src/objects/contents.ts';
 import { blobsInShard, dropsOf, locationOfBlob, usedShards } from '../../../src/objects/locations.ts';
@@ -147,4 +149,21 @@ test('a listing of objects with many parts lets other work run, and a deleted bl
   const rows = [...Array.from({ length: 29 }, () => rowWith(X)), rowWith(Y)];
   expect(await redundanciesOf(copies, rows)).toEqual([...Array.from({ length: 29 }, () => 'reduced'), 'full']);
   expect(schedule.mock.calls.length).toBeGreaterThan(3);
+});
+
+test('a shard that hangs does not hold up the drops of another', async () => {
+  const first = uploading();
+  const copies = {
+    space: { service: { isLeader: true }, local: first.view, write: (operation: ObjectOperation) => first.apply(operation) },
+    shards: { askAny: (shard: number) => (shard === 1 ? new Promise(() => undefined) : Promise.resolve({})) },
+  } as unknown as ChunkCopies;
+  const upkeep = new ShardUpkeep(copies, () => undefined);
+  first.apply({ type: 'abandon', id: X });
+  for (const id of [Y, Z]) {
+    first.apply({ type: 'begin', bucket, id, size, shard: 2 });
+    first.apply({ type: 'abandon', id });
+    await upkeep.drop(first.view);
+    await setImmediate();
+    expect([...usedShards(first.view).keys()]).toEqual([1]);
+  }
 });
