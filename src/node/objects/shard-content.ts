@@ -37,6 +37,7 @@ export class ShardContent implements ShardHandler {
     const { space, node } = this.#copies;
     switch (call.type) {
       case 'probe':
+        this.#requireConsensus();
         await storeWithRoom(this.#copies, call.size);
         if (!node.readiness().ready || !space.service.status?.leader)
           throw new ObjectsError('unavailable', `${node.config.name} is not ready: ${node.readiness().reason}`);
@@ -58,6 +59,7 @@ export class ShardContent implements ShardHandler {
 
   async #receive(id: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
     const copies = this.#copies;
+    this.#requireConsensus();
     // Nothing would delete the chunks of a blob without an intent.
     const intent = await copies.space.read((view) => rowOf(view, 'intents', id));
     if (!intent) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
@@ -71,6 +73,12 @@ export class ShardContent implements ShardHandler {
     const blob = { id, size: intent.size };
     requireAccepted(await fillIntent(copies, await openStore(copies), blob, summed(), (content) => ({ type: 'keep', content })));
     return { stored };
+  }
+
+  /** Shards switch their protocol one at a time. Until then, a failover could lose the commit of a blob. */
+  #requireConsensus(): void {
+    if (this.#copies.node.serving?.replica.protocol.isAsynchronous === true)
+      throw new ObjectsError('unavailable', 'the content of objects cannot be stored with the protocol PrimaryReplica');
   }
 
   #lacking(view: SpaceView, blobs: readonly string[]): NonNullable<ShardReply['lacking']> {

@@ -1,8 +1,10 @@
 /** The replicated state of content in other shards (rule S26). */
+import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import type { ChunkCopies } from '../../../src/node/objects/chunk-copies.ts';
 import { redundanciesOf } from '../../../src/node/objects/redundancies.ts';
+import { ShardContent } from '../../../src/node/objects/shard-content.ts';
 import { ShardUpkeep } from '../../../src/node/objects/shard-upkeep.ts';
 import { INTENT_MS } from '../../../src/objects/blobs.ts';
 import { blobsAfter, ownersOf } from '../../../src/objects/contents.ts';
@@ -166,4 +168,11 @@ test('a shard that hangs does not hold up the drops of another', async () => {
     await setImmediate();
     expect([...usedShards(first.view).keys()]).toEqual([1]);
   }
+});
+
+test('a shard that still uses PrimaryReplica accepts no content', async () => {
+  const node = { config: { shard: 1 }, serving: { replica: { protocol: { isAsynchronous: true } } } };
+  const content = new ShardContent({ node } as unknown as ChunkCopies);
+  const replies = [await content.answer({ type: 'probe', size }), await content.receive(X, Readable.from([]))];
+  for (const { failure } of replies) expect(failure?.message).toContain('PrimaryReplica');
 });
