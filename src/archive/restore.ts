@@ -7,6 +7,7 @@ import { encodeBatch } from '../keyspace/batch-codec.ts';
 import { applyOffline, removalOperations } from '../keyspace/spaces/offline.ts';
 import { blobPages, blobText, ownersOf } from '../objects/contents.ts';
 import type { BlobOwner } from '../objects/contents.ts';
+import { hasContentElsewhere } from '../objects/locations.ts';
 import { mapConcurrently } from '../shared/semaphore.ts';
 import type { Archive, LockedBackup } from './archive.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
@@ -35,7 +36,7 @@ export async function restore(archive: Archive, target: RestoreTarget): Promise<
     await applyLog(replay, restorablePart(archive.timeline(folderOf(chosen))), target.timeMs ?? Infinity);
     replay.throughMs = target.timeMs ?? replay.throughMs;
   }
-  if (replay.state.shard?.isSharded)
+  if (replay.state.shard?.isSharded || hasContentElsewhere(replay.objects))
     throw new Error('the cluster had several shards at that time, and the archive has only the first');
   // The clients of blocked commands are gone. A restored BLPOP would take the next element, and nobody would receive it.
   const operations = [...replay.state.waitingMembers].map((member) => ({

@@ -23,6 +23,10 @@ export function usedShards(view: SpaceView): ReadonlyMap<number, number> {
   return new Map([...rowsOf(view, 'shards')].map(([key, copies]) => [Number(key), copies]));
 }
 
+export function hasContentElsewhere(view: SpaceView): boolean {
+  return view.table('located').size > 0;
+}
+
 /** The blobs in another shard, after this ID or ''. Don't change the tables during the iteration. */
 export function* blobsInShard(view: SpaceView, shard: number, after: string): Generator<Blob, void, undefined> {
   const prefix = shardKey(shard);

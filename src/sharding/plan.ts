@@ -47,8 +47,8 @@ export interface ShardPlan {
   readonly unclaimed: readonly SlotRange[];
   /** Shards that aren't wanted any more, but whose data doesn't fit into the others. */
   readonly withoutRoom: readonly number[];
-  /** Shards that aren't wanted any more, but still have this many blobs of objects. */
-  readonly withObjects: readonly { readonly number: number; readonly blobs: number }[];
+  /** Shards that aren't wanted any more, but still have this many blobs of objects. `isGone` if the shard was deleted anyway. */
+  readonly withObjects: readonly { readonly number: number; readonly blobs: number; readonly isGone: boolean }[];
   /** Nothing is left to do. */
   readonly isDone: boolean;
 }
@@ -90,16 +90,17 @@ export function planShards(shards: readonly ShardObservation[], goal: ShardGoal)
     ...started.map(({ source, because, ...request }): ShardCall => ({ type: 'move-slots', shard: source, request, because })),
   ];
   const isForgotten = isComplete && shards.every((shard) => !isNeeded(shard) || knows(shard, directory.id));
+  const withObjects = objectShards
+    .filter(({ number, blobs }) => number >= goal.shards && blobs > 0)
+    .map((used) => ({ ...used, isGone: !shards.some(({ number }) => number === used.number) }));
   return {
     calls,
     removable: isForgotten ? shards.filter((shard) => !isNeeded(shard)).map(({ number }) => number) : [],
     slotsLeft: balanced?.slotsLeft ?? null,
     unclaimed,
     withoutRoom: balanced?.withoutRoom ?? [],
-    withObjects: objectShards.filter(
-      ({ number, blobs }) => number >= goal.shards && blobs > 0 && shards.some((shard) => shard.number === number),
-    ),
-    isDone: balanced?.slotsLeft === 0 && calls.length + moves.length === 0 && shards.length === goal.shards,
+    withObjects,
+    isDone: balanced?.slotsLeft === 0 && calls.length + moves.length + withObjects.length === 0 && shards.length === goal.shards,
   };
 }
 

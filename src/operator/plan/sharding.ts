@@ -255,10 +255,16 @@ function slotGates(
 }
 
 function objectsGate(shards: ShardPlan['withObjects']): Gate {
+  const gone = shards.filter(({ isGone }) => isGone).map(({ number }) => number);
+  if (gone.length > 0) {
+    const message = `Some objects cannot be read: their content was in ${shardsText(gone)}, which no longer exists.`;
+    const unblock = `Set spec.shards to ${Math.max(...gone) + 1}. Listings then show these objects with the storage class LOST. Delete them, and lower spec.shards again.`;
+    return gate('ShardObjects', null, message, unblock);
+  }
   const blobs = shards.reduce((sum, shard) => sum + shard.blobs, 0);
-  const message = `The content of objects must leave ${shardsText(shards.map(({ number }) => number))} first: ${blobs === 1 ? '1 blob is' : `${blobs} blobs are`} left.`;
+  const message = `The content of objects must leave ${shardsText(shards.map(({ number }) => number))} first: ${blobs === 1 ? '1 blob is' : `${blobs} blobs are`} left (one for each upload or part).`;
   const unblock =
-    'Waiting for the leader of shard 0 to move them. If the number does not fall, check its log and the free disk space of the remaining shards, and delete objects with the storage class LOST.';
+    'Waiting for the leader of shard 0 to move them. If the number does not fall, check its log and the free disk space of the remaining shards, delete objects with the storage class LOST, and abort old multipart uploads.';
   return gate('ShardObjects', null, message, unblock);
 }
 

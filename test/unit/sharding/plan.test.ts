@@ -191,8 +191,12 @@ describe('a shard without slots', () => {
   test.each([0, 7])('stays in the directory as leaving while shard 0 lists it with %i blobs (S26)', (blobs) => {
     const { removable, calls, withObjects } = planWith([{ number: 1, blobs }]);
     expect(removable).toEqual([]);
-    expect(withObjects).toEqual(blobs === 0 ? [] : [{ number: 1, blobs }]);
+    expect(withObjects).toEqual(blobs === 0 ? [] : [{ number: 1, blobs, isGone: false }]);
     expect(calls[0]).toMatchObject({ shard: 0, request: { shards: [{ number: 0 }, { number: 1, isLeaving: true }] } });
+  });
+
+  test('is reported if it was deleted with content (S26)', () => {
+    expect(planWith([{ number: 2, blobs: 7 }]).withObjects).toEqual([{ number: 2, blobs: 7, isGone: true }]);
   });
 
   test('is not removed while shard 0 has no leader (S26)', () => {
