@@ -41,20 +41,13 @@ export class OtherShards {
     return this.#replyOf(shard, peer, this.#copies.client.ask(peer, shard, call, CALL_MS_MAX[call.type]));
   }
 
-  /** Tries the members in turn, so the call must be idempotent. @throws ObjectsError */
+  /** Asks all members at once, so the call must be idempotent. One that is halted or hangs then delays nothing. @throws ObjectsError */
   async askAny(shard: number, call: ShardCall): Promise<ShardReply> {
-    let failure = notListed(shard);
-    for (const peer of this.membersOf(shard)) {
-      try {
-        return await this.ask(shard, peer, call);
-      } catch (error) {
-        if (!(error instanceof ObjectsError)) throw error;
-        failure = error;
-        // The others would only wait for the same leader.
-        if (!(error.cause instanceof ChunkError)) break;
-      }
+    try {
+      return await Promise.any(this.membersOf(shard).map((peer) => this.ask(shard, peer, call)));
+    } catch (error) {
+      throw (error as AggregateError).errors[0] ?? notListed(shard);
     }
-    throw failure;
   }
 
   /** Waits until a majority of the voters has a leader and room for the blob, and returns one of these. @throws ObjectsError */

@@ -3,7 +3,7 @@ import { lackingCopies, redundancyOf } from '../../objects/copies.ts';
 import type { Redundancy } from '../../objects/copies.ts';
 import { locationOfBlob } from '../../objects/locations.ts';
 import { blobsIn, contentIn, rowOf } from '../../objects/records.ts';
-import type { Location } from '../../objects/records.ts';
+import type { Blob, Location } from '../../objects/records.ts';
 import { mapConcurrently } from '../../shared/semaphore.ts';
 import type { SpaceView } from '../../shared/space.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
@@ -34,10 +34,18 @@ export async function redundanciesOf(copies: ChunkCopies, rows: readonly ObjectR
   const silent = new Set<number>();
   for (const batch of batchesOf(rows)) {
     if (found.length > 0) await new Promise<void>((resolve) => copies.clock.schedule(0, resolve));
-    const known = await copies.space.read((view) => batch.map((row) => knownRedundancy(copies, view, row)));
+    const known = await copies.space.read((view) =>
+      batch.map((row) => knownRedundancy(copies, view, blobsIn(contentIn(row.value)))),
+    );
     found.push(...(await withOtherShards(copies, known, silent)));
   }
   return found;
+}
+
+/** @throws ObjectsError */
+export async function isAnyLost(copies: ChunkCopies, blobs: readonly Blob[]): Promise<boolean> {
+  const known = await copies.space.read((view) => knownRedundancy(copies, view, blobs));
+  return (await withOtherShards(copies, [known], new Set())).includes('lost');
 }
 
 function* batchesOf(rows: readonly ObjectRow[]): Generator<readonly ObjectRow[], void, undefined> {
@@ -50,8 +58,8 @@ function* batchesOf(rows: readonly ObjectRow[]): Generator<readonly ObjectRow[],
   }
 }
 
-function knownRedundancy({ space, isSearching }: ChunkCopies, view: SpaceView, { value }: ObjectRow): KnownRedundancy {
-  const blobs = blobsIn(contentIn(value)).map(({ id }) => ({ id, ...(locationOfBlob(view, id) ?? { shard: 0, copy: id }) }));
+function knownRedundancy({ space, isSearching }: ChunkCopies, view: SpaceView, content: readonly Blob[]): KnownRedundancy {
+  const blobs = content.map(({ id }) => ({ id, ...(locationOfBlob(view, id) ?? { shard: 0, copy: id }) }));
   // A blob that was deleted since the listing began isn't lost.
   const own = blobs.filter(({ shard, copy }) => shard === 0 && rowOf(view, 'blobs', copy)).map(({ copy }) => ({ id: copy }));
   const here = redundancyOf(view, own, space.voterIds, space.memberIds);

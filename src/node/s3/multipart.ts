@@ -10,6 +10,7 @@ import { DIGEST_BYTES, isCrc } from '../../wire/s3/checksums.ts';
 import { S3Error } from '../../wire/s3/errors.ts';
 import type { XmlElement } from '../../wire/s3/xml.ts';
 import { placeBlob } from '../objects/placement.ts';
+import { isAnyLost, mayLackCopies } from '../objects/redundancies.ts';
 import { list } from './buckets.ts';
 import {
   accepted,
@@ -132,11 +133,15 @@ export const completeUpload: Handler = async (call) => {
       if (head?.uploadId === name.uploadId) return head;
       return {
         upload: uploadIn(view, name),
+        isAtRisk: mayLackCopies(call.copies, view),
         stored: numbers.map((number) => rowOf(view, 'parts', partKey(name.uploadId, number))),
       };
     });
     if ('etag' in found) return completed(call, found);
     const parts = listed.map((element, at) => checkPart(element, found.stored[at], at === listed.length - 1));
+    // After a success, the client may delete its own copy.
+    if (found.isAtRisk && (await isAnyLost(call.copies, parts)))
+      throw new S3Error('InvalidPart', 'the content of a part was lost; upload the parts again');
     const md5 = createHash('md5').update(parts.map((part) => part.etag).join(''), 'hex');
     const extents = parts.map((part) => ({ ...part, checksum: part.checksum?.value }));
     const head = {

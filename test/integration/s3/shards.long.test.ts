@@ -120,6 +120,33 @@ test('a listing marks an object whose shard has lost its files', async () => {
   await remove(key);
 });
 
+test('an upload whose part was lost cannot be completed', async () => {
+  const [uploadId] = (await client.ask('POST /files/parts?uploads')).all('UploadId');
+  const [path, content] = [`/files/parts?uploadId=${uploadId}`, randomBytes(20_000)];
+  const holds = async (count: number) =>
+    (await Promise.all(membersOf(2).map((member) => cluster.status(member)))).every(
+      (status) => status?.objects?.chunks === count && status.objects.missingChunks === 0,
+    );
+  await eventually('the shard is empty', () => holds(0));
+  const hasPart = (): boolean => filesIn(2).some((file) => readFileSync(file).includes(content));
+  while (!hasPart()) expect((await client.ask(`PUT ${path}&partNumber=1`, content)).outcome).toBe(200);
+  await eventually('all members have the part', () => holds(1));
+  for (const file of filesIn(2)) rmSync(file);
+  // Members check their files after a start.
+  for (const member of membersOf(2)) {
+    await cluster.kill(member);
+    await cluster.start(member);
+  }
+  const completion = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${md5(content)}</ETag></Part></CompleteMultipartUpload>`;
+  await eventually('the part is lost', async () =>
+    (await Promise.all(membersOf(2).map((member) => cluster.status(member)))).every(
+      (status) => status?.objects?.chunksWithoutCopies === 1,
+    ),
+  );
+  expect((await client.ask(`POST ${path}`, completion)).outcome).toBe('InvalidPart');
+  await client.ask(`DELETE ${path}`);
+});
+
 test('reads survive the loss of a leader, and uploads avoid a shard that is down or full', async () => {
   const key = await putInto(1, 'large', 5_000_000);
   const leader = await cluster.leader(1);
