@@ -10,8 +10,8 @@ import { IDLE_CONNECTION_MS, writePieces } from '../system/streaming-server.ts';
 import { allBlocks, ChunkError, parseBlocks, storedBytes } from './blocks.ts';
 import type { Block, BlockRange, Chunk } from './blocks.ts';
 import { DISK_FULL_STATUS, isProof, NONCE_HEADER, pathOfCall, PROOF_HEADER, proofOf } from './chunk-protocol.ts';
-import { hashOf, parseMessage, readMessage, shardPath, shardReply } from './shard-protocol.ts';
-import type { ShardCall, ShardReply } from './shard-protocol.ts';
+import { hashOf, parseMessage, readMessage, shardPath, contentReply } from './shard-protocol.ts';
+import type { ContentCall, ContentReply } from './shard-protocol.ts';
 
 /** How long another member may take to store a chunk. */
 export const SEND_MS_MAX = 30_000;
@@ -115,7 +115,7 @@ export class ChunkClient {
   }
 
   /** Calls a member of `shard`. @throws ChunkError */
-  async ask(peer: Peer, shard: number, call: ShardCall, timeoutMs: number): Promise<ShardReply> {
+  async ask(peer: Peer, shard: number, call: ContentCall, timeoutMs: number): Promise<ContentReply> {
     const message = Buffer.from(JSON.stringify(call));
     const open = this.#open('POST', peer, shardPath(shard, hashOf(message)), message.length);
     open.request.end(message);
@@ -123,7 +123,7 @@ export class ChunkClient {
   }
 
   /** Streams a blob that `shard` has reserved. If `body` throws, the shard doesn't commit it. @throws ChunkError, or that error */
-  async upload(peer: Peer, shard: number, blob: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+  async upload(peer: Peer, shard: number, blob: string, body: AsyncIterable<Buffer>): Promise<ContentReply> {
     const open = this.#open('PUT', peer, shardPath(shard, blob), null);
     const { request } = open;
     const reply = replyOf(peer, open);
@@ -187,10 +187,10 @@ export class ChunkClient {
 }
 
 /** @throws ChunkError */
-async function replyOf(peer: Peer, { request, response }: OpenCall): Promise<ShardReply> {
+async function replyOf(peer: Peer, { request, response }: OpenCall): Promise<ContentReply> {
   const answer = await response;
   const message = answer instanceof ChunkError ? null : await readMessage(answer).catch(() => null);
-  const reply = message && parseMessage(shardReply, message);
+  const reply = message && parseMessage(contentReply, message);
   if (reply) return reply;
   request.destroy();
   throw answer instanceof ChunkError ? answer : new ChunkError('unreachable', `${peer.name}: incomplete or invalid reply`);

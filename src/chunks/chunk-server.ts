@@ -8,15 +8,15 @@ import { ANY_MEMBER, DISK_FULL_STATUS, isProof, NONCE_HEADER, parseCall, PROOF_H
 import type { ChunkCall } from './chunk-protocol.ts';
 import type { ChunkStore } from './chunk-store.ts';
 import type { ReplayGuard } from './replay-guard.ts';
-import { hashOf, parseMessage, parseShardPath, readMessage, shardCall } from './shard-protocol.ts';
-import type { ShardCall, ShardReply } from './shard-protocol.ts';
+import { hashOf, parseMessage, parseShardPath, readMessage, contentCall } from './shard-protocol.ts';
+import type { ContentCall, ContentReply } from './shard-protocol.ts';
 
 /** Answers the requests of shard 0 (shard-protocol.ts). */
 export interface ShardHandler {
   readonly shard: number;
-  answer(call: ShardCall): Promise<ShardReply>;
+  answer(call: ContentCall): Promise<ContentReply>;
   /** `body` throws if the sender gives up. */
-  receive(blob: string, body: AsyncIterable<Buffer>): Promise<ShardReply>;
+  receive(blob: string, body: AsyncIterable<Buffer>): Promise<ContentReply>;
 }
 
 export interface ChunkServerParts {
@@ -69,12 +69,12 @@ export async function answerChunkCall(
 }
 
 /** Null if the request is invalid. */
-async function replyToShard(content: ShardHandler, subject: string, request: IncomingMessage): Promise<ShardReply | null> {
+async function replyToShard(content: ShardHandler, subject: string, request: IncomingMessage): Promise<ContentReply | null> {
   const body = request.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer, void, undefined>;
   try {
     if (request.method === 'PUT') return content.shard === 0 ? null : await content.receive(subject, body);
     const message = await readMessage(body);
-    const call = hashOf(message) === subject ? parseMessage(shardCall, message) : null;
+    const call = hashOf(message) === subject ? parseMessage(contentCall, message) : null;
     // The blobs of shard 0 belong to its objects, so nobody may drop them.
     return call === null || (content.shard === 0 && call.type !== 'probe') ? null : await content.answer(call);
   } finally {

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { present } from '../shared/assert.ts';
 import type { SpaceView, SpaceWriter } from '../shared/space.ts';
-import { countCopies, deleteLocation, listDrop, locationOfBlob, setLocation } from './locations.ts';
+import { countCopies, deleteLocation, addDrop, locationOfBlob, setLocation } from './locations.ts';
 import type { OperationOf, Rejection, WrittenBlob } from './operations.ts';
 import { chunkCount, deleteRow, firstOf, rowOf, rowsOf, sequenceKey, setRow } from './records.ts';
 import type { Blob } from './records.ts';
@@ -50,7 +50,7 @@ export function abandon(space: SpaceWriter, id: string): void {
   if (!intent) return;
   deleteRow(space, 'intents', id);
   if (intent.shard === undefined) discard(space, { id, size: intent.size });
-  else listDrop(space, { shard: intent.shard, copy: id });
+  else addDrop(space, { shard: intent.shard, copy: id });
 }
 
 export function expire(space: SpaceWriter, ids: readonly string[]): void {
@@ -101,7 +101,7 @@ export function move(space: SpaceWriter, { id, from, content }: OperationOf<'mov
   if (shard === 0) keep(space, content);
   else deleteRow(space, 'intents', copy.id);
   deleteLocation(space, id, before);
-  listDrop(space, before);
+  addDrop(space, before);
   setLocation(space, { id, size }, references, { shard, copy: copy.id });
   return null;
 }
@@ -131,7 +131,7 @@ function addToLocation(space: SpaceWriter, id: string, added: 1 | -1): boolean {
   }
   deleteLocation(space, id, { shard, copy });
   if (shard === 0) drop(space, [copy]);
-  else listDrop(space, { shard, copy });
+  else addDrop(space, { shard, copy });
   return true;
 }
 

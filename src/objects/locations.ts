@@ -55,7 +55,7 @@ export function deleteLocation(space: SpaceWriter, id: string, { shard }: Locati
   deleteRow(space, 'located', shardKey(shard) + id);
 }
 
-export function listDrop(space: SpaceWriter, { shard, copy }: Location): void {
+export function addDrop(space: SpaceWriter, { shard, copy }: Location): void {
   setRow(space, 'drops', shardKey(shard) + copy, space.timeMs);
 }
 

@@ -1,10 +1,9 @@
 /** Lets a member of shard 0 call the voters in the directory (src/chunks/shard-protocol.ts). Only `probe` also goes to shard 0. */
-import { crc32 } from 'node:zlib';
 import { ChunkError } from '../../chunks/blocks.ts';
 import type { Peer } from '../../chunks/chunk-client.ts';
 import { ANY_MEMBER } from '../../chunks/chunk-protocol.ts';
-import { BLOBS_PER_QUERY_MAX } from '../../chunks/shard-protocol.ts';
-import type { ShardCall, ShardReply } from '../../chunks/shard-protocol.ts';
+import { BLOBS_PER_QUERY_MAX, summed } from '../../chunks/shard-protocol.ts';
+import type { ContentCall, ContentReply } from '../../chunks/shard-protocol.ts';
 import { quorumSize } from '../../consensus/quorum.ts';
 import type { Directory } from '../../keyspace/shard/shard-state.ts';
 import type { Redundancy } from '../../objects/copies.ts';
@@ -12,7 +11,7 @@ import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
 
 /** How long a member may take to answer. Clients wait for all calls except `drop`. */
-const CALL_MS_MAX: Readonly<Record<ShardCall['type'], number>> = { probe: 2000, reserve: 3000, redundancy: 2000, drop: 10_000 };
+const CALL_MS_MAX: Readonly<Record<ContentCall['type'], number>> = { probe: 2000, reserve: 3000, redundancy: 2000, drop: 10_000 };
 
 export class OtherShards {
   readonly #copies: ChunkCopies;
@@ -37,12 +36,12 @@ export class OtherShards {
   }
 
   /** @throws ObjectsError */
-  ask(shard: number, peer: Peer, call: ShardCall): Promise<ShardReply> {
+  ask(shard: number, peer: Peer, call: ContentCall): Promise<ContentReply> {
     return this.#replyOf(shard, peer, this.#copies.client.ask(peer, shard, call, CALL_MS_MAX[call.type]));
   }
 
   /** Asks all members at once, so the call must be idempotent. One that is halted or hangs then delays nothing. @throws ObjectsError */
-  async askAny(shard: number, call: ShardCall): Promise<ShardReply> {
+  async askAny(shard: number, call: ContentCall): Promise<ContentReply> {
     try {
       return await Promise.any(this.membersOf(shard).map((peer) => this.ask(shard, peer, call)));
     } catch (error) {
@@ -70,19 +69,11 @@ export class OtherShards {
 
   /** Resolves with the size of the body, once the shard has committed the blob. @throws ObjectsError, or the error of the body */
   async upload(shard: number, peer: Peer, id: string, body: AsyncIterable<Buffer>): Promise<number> {
-    let [size, crc] = [0, 0];
-    async function* summed(): AsyncGenerator<Buffer, void, undefined> {
-      for await (const piece of body) {
-        // zlib returns 0 for some empty buffers.
-        if (piece.length === 0) continue;
-        [size, crc] = [size + piece.length, crc32(piece, crc)];
-        yield piece;
-      }
-    }
-    const { stored } = await this.#replyOf(shard, peer, this.#copies.client.upload(peer, shard, id, summed()));
-    if (stored?.size !== size || stored.crc !== crc)
+    const sent = { size: 0, crc: 0 };
+    const { stored } = await this.#replyOf(shard, peer, this.#copies.client.upload(peer, shard, id, summed(body, sent)));
+    if (stored?.size !== sent.size || stored.crc !== sent.crc)
       throw new ObjectsError('unavailable', `the content was damaged on its way to ${peer.name}`);
-    return size;
+    return sent.size;
   }
 
   /**
@@ -111,7 +102,7 @@ export class OtherShards {
     return found;
   }
 
-  async #replyOf(shard: number, peer: Peer, pending: Promise<ShardReply>): Promise<ShardReply> {
+  async #replyOf(shard: number, peer: Peer, pending: Promise<ContentReply>): Promise<ContentReply> {
     const reply = await pending.catch((error: unknown) => {
       if (!(error instanceof ChunkError)) throw error;
       this.#copies.suspect(peer);

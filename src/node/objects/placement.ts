@@ -12,7 +12,7 @@ import { ObjectsError } from './object-space.ts';
 const SHARDS_TRIED_MAX = 16;
 
 /** Reads the body, and commits the blob. */
-type Upload = () => Promise<OperationReply>;
+type PreparedWrite = () => Promise<OperationReply>;
 
 /** @throws ObjectsError, or the error of the body */
 export async function placeBlob(copies: ChunkCopies, request: BlobRequest): Promise<OperationReply> {
@@ -47,13 +47,13 @@ function candidatesOf(copies: ChunkCopies): readonly number[] {
     .map(({ number }) => number);
 }
 
-async function prepareHere(copies: ChunkCopies, request: BlobRequest): Promise<Upload> {
+async function prepareHere(copies: ChunkCopies, request: BlobRequest): Promise<PreparedWrite> {
   await storeWithRoom(copies, request.size);
   await copies.shards.probe(0, request.size);
   return () => writeBlob(copies, request);
 }
 
-async function prepareIn(copies: ChunkCopies, shard: number, request: BlobRequest): Promise<Upload> {
+async function prepareIn(copies: ChunkCopies, shard: number, request: BlobRequest): Promise<PreparedWrite> {
   const { shards, space, node } = copies;
   const peer = await shards.probe(shard, request.size);
   const id = node.ports.random.hex(32);

@@ -1,7 +1,7 @@
 /** Keeps content for shard 0 on a member of any shard (src/chunks/shard-protocol.ts). Each blob has one reference, until shard 0 drops it. */
-import { crc32 } from 'node:zlib';
 import type { ShardHandler } from '../../chunks/chunk-server.ts';
-import type { ShardCall, ShardReply } from '../../chunks/shard-protocol.ts';
+import { summed } from '../../chunks/shard-protocol.ts';
+import type { ContentCall, ContentReply } from '../../chunks/shard-protocol.ts';
 import { redundancyOf } from '../../objects/copies.ts';
 import type { OperationReply } from '../../objects/operations.ts';
 import { rowOf } from '../../objects/records.ts';
@@ -25,15 +25,15 @@ export class ShardContent implements ShardHandler {
     this.shard = copies.node.config.shard;
   }
 
-  answer(call: ShardCall): Promise<ShardReply> {
+  answer(call: ContentCall): Promise<ContentReply> {
     return replyOf(this.#answer(call));
   }
 
-  receive(id: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+  receive(id: string, body: AsyncIterable<Buffer>): Promise<ContentReply> {
     return replyOf(this.#uploads.run(() => this.#receive(id, body)));
   }
 
-  async #answer(call: ShardCall): Promise<ShardReply> {
+  async #answer(call: ContentCall): Promise<ContentReply> {
     const { space, node } = this.#copies;
     switch (call.type) {
       case 'probe':
@@ -57,21 +57,17 @@ export class ShardContent implements ShardHandler {
     }
   }
 
-  async #receive(id: string, body: AsyncIterable<Buffer>): Promise<ShardReply> {
+  async #receive(id: string, body: AsyncIterable<Buffer>): Promise<ContentReply> {
     const copies = this.#copies;
     this.#requireConsensus();
     // Nothing would delete the chunks of a blob without an intent.
     const intent = await copies.space.read((view) => rowOf(view, 'intents', id));
     if (!intent) throw new ObjectsError('unavailable', 'the upload was interrupted for too long');
     const stored = { size: 0, crc: 0 };
-    async function* summed(): AsyncGenerator<Buffer, void, undefined> {
-      for await (const piece of body) {
-        [stored.size, stored.crc] = [stored.size + piece.length, crc32(piece, stored.crc)];
-        yield piece;
-      }
-    }
     const blob = { id, size: intent.size };
-    requireAccepted(await fillIntent(copies, await openStore(copies), blob, summed(), (content) => ({ type: 'keep', content })));
+    requireAccepted(
+      await fillIntent(copies, await openStore(copies), blob, summed(body, stored), (content) => ({ type: 'keep', content })),
+    );
     return { stored };
   }
 
@@ -81,7 +77,7 @@ export class ShardContent implements ShardHandler {
       throw new ObjectsError('unavailable', 'the content of objects cannot be stored with the protocol PrimaryReplica');
   }
 
-  #lacking(view: SpaceView, blobs: readonly string[]): NonNullable<ShardReply['lacking']> {
+  #lacking(view: SpaceView, blobs: readonly string[]): NonNullable<ContentReply['lacking']> {
     const { space, isSearching } = this.#copies;
     const { voterIds, memberIds } = space;
     return Object.fromEntries(
@@ -97,7 +93,7 @@ function requireAccepted({ rejection }: OperationReply): void {
   if (rejection !== null) throw new ObjectsError('unavailable', `the operation was rejected: ${rejection}`);
 }
 
-async function replyOf(answer: Promise<ShardReply>): Promise<ShardReply> {
+async function replyOf(answer: Promise<ContentReply>): Promise<ContentReply> {
   try {
     return await answer;
   } catch (error) {
