@@ -92,6 +92,7 @@ try {
   const members = [{ id: memberId, name: first.name }];
   await cluster.admin(first, ADMIN_PATHS.bootstrap, { clusterId: 'scale', generation, epoch: 1, members });
   await eventually('the member leads', async () => (await cluster.status(first, true))?.confirmed === true);
+  await longestPauseMs();
   const startedAtMs = performance.now();
   await load();
   console.log(`loaded ${keys.toLocaleString('en')} keys in ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);

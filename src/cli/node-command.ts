@@ -8,6 +8,9 @@ import { EXIT_DONE, EXIT_FAILED, UsageError } from './command.ts';
 import type { CommandContext } from './command.ts';
 import { openLog, stopOnSignal } from './process.ts';
 
+/** With this memory limit, 100 MiB more of garbage doesn't matter. */
+const ROOMY_MEMORY_BYTES = 2 * 1024 ** 3;
+
 export function addNodeCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
     .command('node')
@@ -26,6 +29,8 @@ docs/reference/configuration.md lists them all; examples/local-three.sh starts t
       let requestStop = (): void => process.exit(EXIT_DONE);
       // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
       setFlagsFromString('--no-allocation-site-pretenuring');
+      // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
+      if ((config.memoryLimitBytes ?? 0) >= ROOMY_MEMORY_BYTES) setFlagsFromString('--heap-growing-percent=200');
       const { runNode } = await import('../node/run-node.ts');
       const running = await runNode({
         config,

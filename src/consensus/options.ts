@@ -56,7 +56,8 @@ export const CORE_OPTIONS_DEFAULT: Omit<CoreOptions, 'id' | 'name'> = {
   heartbeatTicks: 2,
   electionTicks: 20,
   adaptiveTicks: { min: 8, max: 30 },
-  appendBytesMax: 1024 * 1024,
+  // A leader encodes a whole window in one turn, and copying a MiB takes about a millisecond.
+  appendBytesMax: 256 * 1024,
   inflightAppendsMax: 64,
   uncommittedBytesMax: 64 * 1024 * 1024,
   logBytesMax: 64 * 1024 * 1024,

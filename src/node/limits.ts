@@ -96,7 +96,7 @@ export const FRAME_BYTES_WAITING_MAX = 64 * 1024 * 1024;
 export const APPLY_BYTES_PER_TURN = 256 * 1024;
 
 /** Likewise for the time: a script can take a thousand times as long as a SET of the same size. */
-export const APPLY_MS_PER_TURN = 10;
+export const APPLY_MS_PER_TURN = 5;
 
 /**
  * The turn also ends when reads between the writes share this many bytes of long values with their replies. Those replies must be

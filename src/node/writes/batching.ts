@@ -92,8 +92,8 @@ function changesInPlace(operation: OrderedOperation): number {
   return operation.commands.filter(({ definition }) => CHANGE_IN_PLACE.has(definition.name)).length;
 }
 
-/** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take about 8 ms. */
-const WORDS_MAX = 4096;
+/** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take about 4 ms. */
+const WORDS_MAX = 2048;
 
 function wordsOf(operation: OrderedOperation): number {
   if (operation.type === 'command') return operation.arguments.length;
