@@ -1,4 +1,5 @@
 /** How commands are declared: each file in `commands` ends with a table of its commands. */
+import { argumentAt, parseInteger } from './arguments.ts';
 import type { ValueType } from './collections.ts';
 import type { CommandDefinition, KeyFinder } from './command.ts';
 
@@ -27,12 +28,17 @@ export interface MovableKeys {
 export function countedKeys(countAt: number, hasDestination = false): MovableKeys {
   const find: KeyFinder = (words, at) => {
     if (at <= countAt) return at === 1 && hasDestination;
-    return at <= countAt + Number(words[countAt]?.toString('latin1', 0, NUMBER_DIGITS_MAX));
+    return at <= countAt + countOf(argumentAt(words, countAt));
   };
   return { find, fixed: hasDestination ? ONE_KEY : NO_KEYS };
 }
 
 const NUMBER_DIGITS_MAX = 20;
+
+/** Runs for each argument of a script, so a valid count isn't converted to a string first. */
+function countOf(word: Buffer): number {
+  return Number(parseInteger(word) ?? word.toString('latin1', 0, NUMBER_DIGITS_MAX));
+}
 
 export const READ = ['readonly'];
 export const FAST_READ = ['readonly', 'fast'];

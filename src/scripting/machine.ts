@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { brotliDecompressSync } from 'node:zlib';
 import { assert, present } from '../shared/assert.ts';
+import { BufferView } from '../shared/bytes.ts';
 import { freeMemory } from '../shared/free-memory.ts';
 import type { Reply } from '../shared/reply.ts';
 import { PROGRAM, VARIABLES_FROM } from './program.ts';
@@ -70,9 +71,9 @@ interface WebAssemblyApi {
   ) => { readonly exports: Program };
 }
 
-/** As in engine.c, from 1. */
 /** Page size of WebAssembly memory. */
 const PAGE_BYTES = 65_536;
+/** As in engine.c, from 1. */
 const STOP_REASONS: readonly StopReason[] = ['steps', 'memory', 'failure'];
 /** Room for the tags and lengths of a call. */
 const LENGTH_BYTES = 4;
@@ -224,12 +225,14 @@ export class Machine {
   }
 
   #command(from: number, length: number): readonly Buffer[] {
-    const bytes = Buffer.from(this.#view().subarray(from, from + length));
+    const bytes = Buffer.allocUnsafe(length);
+    this.#view().copy(bytes, 0, from, from + length);
+    const { buffer, byteOffset } = bytes;
     const command: Buffer[] = [];
     for (let at = LENGTH_BYTES; at < length;) {
-      const end = at + LENGTH_BYTES + bytes.readUInt32LE(at);
-      command.push(bytes.subarray(at + LENGTH_BYTES, end));
-      at = end;
+      const wordBytes = bytes.readUInt32LE(at);
+      command.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, wordBytes));
+      at += LENGTH_BYTES + wordBytes;
     }
     return command;
   }

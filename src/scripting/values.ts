@@ -147,7 +147,8 @@ export function readReply(input: { readonly bytes: Buffer; at: number }): Reply 
       return { type: 'verbatim', text: takeBytes(input).toString('utf8') };
     case TAG.array:
     case TAG.set: {
-      const items = Array.from({ length: takeCount(input) }, () => readReply(input));
+      const items: Reply[] = [];
+      for (let left = takeCount(input); left > 0; left -= 1) items.push(readReply(input));
       return { type: tag === TAG.set ? 'set' : 'array', items };
     }
     case TAG.map:

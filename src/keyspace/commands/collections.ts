@@ -1,7 +1,7 @@
 /** Functions that commands for several collection types share. */
 import { arrayReply, bulkReply, integerReply, NULL } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { argumentAt, integerAt, optionAt, textOf } from '../arguments.ts';
+import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../arguments.ts';
 import { changeable } from '../collection.ts';
 import type { Collection } from '../collection.ts';
 import { invalid, read } from '../command.ts';
@@ -154,6 +154,9 @@ export function rangeOf(size: number, first: number, last: number): { readonly s
 
 /** A number as C's `strtod` reads it; null if the text is something else, or NaN. */
 export function parseFloat64(bytes: Buffer): number | null {
+  // Most scores are integers, which need none of the regular expressions.
+  const integer = parseInteger(bytes);
+  if (typeof integer === 'number') return integer;
   const text = bytes.length > 1024 ? '' : textOf(bytes).toLowerCase();
   const infinite = /^([+-]?)inf(inity)?$/.exec(text);
   if (infinite) return infinite[1] === '-' ? -Infinity : Infinity;

@@ -4,6 +4,7 @@ import type { Reply } from '../../shared/reply.ts';
 import type { RunResult, ScriptHost } from '../../scripting/engine.ts';
 import { readScript } from '../../scripting/shebang.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../arguments.ts';
+import { commandNameOf } from '../command-name.ts';
 import { countedKeys, NO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { fitsArity, invalid, read, write } from '../command.ts';
@@ -49,7 +50,7 @@ const DENIED = {
 };
 
 function nameOf(words: CommandArguments): string {
-  return textOf(argumentAt(words, 0).subarray(0, 16)).toLowerCase();
+  return commandNameOf(argumentAt(words, 0));
 }
 
 /** Null if the script's user may run the command. */

@@ -2,6 +2,7 @@
  * Redis stores the entries of a stream in nodes, and `XADD MAXLEN ~` and `XTRIM MINID ~` only remove whole ones. Our streams have no
  * nodes, but mark each entry with which Redis 7 would start one (`streamAppendItem` in t_stream.c).
  */
+import { parseInteger } from '../arguments.ts';
 import { finalMix, hashOf } from '../key.ts';
 import { millisecondsOf, sequenceOf, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
@@ -93,30 +94,19 @@ export function place({ id, fields }: StreamEntry, node: LastNode): Placement {
 /** An integer in a listpack, with the length at its end. */
 function integerBytes(value: number): number {
   if (value >= 0 && value < 2 ** 7) return 2;
-  for (const [bits, bytes] of [
-    [13, 3],
-    [16, 4],
-    [24, 5],
-    [32, 6],
-  ] as const)
-    if (value >= -(2 ** (bits - 1)) && value < 2 ** (bits - 1)) return bytes;
+  const magnitude = value < 0 ? -1 - value : value;
+  if (magnitude < 2 ** 12) return 3;
+  if (magnitude < 2 ** 15) return 4;
+  if (magnitude < 2 ** 23) return 5;
+  if (magnitude < 2 ** 31) return 6;
   return 10;
 }
 
-/** Integers have at most this many digits. */
-const DIGITS_MAX = 20;
-const INTEGER = /^(0|-?[1-9][0-9]*)$/;
-
 /** A string in a listpack, which stores integers in less space. */
 function elementBytes(element: Buffer): number {
+  const integer = parseInteger(element);
+  if (integer !== null) return integerBytes(Number(integer));
   const { length } = element;
-  const first = element[0] ?? 0;
-  // Most strings don't begin with a digit or a minus sign.
-  if (length <= DIGITS_MAX && length > 0 && (first === 0x2d || (first >= 0x30 && first <= 0x39))) {
-    const text = element.toString('latin1');
-    const isInteger = INTEGER.test(text) && (length < DIGITS_MAX - 1 || BigInt.asIntN(64, BigInt(text)) === BigInt(text));
-    if (isInteger) return integerBytes(Number(text));
-  }
   const bytes = length + (length < 2 ** 6 ? 1 : length < 2 ** 12 ? 2 : 5);
   return bytes + (bytes < 2 ** 7 ? 1 : bytes < 2 ** 14 - 1 ? 2 : bytes < 2 ** 21 - 1 ? 3 : bytes < 2 ** 28 - 1 ? 4 : 5);
 }
