@@ -27,10 +27,7 @@ docs/reference/configuration.md lists them all; examples/local-three.sh starts t
       const log = openLog(config.logLevel).child({ member: config.name });
       // During the start there is nothing to shut down.
       let requestStop = (): void => process.exit(EXIT_DONE);
-      // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
-      setFlagsFromString('--no-allocation-site-pretenuring');
-      // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
-      if ((config.memoryLimitBytes ?? 0) >= ROOMY_MEMORY_BYTES) setFlagsFromString('--heap-growing-percent=200');
+      for (const flag of v8Flags(config.memoryLimitBytes ?? 0)) setFlagsFromString(flag);
       const { runNode } = await import('../node/run-node.ts');
       const running = await runNode({
         config,
@@ -47,6 +44,22 @@ docs/reference/configuration.md lists them all; examples/local-three.sh starts t
       requestStop = request;
       return stopped;
     });
+}
+
+function v8Flags(memoryLimitBytes: number): readonly string[] {
+  // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
+  const flags = ['--no-allocation-site-pretenuring'];
+  // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
+  if (memoryLimitBytes >= ROOMY_MEMORY_BYTES) flags.push('--heap-growing-percent=200');
+  // A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
+  // start the fast compiler early, and the expensive one late. Older releases of Node.js don't have the fast one.
+  if (Number.parseInt(process.versions.node, 10) >= 24)
+    flags.push(
+      '--invocation-count-for-maglev=60',
+      '--minimum-invocations-after-ic-update=40',
+      '--invocation-count-for-turbofan=10000',
+    );
+  return flags;
 }
 
 function readConfig(file: string | undefined, { env }: CommandContext): NodeConfig {
