@@ -35,6 +35,7 @@ import {
   FRAME_BYTES_WAITING_MAX,
   FRAMES_WAITING_MAX,
   LENT_BYTES_PER_TURN,
+  SLOW_APPLY_MS,
 } from './limits.ts';
 import { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
@@ -90,6 +91,8 @@ export class Replica {
   #unappliedBytes = 0;
   /** The time that this process has spent applying entries. */
   applyingMs = 0;
+  /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
+  #isApplyingSlow = false;
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
   #turnScheduled = false;
@@ -365,6 +368,12 @@ export class Replica {
 
   #applyCommitted(): void {
     if (this.#committed.length === 0) return;
+    // Disk writes and messages leave when the turn ends. If they go first, slow entries are applied while the disk works.
+    if (this.#isApplyingSlow && this.isWriting) {
+      this.#isApplyingSlow = false;
+      this.wake();
+      return;
+    }
     const startedMs = this.#clock.monotonicMs();
     let [bytes, count, passedMs] = [0, 0, 0];
     const lentBytesMax = this.#state.sharedBytes + LENT_BYTES_PER_TURN;
@@ -379,6 +388,7 @@ export class Replica {
     }
     if (count === 0) return;
     this.applyingMs += passedMs;
+    this.#isApplyingSlow = passedMs >= SLOW_APPLY_MS;
     this.#unappliedBytes -= bytes;
     this.#committed = this.#committed.slice(count);
     if (this.#committed.length > 0) this.wake();

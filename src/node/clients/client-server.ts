@@ -9,6 +9,7 @@ import type { Address } from '../../shared/address-book.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { KeptInput, readBorrowed } from '../../system/socket-input.ts';
+import { INPUT_MS_PER_TURN } from '../limits.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -248,6 +249,8 @@ class Connection implements UnauthenticatedClient {
   readonly #clock: Clock;
   #ended = false;
   #isReading = true;
+  /** Time spent on input since the last pause. */
+  #inputMs = 0;
   #drainsAfterTransaction = false;
   #isAuthenticated: boolean;
 
@@ -272,8 +275,10 @@ class Connection implements UnauthenticatedClient {
     });
     const input = new KeptInput();
     readBorrowed(socket, (bytes) => {
+      const startedMs = clock.monotonicMs();
       // Commands keep views of their input until they are answered.
       this.#session.receive(input.keep(bytes));
+      this.#spend(clock.monotonicMs() - startedMs);
       this.#updateFlowControl();
     });
     socket.on('drain', () => this.#resume());
@@ -332,6 +337,17 @@ class Connection implements UnauthenticatedClient {
     } else this.#updateFlowControl();
   }
 
+  /** Once the input has used up its time, reading pauses until the next turn. */
+  #spend(passedMs: number): void {
+    if (this.#inputMs >= INPUT_MS_PER_TURN) return;
+    this.#inputMs += passedMs;
+    if (this.#inputMs < INPUT_MS_PER_TURN) return;
+    this.#clock.schedule(0, () => {
+      this.#inputMs = 0;
+      this.#updateFlowControl();
+    });
+  }
+
   /** Pauses reading while earlier input is unprocessed, so that TCP slows the client down. */
   #updateFlowControl(): void {
     if (!this.#isAuthenticated && this.#session.client.authenticated) {
@@ -339,7 +355,7 @@ class Connection implements UnauthenticatedClient {
       this.#events.authenticated();
     }
     if (this.#ended) return;
-    const { wantsInput } = this.#session;
+    const wantsInput = this.#session.wantsInput && this.#inputMs < INPUT_MS_PER_TURN;
     if (wantsInput === this.#isReading) return;
     this.#isReading = wantsInput;
     if (wantsInput) this.#socket.resume();

@@ -1,5 +1,8 @@
 /** Connection limits and errors: bad input, wrong passwords, too many clients, slow readers, server shutdown. */
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { INPUT_MS_PER_TURN } from '../../../src/node/limits.ts';
+import { systemClock } from '../../../src/system/clock.ts';
 import { eventually } from '../../support/system.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
@@ -284,4 +287,23 @@ describe('closing the server', () => {
     await finishing.closed;
     await closed;
   });
+});
+
+test('a client that sends much input at once lets others have their turn', async () => {
+  // On this clock, each piece of input uses up the time of a turn.
+  let nowMs = 0;
+  const server = await start({ clock: { ...systemClock, monotonicMs: () => (nowMs += INPUT_MS_PER_TURN) } });
+  const connection = await connect(server);
+  await call(connection, 'PING');
+  const { registry } = server.server;
+  const [command, count] = [encodeCommand(['ECHO', 'x'.repeat(1000)]), 2000];
+  const endBytes = registry.bytesReceived + count * command.length;
+  connection.send(Buffer.concat(Array.from({ length: count }, () => command)));
+  let mostBytes = 0;
+  for (let before = registry.bytesReceived; before < endBytes; before = registry.bytesReceived) {
+    await setImmediate();
+    mostBytes = Math.max(mostBytes, registry.bytesReceived - before);
+  }
+  expect(mostBytes).toBeLessThanOrEqual(64 * 1024);
+  for (let left = count; left > 0; left -= 1) expect((await connection.reply()).raw.length).toBeGreaterThan(1000);
 });

@@ -17,7 +17,7 @@ export interface LocalClientServer {
 }
 
 export async function startClientServer(
-  given: Partial<Pick<ClientServerOptions, 'passwords'>> & {
+  given: Partial<Pick<ClientServerOptions, 'passwords' | 'clock'>> & {
     limits?: Partial<ClientServerOptions['limits']>;
   } = {},
 ): Promise<LocalClientServer> {
@@ -28,7 +28,7 @@ export async function startClientServer(
     host: '127.0.0.1',
     port: 0,
     connect: () => service,
-    clock: systemClock,
+    clock: given.clock ?? systemClock,
     passwords: given.passwords ?? (() => null),
     limits: {
       clientsMax: 1000,

@@ -1,8 +1,9 @@
 /** Small entries that take long to apply, as scripts do. */
 import { expect, test } from '@jest/globals';
-import { APPLY_MS_PER_TURN, HOLD_MS } from '../../../src/node/limits.ts';
+import { APPLY_MS_PER_TURN, HOLD_MS, SLOW_APPLY_MS } from '../../../src/node/limits.ts';
 import { REPLAY_MS_MAX } from '../../../src/node/snapshots/taker.ts';
 import { present } from '../../../src/shared/assert.ts';
+import { commandOf } from '../../support/commands.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 
 test('a member takes a snapshot once its log has taken long to apply, however small the log is', async () => {
@@ -44,4 +45,24 @@ test('a member that finds no leader stops reporting that it is loading, so that 
   await group.start(member);
   await group.time.advance(HOLD_MS);
   expect(group.connect(member).facts()?.isLoading).toBe(false);
+});
+
+test('a follower begins to write the next entry before it applies a slow one', async () => {
+  const group = await NodeGroup.create(3);
+  const [leader, member] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  const { replica } = group.servingOf(member);
+  const first = replica.status.lastIndex + 1;
+  /** For each turn: the last index of the log and the applied index, both counted from the first write. */
+  const turns: string[] = [];
+  replica.register({
+    applied: () => void (member.busyMs += 2 * SLOW_APPLY_MS),
+    settle: ({ lastIndex }, index) => void turns.push(`${lastIndex - first} ${index - first}`),
+  });
+  const writes = (left: number): void => {
+    if (left > 0) group.servingOf(leader).commands.write(commandOf('INCR', 'n'), () => writes(left - 1));
+  };
+  writes(4);
+  await group.until('all writes are applied', () => replica.appliedIndex === first + 3);
+  // The message with entry 3 also says that entry 2 is committed.
+  expect([...new Set(turns)].filter((turn) => turn.startsWith('3 '))).toEqual(['3 1', '3 2', '3 3']);
 });
