@@ -149,6 +149,8 @@ export type Event<Message = unknown> =
   | { readonly type: 'propose'; readonly request: number; readonly payload: Uint8Array }
   /** With `mayBeStale`, an asynchronous protocol answers from this member's own state, which is as fresh as the protocol guarantees. */
   | { readonly type: 'read'; readonly request: number; readonly mayBeStale?: boolean }
+  /** A client of this member waits for what is committed now, so a leader doesn't leave that news to its next message. */
+  | { readonly type: 'commit-awaited'; readonly by: MemberId }
   | {
       readonly type: 'change-configuration';
       readonly request: number;
@@ -264,6 +266,7 @@ export interface Progress {
 export interface CoreStatus {
   readonly id: MemberId;
   readonly role: Role;
+  /** This member has neither supported nor followed a leader of a later term. Reads on followers rely on that (rule S14). */
   readonly term: number;
   readonly leader: Member | null;
   readonly firstIndex: number;

@@ -22,6 +22,7 @@ import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
 import { ProtocolSwitch } from './membership/protocol-switch.ts';
 import type { PeerAddress, PeerHandler } from './ports.ts';
+import { CommitNotices } from './reads/commit-notices.ts';
 import { ReadHandler } from './reads/read-part.ts';
 import { WaitingReads } from './reads/waiting-reads.ts';
 import { WaitHandler } from './membership/replicas-part.ts';
@@ -118,6 +119,7 @@ export class RunningMember implements PeerHandler {
     // In this order, so that the blocked commands of failed members are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin);
+    this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     this.#hashes = new StateHashes(this.replica, {
       diverged: (divergence) => parts.events.diverged(divergence),
       otherDiffers: (id, index) =>

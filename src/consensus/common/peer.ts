@@ -17,7 +17,7 @@ export abstract class Peer {
   /** The highest commit index that was sent. */
   sentCommitIndex = 0;
   /**
-   * Reads on this member may be waiting for this commit index, so it is sent immediately. Other commit indexes are sent with the
+   * Clients of this member may be waiting for this commit index, so it is sent immediately. Other commit indexes are sent with the
    * next entries or on the next tick.
    */
   urgentCommitIndex = 0;

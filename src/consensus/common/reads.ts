@@ -2,6 +2,7 @@
  * Linearizable reads without a log entry (Raft thesis §6.4, ReadIndex). The leader notes the commit index, a majority confirms its
  * leadership, and the host reads once it has applied the log up to that index. Reads that arrive during a round share the next one.
  */
+import type { MemberId } from '../../shared/ids.ts';
 import { isQuorum } from '../quorum.ts';
 import type { Leadership } from './peer.ts';
 import type { MemberState } from './state.ts';
@@ -12,6 +13,11 @@ const WAITING_READS_MAX = 65_536;
 export function read(state: MemberState, leadership: Leadership, request: number): void {
   if (leadership.waitingReads.length >= WAITING_READS_MAX) state.refuse(request, 'busy');
   else leadership.waitingReads.push(request);
+}
+
+export function onCommitAwaited(state: MemberState, by: MemberId): void {
+  const peer = state.leadership?.peers.get(by);
+  if (peer) peer.urgentCommitIndex = state.applyThrough;
 }
 
 /** True once an entry of this leader is committed. Only then is it sure to know all acknowledged writes (Raft paper §8). */

@@ -82,9 +82,9 @@ export function propose(state: PaxosState, leadership: PaxosLeadership): void {
     while (sendAccept(state, peer)) {
       // This ends because the window is limited and a paused member gets nothing.
     }
-    // The next values or the next tick deliver the commit index. Only reads can't wait that long.
-    const isUpToDate = peer.confirmed.through >= state.lastIndex;
-    if (isUpToDate && peer.sentCommitIndex < peer.urgentCommitIndex) sendChosen(state, peer);
+    // The next values or the next tick deliver the commit index. Only waiting clients need it sooner.
+    const { confirmed, sentCommitIndex, urgentCommitIndex } = peer;
+    if (confirmed.through >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) sendChosen(state, peer);
   }
 }
 

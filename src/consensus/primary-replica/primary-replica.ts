@@ -9,7 +9,7 @@
 import { assertNever } from '../../shared/assert.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
-import { advanceReads } from '../common/reads.ts';
+import { advanceReads, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
 import { tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
@@ -77,6 +77,9 @@ function handle(state: ReplicationState, event: Event<ReplicationMessage>): void
     case 'change-configuration':
     case 'transfer-leadership':
       onRequest(state, event);
+      return;
+    case 'commit-awaited':
+      onCommitAwaited(state, event.by);
       return;
     case 'persisted':
       state.disk.complete(event.sequence);

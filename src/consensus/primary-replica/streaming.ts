@@ -92,9 +92,10 @@ export function stream(state: ReplicationState, primary: PrimaryRole): void {
     while (sendEntries(state, peer)) {
       // This loop ends because the window is limited.
     }
-    // Members learn what is acknowledged from the next message with entries or from the next tick's ping. Only reads can't wait that
-    // long.
-    if (peer.matchIndex === state.lastIndex && peer.sentCommitIndex < peer.urgentCommitIndex) state.sendHeartbeat(peer);
+    // Members learn what is acknowledged from the next message with entries or from the next tick's ping. Only waiting clients
+    // need it sooner.
+    const { matchIndex, sentCommitIndex, urgentCommitIndex } = peer;
+    if (matchIndex >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) state.sendHeartbeat(peer);
   }
 }
 

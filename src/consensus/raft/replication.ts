@@ -136,10 +136,10 @@ function startSnapshot(state: RaftState, peer: RaftPeer): void {
 }
 
 /**
- * The next append or heartbeat contains the commit index. Only reads can't wait for it. With few clients, a message after every
- * write would double the work of all members.
+ * The next append or heartbeat contains the commit index. Only waiting clients need it sooner. With few clients, a message
+ * after every write would double the work of all members.
  */
 function sendCommitIfAwaited(state: RaftState, peer: RaftPeer): void {
-  const isUpToDate = peer.matchIndex === state.log.lastIndex;
-  if (isUpToDate && peer.sentCommitIndex < peer.urgentCommitIndex) state.sendHeartbeat(peer);
+  const { matchIndex, sentCommitIndex, urgentCommitIndex } = peer;
+  if (matchIndex >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) state.sendHeartbeat(peer);
 }

@@ -84,6 +84,8 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
       if (peer && peer.state !== 'snapshot') peer.becomeProbe(peer.matchIndex + 1);
       return;
     }
+    // The third phase tells every member about each commit.
+    case 'commit-awaited':
     case 'clock':
       return;
     default:

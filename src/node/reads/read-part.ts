@@ -1,7 +1,8 @@
 /**
  * Linearizable reads, answered by the member that received them (Raft thesis §6.4). The leader confirms its term once for all
  * reads of a turn. Any other member asks the leader for the index of such a confirmation, waits until it has applied that index,
- * and answers from its own state, so the data is never sent between members.
+ * and answers from its own state, so the data is never sent between members. If that member and the leader are a majority, its request
+ * is the confirmation.
  *
  * Reads wait in a queue and are answered in the order of their arrival (rule S14). An index that was confirmed later is also
  * valid for every earlier read. After a change of leader or term, the member asks again with a new request number, and drops
@@ -11,6 +12,7 @@
  * has just written asks the leader, so that it sees its own writes.
  */
 import type { Answer, CoreStatus, Member } from '../../consensus/core.ts';
+import { isQuorum } from '../../consensus/quorum.ts';
 import type { Command } from '../../keyspace/command.ts';
 import type { Key } from '../../keyspace/key.ts';
 import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
@@ -32,6 +34,8 @@ export type ReadCall = (
 ) & {
   /** This member may not have applied all writes of the connection yet. */
   readonly followsWrites?: boolean;
+  /** XREAD with BLOCK. */
+  readonly mayWait?: boolean;
 };
 
 interface Read {
@@ -68,6 +72,8 @@ interface ReadGroup {
 interface Requester {
   readonly to: PeerAddress;
   readonly request: number;
+  /** The follower was in this term after its reads had arrived. */
+  readonly term: number;
 }
 
 /** Requests an entry that advances log time (rule S13). The request may be lost. */
@@ -82,6 +88,8 @@ export const ASKERS_MAX = 1024;
 const WALK_STEPS_PER_TURN = 256 * 1024;
 
 export class ReadHandler implements ReplicaComponent {
+  /** Members that have asked this one for a read that may wait for a stream. */
+  readonly streamReaders = new Set<MemberId>();
   readonly #replica: Replica;
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
@@ -107,9 +115,10 @@ export class ReadHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  onIndexRequest(from: PeerAddress, { term, request }: ReadIndexRequest): void {
+  onIndexRequest(from: PeerAddress, { term, request, mayWait }: ReadIndexRequest): void {
+    if (mayWait) this.streamReaders.add(from.id);
     const { role, term: ownTerm } = this.#replica.status;
-    const asker = { to: from, request };
+    const asker = { to: from, request, term };
     if (role !== 'leader' || term !== ownTerm || this.#askers.length >= ASKERS_MAX) {
       this.#tell(asker, term, null);
       return;
@@ -163,7 +172,7 @@ export class ReadHandler implements ReplicaComponent {
     if (!isLeader) {
       for (const asker of this.#askers) this.#tell(asker, status.term, null);
       this.#askers = [];
-    }
+    } else if (this.#askers.length > 0) this.#askers = this.#askers.filter((asker) => !this.#answerAtOnce(asker, status));
     const group = this.#unasked();
     const areLocal = this.#queue.every((each) => each.isLocal || !isUnasked(each));
     if (group && status.leader && !isLeader && !areLocal) this.#ask(group, status.leader, status.term);
@@ -171,6 +180,18 @@ export class ReadHandler implements ReplicaComponent {
       if (group && status.leader) this.#askCore(group, status.term, true);
       if (this.#askers.length > 0) this.#askCore(null, status.term, false);
     } else if (isLeader && (group || this.#askers.length > 0)) this.#askCore(group, status.term, false);
+  }
+
+  /**
+   * If the follower and this leader are a majority, no other leader can have existed when the reads arrived, because both were still in
+   * this term afterwards. That saves a round of heartbeats. It says nothing about the reads of other members.
+   */
+  #answerAtOnce(asker: Requester, { id, term, settled, configuration, commitIndex }: CoreStatus): boolean {
+    if (this.#isAsynchronous || !settled || asker.term !== term) return false;
+    if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;
+    this.#replica.step({ type: 'commit-awaited', by: asker.to.id });
+    this.#tell(asker, term, commitIndex);
+    return true;
   }
 
   get #isAsynchronous(): boolean {
@@ -262,9 +283,10 @@ export class ReadHandler implements ReplicaComponent {
 
   #ask(group: ReadGroup, leader: Member, term: number): void {
     const request = this.#numbers.next();
+    const mayWait = this.#queue.some((each) => isUnasked(each) && each.reads.some(({ call }) => call.mayWait === true));
     this.#asked(group, { request, leader: leader.id, term, askedAtMs: this.#clock.monotonicMs() });
     // If the request cannot be sent or is lost, `expire` makes us ask again.
-    this.#replica.network.send(leader, 'control', { type: 'read-index-request', term, request });
+    this.#replica.network.send(leader, 'control', { type: 'read-index-request', term, request, mayWait });
   }
 
   /** Assigns the request to this group and to all earlier groups without one. */

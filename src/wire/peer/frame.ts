@@ -56,8 +56,11 @@ export interface SnapshotReceipt {
  */
 export interface ReadIndexRequest {
   readonly type: 'read-index-request';
+  /** The sender's current term. */
   readonly term: number;
   readonly request: number;
+  /** One of the reads may go on to wait for new entries of a stream. */
+  readonly mayWait: boolean;
 }
 
 /**
@@ -246,8 +249,10 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       for (const index of frame.matchIndexes) writer.uint53(index);
       return;
     case 'replicas-request':
-    case 'read-index-request':
       writer.uint53(frame.term).uint53(frame.request);
+      return;
+    case 'read-index-request':
+      writer.uint53(frame.term).uint53(frame.request).boolean(frame.mayWait);
       return;
     case 'read-index-answer':
       writer.uint53(frame.term).uint53(frame.request);
@@ -324,7 +329,7 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'state-hash', index, featureLevel, hash: reader.raw(STATE_HASH_BYTES).toString('hex') };
     }
     case typeCodes['read-index-request']:
-      return { type: 'read-index-request', term: reader.uint53(), request: reader.uint53() };
+      return { type: 'read-index-request', term: reader.uint53(), request: reader.uint53(), mayWait: reader.boolean() };
     case typeCodes['replicas-request']:
       return { type: 'replicas-request', term: reader.uint53(), request: reader.uint53() };
     case typeCodes['replicas-answer']: {

@@ -1,5 +1,6 @@
 /** Reads on followers (Raft thesis §6.4): the follower asks the leader for a ReadIndex and replies from its own state. */
 import { describe, expect, test } from '@jest/globals';
+import { RAFT } from '../../../src/consensus/raft/raft.ts';
 import { READ_TIMEOUT_MS } from '../../../src/node/limits.ts';
 import { present } from '../../../src/shared/assert.ts';
 import { NodeGroup, textOf } from '../../support/node-group.ts';
@@ -49,13 +50,44 @@ describe('followers answer reads from their own data', () => {
   });
 
   test('§6.4: a leader that no quorum confirms returns no index', async () => {
+    const group = await NodeGroup.create(5);
+    const leader = present(group.leader(), 'there is a leader');
+    const [follower, ...others] = group.followers();
+    for (const other of others) group.cut(leader, other);
+    const read = group.begin(follower!, 'GET', 'a');
+    await group.time.advance(200);
+    expect(read()).toBeNull();
+  });
+
+  test('S14: the request of a follower confirms its own reads, but not those of the leader', async () => {
     const { group, leader, follower, other } = await threeMembers();
+    expect(await group.run(leader, 'SET', 'a', '1')).toBe('OK');
     group.cut(leader, other);
     // The follower can still ask the leader, but the leader gets no replies to its heartbeats.
     group.passes = ({ from, to, frame }) => !(from === follower.name && to === leader.name && frame.type === 'protocol');
-    const read = group.begin(follower, 'GET', 'a');
+    const reads = [group.begin(follower, 'GET', 'a'), group.begin(leader, 'GET', 'a')];
     await group.time.advance(500);
+    expect(reads.map((read) => textOf(read()))).toEqual(['1', 'none']);
+  });
+
+  test('S14: a new leader returns no index until it has committed an entry', async () => {
+    const { group, leader, follower, other } = await threeMembers();
+    // The followers get the write, but not the news that it is committed.
+    const written = group.begin(leader, 'SET', 'a', '1');
+    group.passes = ({ from }) => from !== leader.name || written() === null;
+    await group.until('the write is acknowledged', () => written() !== null);
+    await group.kill(leader);
+    group.passes = ({ frame }) => frame.type !== 'protocol' || RAFT.codec.decode(frame.bytes).type !== 'append-response';
+    await group.until('both know a new leader', () => {
+      const name = group.leader()?.name;
+      return [follower, other].every((member) => name && group.servingOf(member).replica.status.leader?.name === name);
+    });
+    const read = group.begin(group.followers()[0]!, 'GET', 'a');
+    await group.time.advance(100);
     expect(read()).toBeNull();
+    group.passes = () => true;
+    await group.until('the read is answered', () => read() !== null);
+    expect(textOf(read())).toBe('1');
   });
 
   test('trap 4: request numbers are never reused, and answers to old ones are ignored', async () => {
