@@ -34,11 +34,6 @@ const VITEST = 'node_modules/vitest/vitest.mjs';
 const PORT = 6379;
 /** Many tests have time limits that a busy machine can exceed. */
 const REPEATS = 2;
-/**
- * This test needs scripts that take about 3 ms. On two cores, that needs a connection to the leader, as through the Service
- * `<name>-leader`, and members that have run a few hundred scripts since their start. All other tests must pass on any member.
- */
-const NEEDS_LEADER = { name: 'keeps locks for all the jobs that are processed concurrently', repeats: 10 };
 
 copyFileSync('test/bullmq-suite/reporter.mjs', join(suite, 'reporter.mjs'));
 const listed = execFileSync(process.execPath, [VITEST, 'list', '--filesOnly', ...only], { cwd: suite, encoding: 'utf8' });
@@ -48,7 +43,6 @@ const files = listed
   .map((path) => basename(path))
   .sort();
 const outages: Outage[] = [];
-let port = PORT;
 const server = await startServer(program, false);
 try {
   const service = await ServiceAddress.open(server.ports, PORT);
@@ -71,9 +65,7 @@ async function runSuite(): Promise<boolean> {
     `${results.filter(ranDuringOutage).length} tests ran during a kill, and ${failed.filter(ranDuringOutage).length} of them failed`,
   );
   show(failed);
-  for (let repeat = 0; repeat < REPEATS + NEEDS_LEADER.repeats && failed.length > 0; repeat += 1) {
-    if (repeat >= REPEATS && !failed.every(({ name }) => name.endsWith(NEEDS_LEADER.name))) break;
-    if (repeat === REPEATS) port = await server.leaderPort();
+  for (let repeat = 0; repeat < REPEATS && failed.length > 0; repeat += 1) {
     const results: Result[] = [];
     for (const file of new Set(failed.map((test) => test.file)))
       results.push(
@@ -83,9 +75,7 @@ async function runSuite(): Promise<boolean> {
         )),
       );
     failed = results.filter(({ state }) => state !== 'passed');
-    console.log(
-      `again without kills${port === PORT ? '' : ', on the leader'}: ${results.length - failed.length} passed, ${failed.length} failed`,
-    );
+    console.log(`again without kills: ${results.length - failed.length} passed, ${failed.length} failed`);
     show(failed);
   }
   return failed.length === 0;
@@ -138,7 +128,7 @@ async function runTests(file: string, wanted: readonly Result[] | null): Promise
 
 async function runVitest(words: readonly string[]): Promise<readonly Result[]> {
   const file = join(suite, `results-${process.pid}.json`);
-  const env = { ...process.env, RESULTS: file, REDIS_PORT: String(port) };
+  const env = { ...process.env, RESULTS: file, REDIS_PORT: String(PORT) };
   const child = spawn(process.execPath, [VITEST, 'run', '--bail=1', '--reporter=./reporter.mjs', ...words], {
     cwd: suite,
     env,

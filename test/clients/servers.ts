@@ -14,8 +14,6 @@ export const isRedis = process.env['SERVER'] === 'redis';
 
 export interface Server {
   readonly ports: readonly number[];
-  /** The port of the process that orders the writes. */
-  leaderPort(): Promise<number>;
   /** Kills the process that orders the writes. Resolves when it is back. */
   kill(): Promise<void>;
   transfer(): Promise<void>;
@@ -24,10 +22,10 @@ export interface Server {
 
 export async function startServer(program: string, hasPassword: boolean): Promise<Server> {
   if (isRedis) return startRedis(hasPassword);
-  const cluster = await LocalCluster.create({ program, hasPassword });
+  // With a memory limit, members get the same settings for Node.js as in a pod.
+  const cluster = await LocalCluster.create({ program, hasPassword, memoryLimit: '1Gi' });
   return {
     ports: cluster.members.map(({ clientPort }) => clientPort),
-    leaderPort: async () => (await cluster.leader()).clientPort,
     kill: () => killLeader(cluster),
     transfer: () => transfer(cluster),
     stop: () => cluster.stop(),
@@ -51,7 +49,6 @@ async function startRedis(hasPassword: boolean): Promise<Server> {
   const { port } = redis;
   return {
     ports: [port, port, port],
-    leaderPort: () => Promise.resolve(port),
     kill: async () => {
       await redis.stop();
       await sleep(RESTART_AFTER_MS);
