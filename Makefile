@@ -16,7 +16,8 @@ REPORTS ?=
 features_reports = $(or $(REPORTS),.cache/reports)
 CLIENTS := $(CURDIR)/node_modules/.cache/clients
 APPS := $(CURDIR)/node_modules/.cache/apps
-JEST := NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning' node node_modules/jest/bin/jest.js \
+# The tests start the program hundreds of times, and V8's cache of compiled code saves a third of each start.
+JEST := NODE_COMPILE_CACHE=$(CURDIR)/node_modules/.cache/v8 NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning' node node_modules/jest/bin/jest.js \
   --reporters=./scripts/jest-progress.mjs --reporters=summary
 report = $(if $(REPORTS),--json --outputFile=$(REPORTS)/$(1).json,)
 # `make test` skips long tests (*.long.test.ts), and `make check` runs them.
