@@ -39,7 +39,8 @@ function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void): void 
   Reflect.set(socket, BUFFER, shared);
   Reflect.set(socket, CALLBACK, (length: number) => {
     onData(new BufferView(memory, 0, length));
-    return true;
+    // After the last `data` event, the stream starts to read ahead, even if that event paused it. False stops it again.
+    return !socket.isPaused();
   });
   useUserBuffer.call(handle, shared);
 }

@@ -53,19 +53,18 @@ describe.each([
     expect(Buffer.concat(received).equals(sent)).toBe(true);
   });
 
-  test('a paused socket makes the sender wait', async () => {
+  test.each([1, 1024 * 1024])('a socket that is paused once, after %d bytes, makes the sender wait', async (pauseAt) => {
     const { sender, accepted } = await connectedPair(hasTls);
     const sentBytes = 64 * 1024 * 1024;
-    let [receivedBytes, pauseAt] = [0, 1024 * 1024];
+    let receivedBytes = 0;
     readBorrowed(accepted, ({ length }) => {
+      if (receivedBytes < pauseAt && receivedBytes + length >= pauseAt) accepted.pause();
       receivedBytes += length;
-      if (receivedBytes >= pauseAt) accepted.pause();
     });
     sender.write(Buffer.alloc(sentBytes));
     await eventually('reading pauses', () => accepted.isPaused());
     for (let turn = 0; turn < 1000; turn += 1) await new Promise(setImmediate);
-    expect(receivedBytes).toBeLessThan(2 * pauseAt);
-    pauseAt = Infinity;
+    expect(receivedBytes).toBeLessThan(pauseAt + 1024 * 1024);
     accepted.resume();
     await eventually('the rest arrives', () => receivedBytes === sentBytes);
   });
