@@ -1,6 +1,6 @@
 /** The setting `notify-keyspace-events`: which changes of keys are published, and on which channels. */
 
-/** As in Redis: generic, string, list, set, hash, sorted set, expired, stream, key miss, new key. */
+/** As in Redis: generic, string, list, set, hash, sorted set, expired, stream, key miss (never occurs here), new key. */
 export type EventClass = 'g' | '$' | 'l' | 's' | 'h' | 'z' | 'x' | 't' | 'm' | 'n';
 
 /** `A` enables all of these. `e` (evicted) and `d` (modules) are accepted, but these events never occur here. */

@@ -1,7 +1,25 @@
 /** How the parts of a member, such as reads and writes, take part in the turns of its replica (replica.ts). */
-import type { Answer, CoreStatus, Entry, LogBase } from '../consensus/core.ts';
+import type { Answer, CoreStatus, Entry, LogBase, SnapshotToSend } from '../consensus/core.ts';
 import type { Batch, InterleavedReads } from '../keyspace/operation.ts';
 import type { Reply } from '../shared/reply.ts';
+import type { PeerFrame } from '../wire/peer/frame.ts';
+import type { PeerAddress } from './ports.ts';
+
+/** Events that the rest of the node must handle. Called during a turn; handlers must not throw. */
+export interface ReplicaEvents {
+  roleChanged(status: CoreStatus): void;
+  configurationChanged(status: CoreStatus): void;
+  /** An entry could not be applied (rule S15). The replica applies nothing more. */
+  poisoned(index: number, error: unknown): void;
+  featureLevelRaised(level: number): void;
+  /** A member needs a snapshot. */
+  snapshotWanted(wanted: SnapshotToSend): void;
+  frame(from: PeerAddress, frame: PeerFrame): void;
+  /** A peer uses the protocol of the entry `since`, which is not ours. It may ask for a snapshot because it missed the switch. */
+  otherProtocol(from: PeerAddress, since: number, asksForSnapshot: boolean): void;
+  /** A new leader has discarded entries that were applied here. The replica does nothing more; it must be opened again. */
+  rolledBack(): void;
+}
 
 /** Each component takes part in the phases of a turn that it implements. */
 export interface ReplicaComponent {

@@ -5,17 +5,7 @@
  * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
-import type {
-  Effects,
-  Entry,
-  Event,
-  Member,
-  CoreStatus,
-  DurableState,
-  LogBase,
-  Protocol,
-  SnapshotToSend,
-} from '../consensus/core.ts';
+import type { Effects, Entry, Event, Member, CoreStatus, DurableState, LogBase, Protocol } from '../consensus/core.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { findMember } from '../consensus/configuration.ts';
 import { assert } from '../shared/assert.ts';
@@ -40,24 +30,8 @@ import {
 import { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
 import { phasesOf } from './replica-component.ts';
-import type { AwaitedEntry, ReplicaComponent } from './replica-component.ts';
+import type { AwaitedEntry, ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
-
-/** Events that the rest of the node must handle. Called during a turn; handlers must not throw. */
-export interface ReplicaEvents {
-  roleChanged(status: CoreStatus): void;
-  configurationChanged(status: CoreStatus): void;
-  /** An entry could not be applied (rule S15). The replica applies nothing more. */
-  poisoned(index: number, error: unknown): void;
-  featureLevelRaised(level: number): void;
-  /** A member needs a snapshot. */
-  snapshotWanted(wanted: SnapshotToSend): void;
-  frame(from: PeerAddress, frame: PeerFrame): void;
-  /** A peer uses the protocol of the entry `since`, which is not ours. It may ask for a snapshot because it missed the switch. */
-  otherProtocol(from: PeerAddress, since: number, asksForSnapshot: boolean): void;
-  /** A new leader has discarded entries that were applied here. The replica does nothing more; it must be opened again. */
-  rolledBack(): void;
-}
 
 export interface ReplicaParts {
   readonly inForce: CoreInForce;

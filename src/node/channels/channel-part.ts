@@ -3,9 +3,10 @@
  * go directly to the other members, without the log. As in Redis, they are lost to clients that are not connected at that moment,
  * and to the clients of a member that can't be reached.
  *
- * Messages that a transaction or a script publishes, and keyspace notifications, come with the log entry that causes them.
+ * Messages that a transaction or a script publishes, and keyspace notifications, come with the log entry that causes them. Calls
+ * name the newest such entry, and wait for it (held-calls.ts).
  */
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
+import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../wire/peer/frame.ts';
@@ -17,6 +18,7 @@ import type { Relay } from '../shards/relay.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import { answerCall, decodeCalls, decodeResults, encodeCalls, encodeResults, mergeResults } from './channel-call.ts';
 import type { ChannelCall, ChannelResult } from './channel-call.ts';
+import { HeldCalls } from './held-calls.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 export type ChannelCallback = (result: ChannelResult) => void;
@@ -41,6 +43,9 @@ export class ChannelPart implements ReplicaComponent {
   readonly #subscriptions: Subscriptions;
   readonly #relay: Relay;
   #waiting: Waiting[] = [];
+  readonly #held = new HeldCalls();
+  /** As the leader, this member has applied an entry in this turn that published something. */
+  #hasPublished = false;
   readonly #rounds = new Map<number, Round>();
   /** Members whose last answer is overdue. They still get all calls, but nobody waits for them. */
   #silent = new Set<MemberId>();
@@ -60,9 +65,16 @@ export class ChannelPart implements ReplicaComponent {
   }
 
   /** @throws MalformedBytesError */
-  onCalls(from: PeerAddress, { request, bytes }: ChannelCallsFrame): void {
-    const results = decodeCalls(Buffer.from(bytes)).map((call) => answerCall(this.#subscriptions, call));
-    this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: encodeResults(results) });
+  onCalls(from: PeerAddress, { request, afterIndex, bytes }: ChannelCallsFrame): void {
+    const calls = decodeCalls(Buffer.from(bytes));
+    this.#held.publishedIndex = Math.max(this.#held.publishedIndex, afterIndex);
+    if (calls.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    this.#held.add(bytes.length, nowMs, () => {
+      const results = calls.map((call) => answerCall(this.#subscriptions, call));
+      this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: encodeResults(results) });
+    });
+    this.#held.release(this.#replica.appliedIndex, nowMs);
   }
 
   /** @throws MalformedBytesError */
@@ -93,6 +105,10 @@ export class ChannelPart implements ReplicaComponent {
     if (kind !== 'command' || index <= this.#subscriptions.publishedThrough) return;
     const { announcements, notifiedEvents } = this.#replica.state;
     for (const announcement of announcements) {
+      if (announcement.type === 'message' || announcement.type === 'event') {
+        this.#held.publishedIndex = Math.max(this.#held.publishedIndex, index);
+        this.#hasPublished = this.#replica.status.role === 'leader';
+      }
       if (announcement.type === 'message') this.#publish({ ...announcement, type: 'publish' }, term);
       else if (announcement.type === 'event') {
         const { database, event, key } = announcement;
@@ -111,14 +127,32 @@ export class ChannelPart implements ReplicaComponent {
     if (term === this.#replica.status.term) this.#relay.send(call);
   }
 
-  settle({ id, configuration }: CoreStatus): void {
-    if (this.#waiting.length === 0) return;
+  settle(status: CoreStatus, appliedIndex: number): void {
+    // Followers must know of the entry before their clients get its replies, which use the same lane.
+    if (this.#hasPublished) this.#send(status, 0, []);
+    this.#hasPublished = false;
+    const nowMs = this.#clock.monotonicMs();
     const waiting = this.#waiting;
-    this.#waiting = [];
+    if (waiting.length > 0) {
+      this.#waiting = [];
+      this.#held.add(0, nowMs, () => this.#beginRound(waiting));
+    }
+    this.#held.release(appliedIndex, nowMs);
+  }
+
+  /** Returns the members that the calls were sent to. */
+  #send({ id, configuration }: CoreStatus, request: number, calls: readonly ChannelCall[]): readonly Member[] {
+    const frame = { type: 'channel-calls', request, afterIndex: this.#held.publishedIndex, bytes: encodeCalls(calls) } as const;
+    return configuration.members.filter((member) => member.id !== id && this.#replica.network.send(member, 'bulk', frame));
+  }
+
+  #beginRound(waiting: readonly Waiting[]): void {
     const request = this.#numbers.next();
-    const frame = { type: 'channel-calls', request, bytes: encodeCalls(waiting.map(({ call }) => call)) } as const;
-    const others = configuration.members.filter((member) => member.id !== id);
-    const asked = others.filter((member) => this.#replica.network.send(member, 'bulk', frame));
+    const asked = this.#send(
+      this.#replica.status,
+      request,
+      waiting.map(({ call }) => call),
+    );
     const round = {
       missing: new Set(asked.map((member) => member.id).filter((each) => !this.#silent.has(each))),
       askedAtMs: this.#clock.monotonicMs(),
@@ -130,6 +164,7 @@ export class ChannelPart implements ReplicaComponent {
   }
 
   abandon(): void {
+    this.#held.release(Number.POSITIVE_INFINITY, this.#clock.monotonicMs());
     for (const [request, round] of [...this.#rounds]) this.#finish(request, round);
   }
 

@@ -234,7 +234,7 @@ const helpLines = [
   'KILL <option> ...',
   '    Kill connections of this member. Options are: ADDR, LADDR, TYPE, USER, ID, each with a value, and SKIPME (YES|NO).',
   'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB) | ID <client-id> ...]',
-  '    Return information about client connections of this member.',
+  '    Return information about the connections of all members; with an option, only of this member.',
   'NO-EVICT (ON|OFF)',
   '    Has no effect: clients are never evicted.',
   'NO-TOUCH (ON|OFF)',

@@ -126,6 +126,8 @@ export interface ForwardAnswerFrame {
 export interface ChannelCallsFrame {
   readonly type: 'channel-calls';
   readonly request: number;
+  /** The messages of entries up to this one come first. A frame without calls only says that, and gets no answer. */
+  readonly afterIndex: number;
   readonly bytes: Uint8Array;
 }
 
@@ -220,6 +222,8 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       writer.uint53(frame.offset).uint53(frame.totalBytes).raw(frame.bytes);
       return;
     case 'channel-calls':
+      writer.uint53(frame.request).uint53(frame.afterIndex).raw(frame.bytes);
+      return;
     case 'channel-answer':
       writer.uint53(frame.request).raw(frame.bytes);
       return;
@@ -299,7 +303,12 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
         bytes: reader.raw(reader.remaining),
       };
     case typeCodes['channel-calls']:
-      return { type: 'channel-calls', request: reader.uint53(), bytes: reader.raw(reader.remaining) };
+      return {
+        type: 'channel-calls',
+        request: reader.uint53(),
+        afterIndex: reader.uint53(),
+        bytes: reader.raw(reader.remaining),
+      };
     case typeCodes['channel-answer']:
       return { type: 'channel-answer', request: reader.uint53(), bytes: reader.raw(reader.remaining) };
     case typeCodes['snapshot-chunk']: {

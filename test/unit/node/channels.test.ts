@@ -1,6 +1,8 @@
 /** Messages and keyspace notifications reach the clients of every member. */
 import { expect, test } from '@jest/globals';
+import { RAFT } from '../../../src/consensus/raft/raft.ts';
 import type { ChannelCall, ChannelResult } from '../../../src/node/channels/channel-call.ts';
+import { CALL_HOLD_MS_MAX } from '../../../src/node/channels/held-calls.ts';
 import { CHANNEL_TIMEOUT_MS } from '../../../src/node/limits.ts';
 import { present } from '../../../src/shared/assert.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
@@ -44,6 +46,38 @@ test('a message reaches the subscribers of all members, and the reply counts the
   const channels = await call(group, second!, { type: 'channels', isSharded: false, pattern: null });
   expect(channels.names.map(String).sort()).toEqual(['news', 'other']);
   expect((await call(group, first!, { type: 'count', isSharded: false, channels: [Buffer.from('other')] })).counts).toEqual([1]);
+});
+
+test.each(['leader', 'follower'])('a message of a %s does not overtake that of an earlier script', async (role) => {
+  const group = await NodeGroup.create(3);
+  const publisher = present(role === 'leader' ? group.leader() : group.followers()[0], 'a member');
+  const heard = group.members.map((member) => listen(group, member, 'channel', 'news'));
+  const service = group.connect(publisher);
+  // The followers learn late that the script is committed.
+  const endMs = group.time.monotonicMs() + 10;
+  group.passes = ({ frame }) =>
+    frame.type !== 'protocol' || RAFT.codec.decode(frame.bytes).type !== 'heartbeat-request' || group.time.monotonicMs() > endMs;
+  group.servingOf(publisher).commands.write(commandOf('EVAL', "redis.call('PUBLISH', 'news', 'first')", '0'), () => {
+    service.callChannels(publish('news', 'second'), () => undefined);
+  });
+  await group.until('all have both messages', () => heard.every((messages) => messages.length === 2));
+  expect(heard).toEqual(group.members.map(() => ['news first', 'news second']));
+});
+
+test('a member that is behind holds up only one message, and only briefly', async () => {
+  const group = await NodeGroup.create(3);
+  const [leader, behind] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  const heard = listen(group, behind, 'channel', 'news');
+  group.passes = ({ to, frame }) => to !== behind.name || frame.type !== 'protocol';
+  const waitsMs: number[] = [];
+  for (const message of ['one', 'two']) {
+    await group.run(leader, 'EVAL', "redis.call('PUBLISH', 'news', 'script')", '0');
+    const startMs = group.time.monotonicMs();
+    expect((await call(group, leader, publish('news', message))).counts).toEqual([1]);
+    waitsMs.push(group.time.monotonicMs() - startMs);
+  }
+  expect(heard).toEqual(['news one', 'news two']);
+  expect(waitsMs.map((waitMs) => Math.floor(waitMs / CALL_HOLD_MS_MAX))).toEqual([1, 0]);
 });
 
 test('a member that fails does not hold up a message', async () => {
