@@ -2,6 +2,8 @@
  * A page stores many records in one buffer, which costs the garbage collector nothing. Records are written from the front, in any
  * order. The index grows from the end towards them: eight bytes per record, sorted by (order, key), which hold the 48-bit order
  * and the start of the record.
+ *
+ * A copy usually takes over the buffer and adds its records after the existing ones. The original then keeps a copy of only its index.
  */
 import { assert } from '../shared/assert.ts';
 import { copyBytes, partsOf } from './record.ts';
@@ -18,12 +20,18 @@ const INDEX_WORDS = 2;
 export const INDEX_BYTES = 4 * INDEX_WORDS;
 const TWO_TO_16 = 2 ** 16;
 
+/** A copy of a fuller page would soon need a buffer of its own anyway. */
+const ROOM_TO_SHARE_BYTES = 512;
+
 export class Page {
   readonly isPage = true;
   /** The tree that may change this page. */
   readonly owner: object;
   readonly bytes: Buffer;
-  readonly #words: Uint32Array;
+  /** Ends with the index. A view of `bytes`, unless a copy has taken those over. */
+  #words: Uint32Array;
+  /** Records before this offset also belong to an older page, so they must not be overwritten. */
+  #sharedEnd = 0;
   #count = 0;
   /** The end of the last record, where the next one is written. */
   #end = 0;
@@ -32,12 +40,19 @@ export class Page {
   /** Values that have their own buffer, indexed like the records; null if there are none. */
   #outside: (ExternalValue | null)[] | null = null;
 
-  /** @param recordBytes length of a record that must fit into the page */
-  constructor(owner: object, recordBytes = 0) {
-    const buffer = new ArrayBuffer(Math.max(PAGE_BYTES, INDEX_BYTES * Math.ceil(recordBytes / INDEX_BYTES + 1)));
+  /** @param content the length of a record that must fit into the page, or the page whose buffer this one takes over */
+  constructor(owner: object, content: number | Page = 0) {
     this.owner = owner;
-    this.bytes = Buffer.from(buffer);
-    this.#words = new Uint32Array(buffer);
+    if (typeof content === 'number') {
+      const buffer = new ArrayBuffer(Math.max(PAGE_BYTES, INDEX_BYTES * Math.ceil(content / INDEX_BYTES + 1)));
+      this.bytes = Buffer.from(buffer);
+      this.#words = new Uint32Array(buffer);
+    } else {
+      this.bytes = content.bytes;
+      this.#words = content.#words;
+      this.#sharedEnd = content.#end;
+      content.#words = content.#words.slice(content.#wordOf(content.#count - 1));
+    }
   }
 
   get count(): number {
@@ -143,11 +158,16 @@ export class Page {
     this.#outside?.splice(at, 0, outside);
   }
 
-  /** Replaces a record. Unless both have the same length, the page must have room for both. */
+  /** Whether a record of this length can take the very bytes of the one at this index. */
+  canOverwrite(at: number, length: number): boolean {
+    return this.startAt(at) >= this.#sharedEnd && this.lengthAt(at) === length;
+  }
+
+  /** Replaces a record. Unless it can be overwritten, the page must have room for both. */
   replace(at: number, record: Buffer, length: number, outside: ExternalValue | null): void {
     const start = this.startAt(at);
     const before = partsOf(this.bytes, start).end - start;
-    if (before === length) copyBytes(record, 0, this.bytes, start, length);
+    if (before === length && start >= this.#sharedEnd) copyBytes(record, 0, this.bytes, start, length);
     else {
       this.#assertFits(length, this.#count);
       this.#deletedBytes += before;
@@ -179,10 +199,17 @@ export class Page {
     this.#outside?.splice(at, 1);
   }
 
-  /** Returns a copy that belongs to another owner. */
+  /**
+   * Returns a copy that belongs to another owner. This page must not be changed afterwards. When a snapshot begins, every write needs
+   * a copy, and new memory for the whole page would take several times as long as the write itself.
+   */
   copyFor(owner: object): Page {
-    const copy = new Page(owner, this.bytes.length - INDEX_BYTES);
-    copy.bytes.set(this.bytes);
+    const canShare = this.#count > 0 && this.#words.byteLength === PAGE_BYTES && this.hasRoom(ROOM_TO_SHARE_BYTES);
+    const copy = new Page(owner, canShare ? this : this.bytes.length - INDEX_BYTES);
+    if (!canShare) {
+      this.bytes.copy(copy.bytes, 0, 0, this.#end);
+      copy.#words.set(this.#words.subarray(this.#wordOf(this.#count - 1)), copy.#wordOf(this.#count - 1));
+    }
     copy.#count = this.#count;
     copy.#end = this.#end;
     copy.#deletedBytes = this.#deletedBytes;

@@ -144,7 +144,7 @@ export class RecordTree {
     const at = this.#at;
     const lengthBefore = exists ? page.lengthAt(at) : 0;
     this.#isFound = true;
-    if (exists && (lengthBefore === length || page.hasRoom(length))) {
+    if (exists && (page.canOverwrite(at, length) || page.hasRoom(length))) {
       page.replace(at, scratchRecord, length, outside);
       if (length < lengthBefore && page.liveBytes < SMALL_PAGE_BYTES) this.#mergePage(page);
       return;

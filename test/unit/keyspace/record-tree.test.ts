@@ -181,6 +181,24 @@ describe('the record tree', () => {
     expect(left).toEqual(Array.from({ length: count }, (_, at) => at));
   });
 
+  test('the first tree that changes a shared page takes over its memory, and its clones still see their own records', () => {
+    const item = (order: number, rest: string): Item => ({ order, key: 'key', rest });
+    const first = new RecordTree();
+    for (const order of [1, 2, 3]) set(first, item(order, 'old'));
+    const [second, unchanged] = [first.clone(), first.clone()];
+    set(first, item(2, 'one'));
+    set(first, item(0, 'one'));
+    first.delete(3, Buffer.from('key'));
+    set(second, item(1, 'two'));
+    const trees = [first, second, unchanged];
+    expect(trees.map((tree) => [...tree.recordsFrom(0)].map(read))).toEqual([
+      [item(0, 'one'), item(1, 'old'), item(2, 'one')].map(written),
+      [item(1, 'two'), item(2, 'old'), item(3, 'old')].map(written),
+      [item(1, 'old'), item(2, 'old'), item(3, 'old')].map(written),
+    ]);
+    expect(trees.map((tree) => tree.placeAt(0)?.page.bytes === unchanged.placeAt(0)?.page.bytes)).toEqual([true, false, true]);
+  });
+
   test('cloning takes the same time for one record and for many', () => {
     const tree = new RecordTree();
     for (let order = 0; order < 20_000; order += 1) set(tree, { order, key: '', rest: 'before' });
