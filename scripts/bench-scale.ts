@@ -33,14 +33,14 @@ function connect({ clientPort: port }: LocalMember): Promise<RespClient> {
   return RespClient.connect({ host: '127.0.0.1', port, password: PASSWORD, commandTimeoutMs: WAIT_MS });
 }
 
-async function load(): Promise<void> {
+async function load(start: number, end: number): Promise<void> {
   const client = await connect(first);
-  let next = 0;
+  let next = start;
   const worker = async (): Promise<void> => {
-    while (next < keys) {
+    while (next < end) {
       const from = next;
       next += KEYS_PER_COMMAND;
-      const words = Array.from({ length: KEYS_PER_COMMAND }, (_, at) => [
+      const words = Array.from({ length: Math.min(KEYS_PER_COMMAND, end - from) }, (_, at) => [
         `key:${String(from + at).padStart(12, '0')}`,
         'v'.repeat(16),
       ]);
@@ -92,15 +92,16 @@ try {
   const members = [{ id: memberId, name: first.name }];
   await cluster.admin(first, ADMIN_PATHS.bootstrap, { clusterId: 'scale', generation, epoch: 1, members });
   await eventually('the member leads', async () => (await cluster.status(first, true))?.confirmed === true);
-  await longestPauseMs();
-  const startedAtMs = performance.now();
-  await load();
-  console.log(`loaded ${keys.toLocaleString('en')} keys in ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
-  console.log(`longest pause while loading: ${(await longestPauseMs()).toFixed(0)} ms`);
-  console.log(`memory of the process: ${memoryMb(first).toFixed(0)} MB`);
   const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
   await once(writer, 'message');
   await longestPauseMs();
+  const most = Math.floor(0.8 * keys);
+  await measure(`loading ${most.toLocaleString('en')} keys`, writer, () => load(0, most));
+  // The hardest case: when a snapshot begins, almost every key of a command is in a page that must be copied.
+  await measure(`loading the other ${(keys - most).toLocaleString('en')} during a backup`, writer, async () => {
+    await Promise.all([load(most, keys), downloadBackup()]);
+  });
+  console.log(`memory of the process: ${memoryMb(first).toFixed(0)} MB`);
   await measure('writes only', writer, () => setTimeout(10_000));
   await measure('backup', writer, downloadBackup);
   await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
