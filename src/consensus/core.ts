@@ -149,7 +149,7 @@ export type Event<Message = unknown> =
   | { readonly type: 'propose'; readonly request: number; readonly payload: Uint8Array }
   /** With `mayBeStale`, an asynchronous protocol answers from this member's own state, which is as fresh as the protocol guarantees. */
   | { readonly type: 'read'; readonly request: number; readonly mayBeStale?: boolean }
-  /** A client of this member waits for what is committed now, so a leader doesn't leave that news to its next message. */
+  /** A client of the member `by` waits for what is committed now, so a leader tells that member at once. */
   | { readonly type: 'commit-awaited'; readonly by: MemberId }
   | {
       readonly type: 'change-configuration';

@@ -9,7 +9,7 @@ import type { Address } from '../../shared/address-book.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { KeptInput, readBorrowed } from '../../system/socket-input.ts';
-import { INPUT_MS_PER_TURN } from '../limits.ts';
+import { INPUT_MS_BETWEEN_PAUSES } from '../limits.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
 import type { SessionEnvironment } from './local-command.ts';
@@ -339,9 +339,9 @@ class Connection implements UnauthenticatedClient {
 
   /** Once the input has used up its time, reading pauses until the next turn. */
   #spend(passedMs: number): void {
-    if (this.#inputMs >= INPUT_MS_PER_TURN) return;
+    if (this.#inputMs >= INPUT_MS_BETWEEN_PAUSES) return;
     this.#inputMs += passedMs;
-    if (this.#inputMs < INPUT_MS_PER_TURN) return;
+    if (this.#inputMs < INPUT_MS_BETWEEN_PAUSES) return;
     this.#clock.schedule(0, () => {
       this.#inputMs = 0;
       this.#updateFlowControl();
@@ -355,7 +355,7 @@ class Connection implements UnauthenticatedClient {
       this.#events.authenticated();
     }
     if (this.#ended) return;
-    const wantsInput = this.#session.wantsInput && this.#inputMs < INPUT_MS_PER_TURN;
+    const wantsInput = this.#session.wantsInput && this.#inputMs < INPUT_MS_BETWEEN_PAUSES;
     if (wantsInput === this.#isReading) return;
     this.#isReading = wantsInput;
     if (wantsInput) this.#socket.resume();

@@ -88,7 +88,7 @@ export const ASKERS_MAX = 1024;
 const WALK_STEPS_PER_TURN = 256 * 1024;
 
 export class ReadHandler implements ReplicaComponent {
-  /** Members that have asked this one for a read that may wait for a stream. */
+  /** Members that have ever asked this one for a read that may wait for a stream. Such a read can wait forever. */
   readonly streamReaders = new Set<MemberId>();
   readonly #replica: Replica;
   readonly #numbers: RequestNumbers;

@@ -1,7 +1,7 @@
 /** Connection limits and errors: bad input, wrong passwords, too many clients, slow readers, server shutdown. */
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { INPUT_MS_PER_TURN } from '../../../src/node/limits.ts';
+import { INPUT_MS_BETWEEN_PAUSES } from '../../../src/node/limits.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { eventually } from '../../support/system.ts';
 import { startClientServer } from './local-client-server.ts';
@@ -292,7 +292,7 @@ describe('closing the server', () => {
 test('a client that sends much input at once lets others have their turn', async () => {
   // On this clock, each piece of input uses up the time of a turn.
   let nowMs = 0;
-  const server = await start({ clock: { ...systemClock, monotonicMs: () => (nowMs += INPUT_MS_PER_TURN) } });
+  const server = await start({ clock: { ...systemClock, monotonicMs: () => (nowMs += INPUT_MS_BETWEEN_PAUSES) } });
   const connection = await connect(server);
   await call(connection, 'PING');
   const { registry } = server.server;
