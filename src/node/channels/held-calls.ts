@@ -19,7 +19,8 @@ export class HeldCalls {
   publishedIndex = 0;
   #held: Held[] = [];
   #bytes = 0;
-  #isBehind = false;
+  /** While this member is far behind: an entry that shows whether it still is, by how long it takes to be applied. */
+  #behind: { readonly index: number; readonly sinceMs: number } | null = null;
 
   /** `run` is called by `release`, once the entry at `publishedIndex` is applied. */
   add(bytes: number, nowMs: number, run: () => void): void {
@@ -28,12 +29,17 @@ export class HeldCalls {
   }
 
   release(appliedIndex: number, nowMs: number): void {
-    if (appliedIndex >= this.publishedIndex) this.#isBehind = false;
+    // Under steady load, even a member that keeps up may never have applied the newest entry.
+    if (this.#behind && appliedIndex >= this.#behind.index) {
+      const keepsUp = appliedIndex >= this.publishedIndex || nowMs - this.#behind.sinceMs < CALL_HOLD_MS_MAX;
+      this.#behind = keepsUp ? null : { index: this.publishedIndex, sinceMs: nowMs };
+    }
     if (this.#held.length === 0) return;
     const first = this.#held.findIndex(({ afterIndex }) => afterIndex > appliedIndex);
     const sinceMs = this.#held[first]?.sinceMs;
-    if (sinceMs !== undefined && (nowMs - sinceMs >= CALL_HOLD_MS_MAX || this.#bytes > HELD_BYTES_MAX)) this.#isBehind = true;
-    for (const { bytes, run } of this.#held.splice(0, first === -1 || this.#isBehind ? this.#held.length : first)) {
+    if (sinceMs !== undefined && (nowMs - sinceMs >= CALL_HOLD_MS_MAX || this.#bytes > HELD_BYTES_MAX))
+      this.#behind ??= { index: this.publishedIndex, sinceMs: nowMs };
+    for (const { bytes, run } of this.#held.splice(0, first === -1 || this.#behind ? this.#held.length : first)) {
       this.#bytes -= bytes;
       run();
     }

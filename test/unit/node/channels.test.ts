@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { RAFT } from '../../../src/consensus/raft/raft.ts';
 import type { ChannelCall, ChannelResult } from '../../../src/node/channels/channel-call.ts';
-import { CALL_HOLD_MS_MAX } from '../../../src/node/channels/held-calls.ts';
+import { CALL_HOLD_MS_MAX, HeldCalls } from '../../../src/node/channels/held-calls.ts';
 import { CHANNEL_TIMEOUT_MS } from '../../../src/node/limits.ts';
 import { present } from '../../../src/shared/assert.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
@@ -78,6 +78,24 @@ test('a member that is behind holds up only one message, and only briefly', asyn
   }
   expect(heard).toEqual(['news one', 'news two']);
   expect(waitsMs.map((waitMs) => Math.floor(waitMs / CALL_HOLD_MS_MAX))).toEqual([1, 0]);
+});
+
+test.each([
+  { lagMs: 2, overtaking: 0 },
+  { lagMs: 2 * CALL_HOLD_MS_MAX, overtaking: 1000 },
+])('after a stall, $overtaking calls overtake on a member that stays $lagMs ms behind', ({ lagMs, overtaking }) => {
+  const held = new HeldCalls();
+  const progress = { appliedIndex: 0, overtaking: 0 };
+  // One entry publishes something every millisecond, so the member never has applied the newest one.
+  for (let nowMs = 1; nowMs <= 2000; nowMs += 1) {
+    held.publishedIndex = nowMs;
+    if (nowMs > 3 * CALL_HOLD_MS_MAX) progress.appliedIndex = nowMs - lagMs;
+    held.add(1, nowMs, () => {
+      if (nowMs > 1000 && progress.appliedIndex < nowMs) progress.overtaking += 1;
+    });
+    held.release(progress.appliedIndex, nowMs);
+  }
+  expect(progress.overtaking).toBe(overtaking);
 });
 
 test('a member that fails does not hold up a message', async () => {
