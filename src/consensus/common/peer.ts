@@ -35,6 +35,11 @@ export abstract class Peer {
     this.member = member;
   }
 
+  /** Its clients wait for a commit index that it hasn't been sent, and it has the entries up to there. */
+  get needsCommitNotice(): boolean {
+    return this.sentCommitIndex < this.urgentCommitIndex && this.matchIndex >= this.urgentCommitIndex;
+  }
+
   answeredWithin(ticks: number, now: number): boolean {
     return this.answeredAt !== null && now - this.answeredAt < ticks;
   }

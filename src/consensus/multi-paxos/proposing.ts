@@ -83,8 +83,7 @@ export function propose(state: PaxosState, leadership: PaxosLeadership): void {
       // This ends because the window is limited and a paused member gets nothing.
     }
     // The next values or the next tick deliver the commit index. Only waiting clients need it sooner.
-    const { confirmed, sentCommitIndex, urgentCommitIndex } = peer;
-    if (confirmed.through >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) sendChosen(state, peer);
+    if (peer.needsCommitNotice) sendChosen(state, peer);
   }
 }
 

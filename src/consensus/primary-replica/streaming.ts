@@ -94,8 +94,7 @@ export function stream(state: ReplicationState, primary: PrimaryRole): void {
     }
     // Members learn what is acknowledged from the next message with entries or from the next tick's ping. Only waiting clients
     // need it sooner.
-    const { matchIndex, sentCommitIndex, urgentCommitIndex } = peer;
-    if (matchIndex >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) state.sendHeartbeat(peer);
+    if (peer.needsCommitNotice) state.sendHeartbeat(peer);
   }
 }
 

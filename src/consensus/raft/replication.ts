@@ -140,6 +140,5 @@ function startSnapshot(state: RaftState, peer: RaftPeer): void {
  * after every write would double the work of all members.
  */
 function sendCommitIfAwaited(state: RaftState, peer: RaftPeer): void {
-  const { matchIndex, sentCommitIndex, urgentCommitIndex } = peer;
-  if (matchIndex >= urgentCommitIndex && sentCommitIndex < urgentCommitIndex) state.sendHeartbeat(peer);
+  if (peer.needsCommitNotice) state.sendHeartbeat(peer);
 }

@@ -13,6 +13,7 @@
  */
 import type { Answer, CoreStatus, Member } from '../../consensus/core.ts';
 import { isQuorum } from '../../consensus/quorum.ts';
+import { mayWait } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import type { Key } from '../../keyspace/key.ts';
 import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
@@ -34,8 +35,6 @@ export type ReadCall = (
 ) & {
   /** This member may not have applied all writes of the connection yet. */
   readonly followsWrites?: boolean;
-  /** XREAD with BLOCK. */
-  readonly mayWait?: boolean;
 };
 
 interface Read {
@@ -115,8 +114,8 @@ export class ReadHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  onIndexRequest(from: PeerAddress, { term, request, mayWait }: ReadIndexRequest): void {
-    if (mayWait) this.streamReaders.add(from.id);
+  onIndexRequest(from: PeerAddress, { term, request, mayWaitForStream }: ReadIndexRequest): void {
+    if (mayWaitForStream) this.streamReaders.add(from.id);
     const { role, term: ownTerm } = this.#replica.status;
     const asker = { to: from, request, term };
     if (role !== 'leader' || term !== ownTerm || this.#askers.length >= ASKERS_MAX) {
@@ -283,10 +282,10 @@ export class ReadHandler implements ReplicaComponent {
 
   #ask(group: ReadGroup, leader: Member, term: number): void {
     const request = this.#numbers.next();
-    const mayWait = this.#queue.some((each) => isUnasked(each) && each.reads.some(({ call }) => call.mayWait === true));
+    const mayWaitForStream = this.#queue.some((each) => isUnasked(each) && each.reads.some(isBlocking));
     this.#asked(group, { request, leader: leader.id, term, askedAtMs: this.#clock.monotonicMs() });
     // If the request cannot be sent or is lost, `expire` makes us ask again.
-    this.#replica.network.send(leader, 'control', { type: 'read-index-request', term, request, mayWait });
+    this.#replica.network.send(leader, 'control', { type: 'read-index-request', term, request, mayWaitForStream });
   }
 
   /** Assigns the request to this group and to all earlier groups without one. */
@@ -345,6 +344,11 @@ export class ReadHandler implements ReplicaComponent {
     this.#tickedAtMs = nowMs;
     this.#tick();
   }
+}
+
+/** XREAD with BLOCK. */
+function isBlocking({ call }: Read): boolean {
+  return call.type === 'read' && mayWait(call.command);
 }
 
 function isUnasked(group: ReadGroup): boolean {

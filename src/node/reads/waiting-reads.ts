@@ -49,7 +49,7 @@ export class WaitingReads implements ReplicaComponent {
   begin({ command, replyBytesMax }: ReadCall & { readonly type: 'read' }, done: OutcomeCallback): StopWaiting {
     const read: WaitingRead = { command, done, isWaiting: false, ending: null, cancelTimeout: () => undefined };
     this.#open.add(read);
-    this.#reads.read({ type: 'read', command, replyBytesMax, mayWait: true }, (outcome) => {
+    this.#reads.read({ type: 'read', command, replyBytesMax }, (outcome) => {
       if (!this.#open.has(read)) return;
       if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read);
       else this.#finish(read, outcome);

@@ -60,7 +60,7 @@ export interface ReadIndexRequest {
   readonly term: number;
   readonly request: number;
   /** One of the reads may go on to wait for new entries of a stream. */
-  readonly mayWait: boolean;
+  readonly mayWaitForStream: boolean;
 }
 
 /**
@@ -256,7 +256,7 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       writer.uint53(frame.term).uint53(frame.request);
       return;
     case 'read-index-request':
-      writer.uint53(frame.term).uint53(frame.request).boolean(frame.mayWait);
+      writer.uint53(frame.term).uint53(frame.request).boolean(frame.mayWaitForStream);
       return;
     case 'read-index-answer':
       writer.uint53(frame.term).uint53(frame.request);
@@ -338,7 +338,7 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'state-hash', index, featureLevel, hash: reader.raw(STATE_HASH_BYTES).toString('hex') };
     }
     case typeCodes['read-index-request']:
-      return { type: 'read-index-request', term: reader.uint53(), request: reader.uint53(), mayWait: reader.boolean() };
+      return { type: 'read-index-request', term: reader.uint53(), request: reader.uint53(), mayWaitForStream: reader.boolean() };
     case typeCodes['replicas-request']:
       return { type: 'replicas-request', term: reader.uint53(), request: reader.uint53() };
     case typeCodes['replicas-answer']: {

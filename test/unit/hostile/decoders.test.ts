@@ -131,7 +131,7 @@ const frames: fc.Arbitrary<PeerFrame> = fc.oneof(
     standing: fc.constantFrom('member' as const, 'removed' as const),
     removedAt: number,
   }),
-  fc.record({ type: fc.constant('read-index-request' as const), term: number, request: number, mayWait: fc.boolean() }),
+  fc.record({ type: fc.constant('read-index-request' as const), term: number, request: number, mayWaitForStream: fc.boolean() }),
   fc.record({ type: fc.constant('replicas-request' as const), term: number, request: number }),
   fc.record({
     type: fc.constant('replicas-answer' as const),
