@@ -153,13 +153,12 @@ function parseGetdel(_command: CommandArguments, keys: readonly Key[]): Action {
 function parseMset(name: 'mset' | 'msetnx'): CommandDefinition['parse'] {
   return (command, keys) => {
     if (command.length % 2 === 0) return invalid(wrongNumberOfArguments(name));
-    const values = command.filter((_argument, at) => at > 0 && at % 2 === 0);
     return growingWrite((writer) => {
       if (name === 'msetnx' && keys.some((key) => writer.find(key))) return integerReply(0);
-      for (const [at, key] of keys.entries()) {
-        writer.put(key, valueOf(argumentAt(values, at), writer.owner), null);
+      keys.forEach((key, at) => {
+        writer.put(key, valueOf(argumentAt(command, 2 * at + 2), writer.owner), null);
         writer.notify('$', 'set', key);
-      }
+      });
       return name === 'mset' ? OK : integerReply(1);
     });
   };

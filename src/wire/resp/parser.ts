@@ -122,36 +122,43 @@ export class RespParser {
     this.#at = 0;
   }
 
-  /**
-   * The usual case: a short command that the chunk contains completely. It needs no search and no view for each length. Returns
-   * null for anything else, and then `#at` must be reset.
-   */
+  /** The usual case: a short command that the chunk contains completely. Returns null for anything else, and then `#at` must be reset. */
   #wholeCommand(): RespArguments | null {
     const count = this.#shortLength(ASTERISK);
     if (count < 0 || count > WHOLE_ARGUMENTS_MAX) return null;
     const words = new Array<Buffer>(count);
     for (let index = 0; index < count; index += 1) {
-      const length = this.#shortLength(DOLLAR);
-      if (length < 0 || this.#at + length + 2 > this.#chunk.length) return null;
-      words[index] = new BufferView(this.#memory, this.#memoryAt + this.#at, length);
-      this.#at += length + 2;
+      const word = this.#wholeArgument();
+      if (word === null) return null;
+      words[index] = word;
     }
     return words;
   }
 
-  /** Reads a line with `mark` and a short positive number; -1 if something else follows. */
+  /** A short argument that the chunk contains completely needs no search, and no view of its length. Null consumes nothing. */
+  #wholeArgument(): Buffer | null {
+    const start = this.#at;
+    const length = this.#shortLength(DOLLAR);
+    const from = this.#at;
+    const isWhole = length >= 0 && from + length + 2 <= this.#chunk.length;
+    this.#at = isWhole ? from + length + 2 : start;
+    return isWhole ? new BufferView(this.#memory, this.#memoryAt + from, length) : null;
+  }
+
+  /** Reads a line with `mark` and a short number without leading zeros; -1 if something else follows. */
   #shortLength(mark: number): number {
     const chunk = this.#chunk;
-    const end = Math.min(chunk.length - 1, this.#at + WHOLE_DIGITS_MAX + 2);
-    if (this.#at >= end || chunk[this.#at] !== mark) return -1;
-    for (let at = this.#at + 1, value = 0; at < end; at += 1) {
+    const first = this.#at + 1;
+    const end = Math.min(chunk.length - 1, first + WHOLE_DIGITS_MAX + 1);
+    if (first >= end || chunk[this.#at] !== mark) return -1;
+    for (let at = first, value = 0; at < end; at += 1) {
       const byte = chunk[at] ?? 0;
-      if (byte === CARRIAGE_RETURN && value > 0) {
+      if (byte === CARRIAGE_RETURN && at > first) {
         this.#at = at + 2;
         return value;
       }
+      if (byte < 0x30 || byte > 0x39 || (value === 0 && at > first)) break;
       value = value * 10 + byte - 0x30;
-      if (byte < 0x30 || byte > 0x39 || value === 0) break;
     }
     return -1;
   }
@@ -175,8 +182,7 @@ export class RespParser {
         if (count === 0) return succeed([]);
         this.#missing = count;
       }
-      if (this.#bulkLength < 0 && !this.#beginBulk()) return null;
-      const argument = this.#bulk(this.#bulkLength);
+      const argument = this.#argument();
       if (argument === null) return null;
       this.#arguments.push(argument);
       this.#bulkLength = -1;
@@ -189,6 +195,16 @@ export class RespParser {
       this.#hasDropped = false;
       return succeed(command);
     }
+  }
+
+  /** Null if the argument is incomplete or invalid. */
+  #argument(): Buffer | null {
+    if (this.#bulkLength >= 0) return this.#bulk(this.#bulkLength);
+    const hasRoom = this.#frameBytes + this.#overheadBytes + 10 ** WHOLE_DIGITS_MAX <= FRAME_BYTES_MAX;
+    const whole = hasRoom && this.#carried === 0 && this.authenticated ? this.#wholeArgument() : null;
+    if (whole === null) return this.#beginBulk() ? this.#bulk(this.#bulkLength) : null;
+    this.#frameBytes += whole.length;
+    return whole;
   }
 
   /** Null if the line is incomplete or invalid. */
