@@ -1,6 +1,7 @@
 /** A connection to a member of another shard, shared by all clients of this member. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { RequestMap } from '../../shared/request-map.ts';
 import type { ShardLink, ShardLinkEvents } from '../../wire/peer/shard-link.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
@@ -15,7 +16,10 @@ export class LinkClient implements ShardLinkEvents {
   readonly #clock: Clock;
   readonly #link: ShardLink | null;
   readonly #changed: (notice: Notice | null) => void;
-  readonly #open = new Map<number, { readonly request: ShardRequest; readonly stream: number; readonly done: ShardCallback }>();
+  readonly #open = new RequestMap<
+    number,
+    { readonly request: ShardRequest; readonly stream: number; readonly done: ShardCallback }
+  >();
   #requests = 0;
   #streams = 0;
   #heardAtMs: number;
@@ -50,7 +54,7 @@ export class LinkClient implements ShardLinkEvents {
       stopWaiting: (reply) => this.#send({ type: 'stop-waiting', stream, reply }),
       close: () => {
         this.#send({ type: 'close', stream });
-        for (const [id, open] of this.#open) if (open.stream === stream) this.#finish(id, GONE);
+        for (const [id, open] of this.#open.entries()) if (open.stream === stream) this.#finish(id, GONE);
       },
     };
   }
@@ -82,7 +86,7 @@ export class LinkClient implements ShardLinkEvents {
     this.isClosed = true;
     this.#changed(null);
     const message = `the connection to ${this.member} was lost`;
-    for (const [id, { request }] of this.#open) {
+    for (const [id, { request }] of this.#open.entries()) {
       if (!isRepeatable(request)) this.#finish(id, { type: 'unknown', message });
       // XREAD would silently miss the entries that were added in between.
       else this.#finish(id, isBlocking(request) ? { type: 'refused', code: 'LOADING', message } : DEFERRED);
@@ -90,9 +94,7 @@ export class LinkClient implements ShardLinkEvents {
   }
 
   #finish(id: number, outcome: ShardOutcome): void {
-    const open = this.#open.get(id);
-    this.#open.delete(id);
-    open?.done(outcome);
+    this.#open.take(id)?.done(outcome);
   }
 
   #send(message: Message): void {

@@ -4,6 +4,7 @@
  */
 import type { MemberId } from '../../shared/ids.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { RequestMap } from '../../shared/request-map.ts';
 import { operationBytes } from './batching.ts';
 import type { OrderedOperation } from './batching.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
@@ -22,7 +23,7 @@ interface Forwarded {
 }
 
 export class ForwardTable {
-  readonly #open = new Map<number, Forwarded>();
+  readonly #open = new RequestMap<number, Forwarded>();
   readonly #numbers: RequestNumbers;
   #bytes = 0;
 
@@ -54,7 +55,7 @@ export class ForwardTable {
   }
 
   isOpen(request: number): boolean {
-    return this.#open.has(request);
+    return this.#open.get(request) !== undefined;
   }
 
   /** An entry with this operation was applied. */
@@ -64,7 +65,7 @@ export class ForwardTable {
 
   /** An entry of this term was applied. In a log without gaps, no entry of an earlier term can follow. */
   passed(term: number): void {
-    for (const [request, forwarded] of [...this.#open]) {
+    for (const [request, forwarded] of this.#open.entries()) {
       if (forwarded.term >= term || forwarded.isCovered) continue;
       this.#finish(request, { type: 'refused', code: 'LOADING', message: 'the leader failed before it replicated the command' });
     }
@@ -103,16 +104,15 @@ export class ForwardTable {
   }
 
   #giveUp(which: (forwarded: Forwarded) => boolean, message: string): void {
-    for (const [request, forwarded] of [...this.#open]) {
+    for (const [request, forwarded] of this.#open.entries()) {
       if (!which(forwarded)) continue;
       this.#finish(request, { type: 'unknown', message });
     }
   }
 
   #finish(request: number, outcome: Outcome): void {
-    const forwarded = this.#open.get(request);
+    const forwarded = this.#open.take(request);
     if (!forwarded) return;
-    this.#open.delete(request);
     this.#bytes -= forwarded.bytes;
     forwarded.done(outcome);
   }

@@ -10,6 +10,7 @@
 import type { Protocol } from '../../consensus/core.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { RequestMap } from '../../shared/request-map.ts';
 import type { OutcomeCallback } from '../clients/command-service.ts';
 import { ORPHAN_WAIT_MS } from '../limits.ts';
 import type { AwaitedEntry } from '../replica-component.ts';
@@ -27,9 +28,9 @@ interface Proposed extends ProposedBatch {
 
 export class Proposals {
   #isGapless: boolean;
-  readonly #requested = new Map<number, ProposedBatch>();
+  readonly #requested = new RequestMap<number, ProposedBatch>();
   /** By position in the log, in the order of their proposal. */
-  readonly #open = new Map<string, Proposed>();
+  readonly #open = new RequestMap<string, Proposed>();
   /** True if some of them may be from a term in which this member no longer leads. */
   #hasOrphans = false;
 
@@ -41,8 +42,7 @@ export class Proposals {
   /** Another protocol continues the log, so proposals that were not applied have no effect. */
   onProtocolSwitched({ isGapless }: Pick<Protocol, 'isGapless'>): void {
     this.#isGapless = isGapless;
-    for (const proposed of this.#open.values()) refuseAll(proposed);
-    this.#open.clear();
+    for (const proposed of this.#open.values()) this.#refuse(proposed);
     this.#hasOrphans = false;
   }
 
@@ -56,18 +56,15 @@ export class Proposals {
 
   /** The core has accepted the proposal at `index`. Returns false if the request is not one of our proposals. */
   accepted(request: number, index: number, term: number): boolean {
-    const batch = this.#requested.get(request);
+    const batch = this.#requested.take(request);
     if (!batch) return false;
-    this.#requested.delete(request);
     this.#open.set(positionOf(index, term), { ...batch, index, term, orphanedAtMs: null });
     return true;
   }
 
   /** The core has rejected the proposal. Returns its batch. */
   refused(request: number): ProposedBatch | null {
-    const batch = this.#requested.get(request) ?? null;
-    this.#requested.delete(request);
-    return batch;
+    return this.#requested.take(request) ?? null;
   }
 
   /** Null if nobody waits for the replies of this entry. */
@@ -78,9 +75,7 @@ export class Proposals {
   /** An entry was applied; `replies` is null if it contained no commands. */
   applied(index: number, term: number, replies: readonly Reply[] | null): void {
     if (this.#open.size === 0) return;
-    const position = positionOf(index, term);
-    const own = this.#open.get(position);
-    this.#open.delete(position);
+    const own = this.#open.take(positionOf(index, term));
     if (!own || this.#hasOrphans) this.#refuseReplaced(index, term);
     if (!own) return;
     assert(replies !== null, 'what was proposed is an entry of commands');
@@ -95,17 +90,15 @@ export class Proposals {
    * is gapless, later ones from an earlier term.
    */
   #refuseReplaced(index: number, term: number): void {
-    for (const proposed of [...this.#open.values()]) {
+    for (const proposed of this.#open.values()) {
       const isReplaced = proposed.index === index || (this.#isGapless && proposed.index > index && proposed.term < term);
-      if (!isReplaced) continue;
-      this.#open.delete(positionOf(proposed.index, proposed.term));
-      refuseAll(proposed);
+      if (isReplaced) this.#refuse(proposed);
     }
   }
 
   /** An installed snapshot covers everything up to `index`. It may or may not include our proposals there. */
   covered(index: number): void {
-    for (const proposed of [...this.#open.values()]) {
+    for (const proposed of this.#open.values()) {
       if (proposed.index <= index) this.#giveUp(proposed, 'a snapshot replaced the log before the outcome was known');
     }
   }
@@ -119,7 +112,7 @@ export class Proposals {
   expire(nowMs: number): void {
     if (!this.#hasOrphans) return;
     this.#hasOrphans = false;
-    for (const proposed of [...this.#open.values()]) {
+    for (const proposed of this.#open.values()) {
       if (proposed.orphanedAtMs === null) continue;
       this.#hasOrphans = true;
       if (nowMs - proposed.orphanedAtMs < ORPHAN_WAIT_MS) continue;
@@ -129,15 +122,20 @@ export class Proposals {
 
   /** The member stops, so the outcome of all open proposals is unknown. */
   abandon(message: string): void {
-    for (const proposed of [...this.#open.values()]) this.#giveUp(proposed, message);
-    for (const [request, batch] of [...this.#requested]) {
-      this.#requested.delete(request);
+    for (const proposed of this.#open.values()) this.#giveUp(proposed, message);
+    for (const [request, batch] of this.#requested.entries()) {
+      this.#requested.take(request);
       refuseAll(batch);
     }
   }
 
+  #refuse(proposed: Proposed): void {
+    this.#open.take(positionOf(proposed.index, proposed.term));
+    refuseAll(proposed);
+  }
+
   #giveUp(proposed: Proposed, message: string): void {
-    this.#open.delete(positionOf(proposed.index, proposed.term));
+    this.#open.take(positionOf(proposed.index, proposed.term));
     for (const done of proposed.waiters) done?.({ type: 'unknown', message });
   }
 }
