@@ -10,7 +10,7 @@ import { NodeHttpServer } from '../wire/http/server.ts';
 import type { MemberNetwork } from '../wire/peer/network.ts';
 import { openTcpNetwork } from '../wire/peer/tcp-network.ts';
 import { findUser } from './clients/authentication.ts';
-import { clientLine } from './clients/client-command.ts';
+import { answerOtherMember } from './clients/client-command.ts';
 import { ClientServer } from './clients/client-server.ts';
 import { NodeHttpBackend } from './http-backend.ts';
 import { interfaceProblem, startInterfaces } from './interfaces.ts';
@@ -103,11 +103,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     },
   });
   const { registry } = clients;
-  node.subscriptions.listClients = () =>
-    registry
-      .all()
-      .map((client) => `${clientLine(registry, client, [])}\n`)
-      .join('');
+  node.subscriptions.answerClientsCall = (call) => answerOtherMember(registry, call);
   registry.hidesPasswordHashes = config.s3Port !== undefined;
   const objectActivity = new ObjectActivity();
   const metrics = new NodeMetrics();

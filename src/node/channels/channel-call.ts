@@ -13,8 +13,14 @@ export type ChannelCall =
   | { readonly type: 'patterns' }
   /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
   | { readonly type: 'event'; readonly channel: Buffer; readonly message: Buffer }
-  /** Returns the lines of CLIENT LIST, as one name for each member. */
-  | { readonly type: 'clients' };
+  | ClientsCall;
+
+/** CLIENT KILL or UNBLOCK, which return a count, or CLIENT LIST, which returns the lines of each member as one name. */
+export interface ClientsCall {
+  readonly type: 'clients';
+  readonly callerId: number;
+  readonly words: readonly Buffer[];
+}
 
 export interface ChannelResult {
   readonly counts: readonly number[];
@@ -44,8 +50,9 @@ function partsOf(call: ChannelCall): readonly Buffer[] {
     case 'channels':
       return call.pattern ? [call.pattern] : [];
     case 'patterns':
-    case 'clients':
       return [];
+    case 'clients':
+      return [Buffer.from(String(call.callerId)), ...call.words];
   }
 }
 
@@ -63,7 +70,8 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
     else if (type === 'count') calls.push({ type, isSharded, channels: parts });
     else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
     else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
-    else if (type === 'patterns' || type === 'clients') calls.push({ type });
+    else if (type === 'patterns') calls.push({ type });
+    else if (type === 'clients' && first) calls.push({ type, callerId: Number(first.toString()), words: parts.slice(1) });
     else throw new MalformedBytesError('a call about channels is of an unknown kind');
   }
   reader.end();
@@ -112,7 +120,7 @@ export function answerCall(subscriptions: Subscriptions, call: ChannelCall): Cha
     case 'event':
       return { counts: [subscriptions.publish(call.channel, call.message, false, true)], names: [] };
     case 'clients':
-      return { counts: [], names: [Buffer.from(subscriptions.listClients())] };
+      return subscriptions.answerClientsCall(call);
   }
 }
 

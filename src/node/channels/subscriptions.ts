@@ -2,6 +2,7 @@
 import { Glob } from '../../keyspace/glob.ts';
 import { bulkReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import type { ChannelResult, ClientsCall } from './channel-call.ts';
 
 /** `shard`: the channels of SSUBSCRIBE, which are separate from those of SUBSCRIBE. */
 export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
@@ -28,8 +29,8 @@ export class Subscriptions {
   /** Entries up to this one were already published to these subscribers, although the member applies them again. */
   publishedThrough = 0;
 
-  /** The lines of CLIENT LIST for the clients of this member. */
-  listClients = (): string => '';
+  /** Set by the server that has the connections. */
+  answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
 
   add(kind: SubscriptionKind, name: Buffer, subscriber: Subscriber): void {
     const text = name.toString('latin1');

@@ -2,6 +2,7 @@
 import { DEFAULT_USER } from '../../acl/users-file.ts';
 import { NULL, OK, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import type { ChannelResult, ClientsCall } from '../channels/channel-call.ts';
 import { nameRefusal } from './client-name.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
 import {
@@ -15,9 +16,10 @@ import {
   helpReply,
   parseInteger,
 } from './local-command.ts';
-import type { Container, Handler, LocalCommand, LocalContext } from './local-command.ts';
+import type { Container, Handler, LocalCommand } from './local-command.ts';
 
 const NAME_BYTES_MAX = 64 * 1024;
+const NO_SUCH_CLIENT = errorReply('ERR No such client');
 const clientTypes = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
 
 const setName: Handler = ({ client }, words) => {
@@ -60,48 +62,40 @@ const isSubscribed = ({ subscriptions }: ClientState): boolean => Object.values(
 /** Members connect to each other on another port, so no client has the type `master` or `replica`. */
 const isOfType = (client: ClientState, type: string): boolean => type === (isSubscribed(client) ? 'pubsub' : 'normal');
 
-const list: Handler = (context, words) => {
-  const { registry } = context.environment;
+/**
+ * A subcommand that concerns the clients of all members, because the Service spreads an application's connections over them. Each member
+ * runs it for its own clients. `caller` is null if the command came from another member.
+ */
+type MemberHandler = (registry: ClientRegistry, caller: ClientState | null, words: readonly Buffer[]) => Reply;
+
+const list: MemberHandler = (registry, caller, words) => {
   const option = words[2]?.toString('latin1', 0, 16).toLowerCase();
-  if (option === undefined) return linesReply(context, registry.all(), words);
+  if (option === undefined) return linesReply(registry, caller, registry.all(), words);
   if (option === 'type' && words.length === 4) {
     const type = words[3]?.toString('utf8', 0, 128) ?? '';
     if (!clientTypes.has(type.toLowerCase())) return errorReply(`ERR Unknown client type '${type}'`);
-    return linesReply(
-      context,
-      registry.all().filter((client) => isOfType(client, type.toLowerCase())),
-      words,
-    );
+    const listed = registry.all().filter((client) => isOfType(client, type.toLowerCase()));
+    return linesReply(registry, caller, listed, words);
   }
   if (option !== 'id' || words.length < 4) return SYNTAX_ERROR;
-  const clients: ClientState[] = [];
+  const clients = new Set<ClientState>();
   for (const word of words.slice(3)) {
     const id = parseInteger(word);
     if (id === null) return errorReply('ERR Invalid client ID');
     const client = registry.byId(id);
-    if (client) clients.push(client);
+    if (client) clients.add(client);
   }
-  return linesReply(context, clients, words);
-};
-
-/** Adds the clients of the other members. Libraries such as BullMQ find their workers this way, and the Service spreads those over all members. */
-export const listAllClients: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
-  if (words.length !== 2 || words[1]?.toString('latin1', 0, 8).toLowerCase() !== 'list') return null;
-  return (own, done) => {
-    const text = own.type === 'verbatim' ? own.text : '';
-    const identityOf = (line: string): string => line.slice(0, line.indexOf(' fd='));
-    const known = new Set(text.split('\n').map(identityOf));
-    const isCalled = service.callChannels({ type: 'clients' }, ({ names }) => {
-      const others = names.flatMap((lines) => lines.toString().split('\n')).filter((line) => !known.has(identityOf(line)));
-      done({ type: 'verbatim', text: text + others.map((line) => `${line}\n`).join('') });
-    });
-    if (!isCalled) done(own);
-  };
+  return linesReply(registry, caller, [...clients], words);
 };
 
 /** @param words the running command, which Redis counts in the buffer of its client */
-function linesReply({ client, environment }: LocalContext, listed: readonly ClientState[], words: readonly Buffer[]): Reply {
-  const lines = listed.map((each) => `${clientLine(environment.registry, each, each === client ? words : [])}\n`);
+function linesReply(
+  registry: ClientRegistry,
+  caller: ClientState | null,
+  listed: readonly ClientState[],
+  words: readonly Buffer[],
+): Reply {
+  const lines = listed.map((each) => `${clientLine(registry, each, each === caller ? words : [])}\n`);
   return { type: 'verbatim', text: lines.join('') };
 }
 
@@ -153,7 +147,7 @@ function frameBytes(words: readonly Buffer[]): number {
 type Condition = (client: ClientState) => boolean;
 
 /** Converts an option of CLIENT KILL to a condition, or returns an error. */
-function killCondition({ client, environment }: LocalContext, option: string, word: Buffer): Condition | Reply {
+function killCondition(registry: ClientRegistry, caller: ClientState | null, option: string, word: Buffer): Condition | Reply {
   const value = word.toString('utf8', 0, 128);
   switch (option) {
     case 'id': {
@@ -168,10 +162,10 @@ function killCondition({ client, environment }: LocalContext, option: string, wo
     case 'laddr':
       return (each) => each.localAddress === value;
     case 'user':
-      if (value !== DEFAULT_USER && !environment.registry.users.has(value)) return errorReply(`ERR No such user '${value}'`);
+      if (value !== DEFAULT_USER && !registry.users.has(value)) return errorReply(`ERR No such user '${value}'`);
       return (each) => userNameOf(each) === value;
     case 'skipme':
-      if (value.toLowerCase() === 'yes') return (each) => each !== client;
+      if (value.toLowerCase() === 'yes') return (each) => each !== caller;
       return value.toLowerCase() === 'no' ? () => true : SYNTAX_ERROR;
     default:
       return SYNTAX_ERROR;
@@ -179,28 +173,27 @@ function killCondition({ client, environment }: LocalContext, option: string, wo
 }
 
 /** CLIENT KILL with an address, or with options that a client must all match. */
-const kill: Handler = (context, words) => {
-  const { client, environment } = context;
+const kill: MemberHandler = (registry, caller, words) => {
   const killAll = (conditions: readonly Condition[]): number => {
-    const chosen = environment.registry.all().filter((each) => conditions.every((matches) => matches(each)));
-    for (const each of chosen) each.kill(client);
+    const chosen = registry.all().filter((each) => conditions.every((matches) => matches(each)));
+    for (const each of chosen) each.kill(caller);
     return chosen.length;
   };
   const [, , first] = words;
   if (first !== undefined && words.length === 3) {
     const address = first.toString('latin1', 0, 128);
-    return killAll([(each) => each.address === address]) > 0 ? OK : errorReply('ERR No such client');
+    return killAll([(each) => each.address === address]) > 0 ? OK : NO_SUCH_CLIENT;
   }
   const conditions: Condition[] = [];
   let namesSkipMe = false;
   for (let at = 2; at < words.length; at += 2) {
     const [option, value] = [words[at]?.toString('latin1', 0, 16).toLowerCase() ?? '', words[at + 1]];
-    const condition = value === undefined ? SYNTAX_ERROR : killCondition(context, option, value);
+    const condition = value === undefined ? SYNTAX_ERROR : killCondition(registry, caller, option, value);
     if (typeof condition !== 'function') return condition;
     conditions.push(condition);
     namesSkipMe ||= option === 'skipme';
   }
-  if (!namesSkipMe) conditions.push((each) => each !== client);
+  if (!namesSkipMe) conditions.push((each) => each !== caller);
   return integerReply(killAll(conditions));
 };
 
@@ -213,16 +206,47 @@ const reply: Handler = ({ client }, words) => {
   return OK;
 };
 
-const unblock: Handler = ({ environment }, words) => {
+const unblock: MemberHandler = (registry, _caller, words) => {
   const id = words[2] === undefined ? null : parseInteger(words[2]);
   if (id === null) return NOT_AN_INTEGER;
   const how = words[3]?.toString('latin1', 0, 8).toLowerCase() ?? 'timeout';
   if (words.length > 4 || (how !== 'timeout' && how !== 'error'))
     return errorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
-  const end = environment.registry.byId(id)?.unblock;
+  const end = registry.byId(id)?.unblock;
   end?.(how);
   return integerReply(end ? 1 : 0);
 };
+
+const memberHandlers: ReadonlyMap<string, MemberHandler> = new Map(Object.entries({ kill, list, unblock }));
+
+function memberHandlerOf(words: readonly Buffer[]): MemberHandler | undefined {
+  return memberHandlers.get(words[1]?.toString('latin1', 0, 8).toLowerCase() ?? '');
+}
+
+function forOwnClients(handler: MemberHandler): Handler {
+  return ({ client, environment }, words) => handler(environment.registry, client, words);
+}
+
+/** Adds what the other members have listed, killed or unblocked. */
+export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { service } }, words) => {
+  if (!memberHandlerOf(words)) return null;
+  return (own, done) => {
+    const complete = ({ counts: [count = 0], names }: ChannelResult): void => {
+      if (own.type === 'verbatim') done({ type: 'verbatim', text: own.text + names.join('') });
+      else if (own.type === 'integer') done(integerReply(Number(own.value) + count));
+      else done(count > 0 ? OK : own);
+    };
+    const isValid = own.type !== 'error' || own === NO_SUCH_CLIENT;
+    if (!isValid || !service.callChannels({ type: 'clients', callerId: client.id, words }, complete)) done(own);
+  };
+};
+
+/** Runs the command of another member's client. The caller's member also gets the call, but has run the command already. */
+export function answerOtherMember(registry: ClientRegistry, { callerId, words }: ClientsCall): ChannelResult {
+  const result = registry.hasIssued(callerId) ? undefined : memberHandlerOf(words)?.(registry, null, words);
+  const count = result?.type === 'integer' ? Number(result.value) : Number(result === OK);
+  return { counts: [count], names: result?.type === 'verbatim' ? [Buffer.from(result.text)] : [] };
+}
 
 const helpLines = [
   'GETNAME',
@@ -232,9 +256,9 @@ const helpLines = [
   'INFO',
   '    Return information about the current client connection.',
   'KILL <option> ...',
-  '    Kill connections of this member. Options are: ADDR, LADDR, TYPE, USER, ID, each with a value, and SKIPME (YES|NO).',
+  '    Kill connections of all members. Options are: ADDR, LADDR, TYPE, USER, ID, each with a value, and SKIPME (YES|NO).',
   'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB) | ID <client-id> ...]',
-  '    Return information about the connections of all members; with an option, only of this member.',
+  '    Return information about the connections of all members.',
   'NO-EVICT (ON|OFF)',
   '    Has no effect: clients are never evicted.',
   'NO-TOUCH (ON|OFF)',
@@ -244,7 +268,7 @@ const helpLines = [
   'SETINFO <LIB-NAME|LIB-VER> <value>',
   '    Set the library name or version of the current connection.',
   'UNBLOCK <client-id> [TIMEOUT|ERROR]',
-  '    End the blocked command of a connection of this member, as after its timeout or with an error.',
+  '    End the blocked command of a connection, as after its timeout or with an error.',
   'SETNAME <name>',
   '    Assign the name <name> to the current connection.',
 ];
@@ -253,13 +277,13 @@ export const clientCommand: Container = container('client', CONNECTION, [
   ['getname', 2, CONNECTION_FLAGS, ({ client }) => (client.name === '' ? NULL : bulkReply(client.name))],
   ['help', 2, HELP_FLAGS, () => helpReply('client', helpLines)],
   ['id', 2, CONNECTION_FLAGS, ({ client }) => integerReply(client.id)],
-  ['info', 2, CONNECTION_FLAGS, (context, words) => linesReply(context, [context.client], words)],
-  ['kill', -3, ADMIN_FLAGS, kill],
-  ['list', -2, ADMIN_FLAGS, list],
+  ['info', 2, CONNECTION_FLAGS, ({ client, environment }, words) => linesReply(environment.registry, client, [client], words)],
+  ['kill', -3, ADMIN_FLAGS, forOwnClients(kill)],
+  ['list', -2, ADMIN_FLAGS, forOwnClients(list)],
   ['no-evict', 3, ADMIN_FLAGS, switchFlag('noEvict')],
   ['no-touch', 3, CONNECTION_FLAGS, switchFlag('noTouch')],
   ['reply', 3, CONNECTION_FLAGS, reply],
   ['setinfo', 4, CONNECTION_FLAGS, setInformation],
   ['setname', 3, CONNECTION_FLAGS, setName],
-  ['unblock', -3, ADMIN_FLAGS, unblock],
+  ['unblock', -3, ADMIN_FLAGS, forOwnClients(unblock)],
 ]);

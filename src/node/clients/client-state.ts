@@ -57,8 +57,8 @@ export interface ClientState {
   unreadBytes: () => number;
   /** Closes the connection immediately because of its unread bytes. */
   disconnectSlowReader: () => void;
-  /** Closes the connection: immediately, or after the reply if the client killed itself. */
-  kill: (killer: ClientState) => void;
+  /** Closes the connection: immediately, or after the reply if the client killed itself. Null: a client of another member. */
+  kill: (killer: ClientState | null) => void;
 }
 
 /** RESET. */
@@ -86,6 +86,7 @@ export class ClientRegistry {
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
   #users: ReadonlyMap<string, User> = new Map();
+  readonly #idOffset: number;
   #lastId: number;
   connectionsOpened = 0;
   commandsBegun = 0;
@@ -99,6 +100,7 @@ export class ClientRegistry {
 
   /** @param idOffset distinguishes the IDs from those of other members */
   constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0) {
+    this.#idOffset = idOffset;
     this.#lastId = idOffset;
     this.#clock = clock;
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
@@ -116,10 +118,10 @@ export class ClientRegistry {
     return this.#users;
   }
 
-  /** Replaces all users, also for open connections. */
   /** The hash of a password is the secret key for the S3 API, so ACL must not show it then. */
   hidesPasswordHashes = false;
 
+  /** Replaces all users, also for open connections. */
   setUsers(users: readonly DeclaredUser[]): void {
     this.#users = new Map(users.map((user) => [user.name, { ...user, permissions: new Permissions(user.rules) }]));
     for (const client of this.all()) client.usersChanged();
@@ -201,6 +203,11 @@ export class ClientRegistry {
   /** All clients, in the order in which they connected. */
   all(): readonly ClientState[] {
     return [...this.#clients.values()];
+  }
+
+  /** Whether this is the ID of a present or former client. */
+  hasIssued(id: number): boolean {
+    return id > this.#idOffset && id <= this.#lastId;
   }
 
   byId(id: number): ClientState | null {

@@ -8,7 +8,7 @@ import { arrayReply, bulkReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { aclCommand } from '../users/acl-command.ts';
 import { authenticate, hello, select } from './authentication.ts';
-import { clientCommand, listAllClients } from './client-command.ts';
+import { askOtherMembers, clientCommand } from './client-command.ts';
 import { allowFollowerReads, askShards, clusterCommand, NO_CLUSTER } from './cluster-command.ts';
 import { commandCommand } from './command-command.ts';
 import type { CommandCatalogue } from './command-command.ts';
@@ -97,7 +97,7 @@ const commands: readonly SessionCommand[] = [
     information('acl', -2, []),
     aclCommand(() => catalogue),
   ),
-  containerOf(information('client', -2, []), clientCommand, listAllClients),
+  containerOf(information('client', -2, []), clientCommand, askOtherMembers),
   containerOf(
     information('command', -1, ['loading', 'stale'], CONNECTION),
     commandCommand(() => catalogue),

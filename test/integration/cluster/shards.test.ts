@@ -167,6 +167,19 @@ describe('a plain client', () => {
     expect(String(await client.client('LIST')).match(/name=(worker|dashboard) /g)).toEqual(['name=dashboard ', 'name=worker ']);
   });
 
+  test('lists, unblocks and kills the clients of other members', async () => {
+    const admin = connect(0);
+    const workers = [connect(0), connect(1), connect(2)];
+    const ids = await Promise.all(workers.map((worker) => worker.client('ID')));
+    const listed = async (): Promise<string> => String(await admin.client('LIST', 'ID', ...ids));
+    const popped = Promise.all(workers.map((worker) => worker.blpop('nothing', 0)));
+    await eventually('all workers are blocked', async () => (await listed()).match(/ flags=b /g)?.length === 3);
+    for (const id of ids) expect(await admin.client('UNBLOCK', id)).toBe(1);
+    expect(await popped).toEqual([null, null, null]);
+    for (const id of ids) expect(await admin.client('KILL', 'ID', id)).toBe(1);
+    await eventually('their connections are closed', async () => (await listed()) === '');
+  });
+
   test('is not told that the server is a cluster', async () => {
     await expect(connect().cluster('SLOTS')).rejects.toThrow('cluster support disabled');
     expect(await connect().info('cluster')).toContain('cluster_enabled:0');
