@@ -17,7 +17,8 @@ import { eventually } from '../test/support/system.ts';
 
 const keys = Number(process.env['KEYS'] || 10_000_000);
 const KEYS_PER_COMMAND = 500;
-const COMMANDS_IN_FLIGHT = 20;
+/** With one command each. A member would slow down a single connection with that many keys in flight. */
+const CONNECTIONS = 20;
 const WAIT_MS = 600_000;
 const AFTERMATH_MS = 1000;
 
@@ -34,9 +35,9 @@ function connect({ clientPort: port }: LocalMember): Promise<RespClient> {
 }
 
 async function load(start: number, end: number): Promise<void> {
-  const client = await connect(first);
   let next = start;
   const worker = async (): Promise<void> => {
+    const client = await connect(first);
     while (next < end) {
       const from = next;
       next += KEYS_PER_COMMAND;
@@ -47,9 +48,9 @@ async function load(start: number, end: number): Promise<void> {
       const outcome = await client.call('MSET', ...words.flat());
       assert(outcome.type === 'replied' && outcome.reply.type === 'simple', `MSET: ${JSON.stringify(outcome)}`);
     }
+    client.close();
   };
-  await Promise.all(Array.from({ length: COMMANDS_IN_FLIGHT }, worker));
-  client.close();
+  await Promise.all(Array.from({ length: CONNECTIONS }, worker));
 }
 
 /** The longest time since the last call between two runs of a 10 ms timer in the first member. No pause was longer than this. */

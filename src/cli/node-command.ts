@@ -50,7 +50,7 @@ function v8Flags(memoryLimitBytes: number): readonly string[] {
   // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
   const flags = ['--no-allocation-site-pretenuring'];
   // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
-  if (memoryLimitBytes >= ROOMY_MEMORY_BYTES) flags.push('--heap-growing-percent=200');
+  if (memoryLimitBytes >= ROOMY_MEMORY_BYTES) flags.push('--heap-growing-percent=100');
   // A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
   // start the fast compiler early, and the expensive one late. Older releases of Node.js don't have the fast one.
   if (Number.parseInt(process.versions.node, 10) >= 24)

@@ -101,8 +101,8 @@ export const APPLY_MS_PER_TURN = 5;
 /** If applying takes this long, an extra turn is worth its cost, so that the disk and the network don't wait. */
 export const SLOW_APPLY_MS = 0.2;
 
-/** Whenever the input of a client has taken this long, everything else gets its turn. Node.js would read up to 2 MiB in a row. */
-export const INPUT_MS_BETWEEN_PAUSES = 2;
+/** Whenever the input of clients has taken this long, everything else gets its turn. Node.js would read up to 2 MiB from each in a row. */
+export const INPUT_MS_BETWEEN_PAUSES = 5;
 
 /**
  * The turn also ends when reads between the writes share this many bytes of long values with their replies. Those replies must be

@@ -8,7 +8,9 @@
 import { Socket } from 'node:net';
 import { BufferView } from '../shared/bytes.ts';
 
-const shared = Buffer.allocUnsafeSlow(64 * 1024);
+export const PIECE_BYTES_MAX = 64 * 1024;
+
+const shared = Buffer.allocUnsafeSlow(PIECE_BYTES_MAX);
 const memory = shared.buffer;
 
 const fields = Object.getOwnPropertySymbols(new Socket());

@@ -8,10 +8,10 @@ import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Address } from '../../shared/address-book.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { KeptInput, readBorrowed } from '../../system/socket-input.ts';
-import { INPUT_MS_BETWEEN_PAUSES } from '../limits.ts';
+import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
+import { InputTurns } from './input-turns.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import { ClientSession } from './session.ts';
 import type { DisconnectReason } from './session-carrier.ts';
@@ -65,6 +65,7 @@ export class ClientServer {
   readonly #clusterServer: Server;
   readonly #connections = new Set<Connection>();
   readonly #unauthenticated: UnauthenticatedClients;
+  readonly #inputTurns: InputTurns;
   #cancelCheck: () => void = () => undefined;
   #unflushed: Connection[] = [];
   #rejected = 0;
@@ -75,6 +76,7 @@ export class ClientServer {
     this.#options = options;
     this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax, options.idOffset);
     this.#unauthenticated = new UnauthenticatedClients(options.clock, options.limits.clientsMax);
+    this.#inputTurns = new InputTurns(options.clock);
     this.#environment = {
       registry: this.registry,
       passwords: () => this.#passwords(),
@@ -189,7 +191,7 @@ export class ClientServer {
         ...this.#environment,
         service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
       };
-      const connection = new Connection(socket, address, environment, this.#options.clock, {
+      const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
         authenticated: () => this.#unauthenticated.left(connection),
         ready: () => this.#flushSoon(connection),
         closed: () => {
@@ -249,16 +251,26 @@ class Connection implements UnauthenticatedClient {
   readonly #clock: Clock;
   #ended = false;
   #isReading = true;
-  /** Time spent on input since the last pause. */
-  #inputMs = 0;
+  readonly #turns: InputTurns;
+  /** Pieces of input that wait for their turn. */
+  #waitingPieces = 0;
+  #isThrottled = false;
   #drainsAfterTransaction = false;
   #isAuthenticated: boolean;
 
-  constructor(socket: Socket, address: string, environment: SessionEnvironment, clock: Clock, events: ConnectionEvents) {
+  constructor(
+    socket: Socket,
+    address: string,
+    environment: SessionEnvironment,
+    clock: Clock,
+    turns: InputTurns,
+    events: ConnectionEvents,
+  ) {
     this.#socket = socket;
     this.#output = new SocketOutput(socket, () => this.#resume());
     this.#events = events;
     this.#clock = clock;
+    this.#turns = turns;
     const { registry } = environment;
     this.#registry = registry;
     const localAddress = `${socket.localAddress ?? '?'}:${socket.localPort ?? 0}`;
@@ -274,15 +286,10 @@ class Connection implements UnauthenticatedClient {
       },
     });
     const input = new KeptInput();
-    readBorrowed(socket, (bytes) => {
-      const startedMs = clock.monotonicMs();
-      // Commands keep views of their input until they are answered.
-      this.#session.receive(input.keep(bytes));
-      this.#spend(clock.monotonicMs() - startedMs);
-      this.#updateFlowControl();
-    });
+    // Commands keep views of their input until they are answered.
+    readBorrowed(socket, (bytes) => this.#receive(input.keep(bytes)));
     socket.on('drain', () => this.#resume());
-    socket.on('end', () => this.#session.finishInput());
+    socket.on('end', () => turns.run(() => this.#session.finishInput()));
     // A reset or broken pipe means that the client is gone; `close` follows every error.
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
@@ -337,15 +344,23 @@ class Connection implements UnauthenticatedClient {
     } else this.#updateFlowControl();
   }
 
-  /** Once the input has used up its time, reading pauses until the next turn. */
-  #spend(passedMs: number): void {
-    if (this.#inputMs >= INPUT_MS_BETWEEN_PAUSES) return;
-    this.#inputMs += passedMs;
-    if (this.#inputMs < INPUT_MS_BETWEEN_PAUSES) return;
-    this.#clock.schedule(0, () => {
-      this.#inputMs = 0;
+  #receive(piece: Buffer): void {
+    this.#waitingPieces += 1;
+    this.#turns.run(() => {
+      this.#waitingPieces -= 1;
+      this.#session.receive(piece);
       this.#updateFlowControl();
     });
+    // Most clients send nothing after a short piece, so they need no system calls to pause and resume.
+    const sendsMore = piece.length >= PIECE_BYTES_MAX || this.#waitingPieces > 1;
+    if (!sendsMore || !this.#turns.isSpent || this.#isThrottled) return;
+    this.#setThrottled(true);
+    this.#turns.run(() => this.#setThrottled(false));
+  }
+
+  #setThrottled(isThrottled: boolean): void {
+    this.#isThrottled = isThrottled;
+    this.#updateFlowControl();
   }
 
   /** Pauses reading while earlier input is unprocessed, so that TCP slows the client down. */
@@ -355,7 +370,7 @@ class Connection implements UnauthenticatedClient {
       this.#events.authenticated();
     }
     if (this.#ended) return;
-    const wantsInput = this.#session.wantsInput && this.#inputMs < INPUT_MS_BETWEEN_PAUSES;
+    const wantsInput = this.#session.wantsInput && !this.#isThrottled;
     if (wantsInput === this.#isReading) return;
     this.#isReading = wantsInput;
     if (wantsInput) this.#socket.resume();

@@ -38,6 +38,8 @@ export class PipelineWindow {
   /** `write` while the open commands, including reads among them, are answered in the order of the log. */
   #phase: Phase = 'alone';
   #outstanding = 0;
+  /** Like `#outstanding`, but a write counts once for each key. A bulk load would otherwise keep other clients waiting. */
+  #outstandingKeys = 0;
   #writes = 0;
   #outstandingBytes = 0;
   /** The expected size of a reply: that of the longest recent one, which halves with each shorter reply. */
@@ -61,21 +63,23 @@ export class PipelineWindow {
     if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return false;
     if (this.#isCrowded()) return false;
     const { commandsInFlightMax, pipelineBytesMax, clientUnreadBytesMax } = this.#limits;
-    if (this.#outstanding >= commandsInFlightMax) return false;
+    if (this.#outstandingKeys >= commandsInFlightMax) return false;
     if (this.#outstandingBytes + bytes > pipelineBytesMax) return false;
     return (this.#outstanding + 1) * this.#expectedBytes <= clientUnreadBytesMax * UNREAD_FRACTION;
   }
 
-  begun(phase: Phase, bytes: number): void {
+  begun(phase: Phase, bytes: number, keys = 1): void {
     if (this.#outstanding === 0) this.#phase = phase;
     this.#outstanding += 1;
+    this.#outstandingKeys += Math.max(1, keys);
     if (phase === 'write') this.#writes += 1;
     this.#outstandingBytes += bytes;
   }
 
   /** Returns the approximate size of the reply. */
-  finished(phase: Phase, bytes: number, outcome: Outcome): number {
+  finished(phase: Phase, bytes: number, outcome: Outcome, keys = 1): number {
     this.#outstanding -= 1;
+    this.#outstandingKeys -= Math.max(1, keys);
     if (phase === 'write') this.#writes -= 1;
     this.#outstandingBytes -= bytes;
     const replied = outcome.type === 'replied' ? lengthOf(outcome.reply) : 0;

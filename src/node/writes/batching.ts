@@ -93,7 +93,7 @@ function changesInPlace(operation: OrderedOperation): number {
 }
 
 /** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take about 4 ms. */
-const WORDS_MAX = 2048;
+const WORDS_MAX = 1024;
 
 function wordsOf(operation: OrderedOperation): number {
   if (operation.type === 'command') return operation.arguments.length;

@@ -307,3 +307,22 @@ test('a client that sends much input at once lets others have their turn', async
   expect(mostBytes).toBeLessThanOrEqual(64 * 1024);
   for (let left = count; left > 0; left -= 1) expect((await connection.reply()).raw.length).toBeGreaterThan(1000);
 });
+
+test('many clients that send at once take turns, and all get their replies', async () => {
+  let nowMs = 0;
+  const server = await start({ clock: { ...systemClock, monotonicMs: () => (nowMs += INPUT_MS_BETWEEN_PAUSES) } });
+  const connections = await Promise.all(Array.from({ length: 8 }, () => connect(server)));
+  for (const connection of connections) await call(connection, 'PING');
+  const { registry } = server.server;
+  const command = encodeCommand(['ECHO', 'hello']);
+  const endBytes = registry.bytesReceived + connections.length * command.length;
+  for (const connection of connections) connection.send(command);
+  let mostBytes = 0;
+  for (let before = registry.bytesReceived; before < endBytes; before = registry.bytesReceived) {
+    await setImmediate();
+    mostBytes = Math.max(mostBytes, registry.bytesReceived - before);
+  }
+  // One when the sockets are read, and one when the turn ends.
+  expect(mostBytes).toBeLessThanOrEqual(2 * command.length);
+  for (const connection of connections) expect((await connection.reply()).raw.toString()).toContain('hello');
+});

@@ -220,6 +220,13 @@ describe('limits', () => {
     expect(client.service.submitted).toHaveLength(4);
   });
 
+  test('a write with several keys counts once for each of them', () => {
+    const client = new Conversation({ limits: { commandsInFlightMax: 3 } }).warmUp().say('DEL a b', 'DEL c d', 'DEL e', 'DEL f');
+    expect(client.service.submitted).toEqual(['write DEL a b', 'write DEL c d']);
+    client.service.end('write DEL a b');
+    expect(client.service.submitted).toEqual(['write DEL a b', 'write DEL c d', 'write DEL e']);
+  });
+
   test('on an overloaded member, each connection has one command at a time', () => {
     const client = new Conversation().warmUp();
     client.service.crowded = true;

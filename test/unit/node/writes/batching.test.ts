@@ -30,7 +30,7 @@ test('commands with many keys are spread over entries, so that no entry takes lo
     operation: commandOf('DEL', ...Array.from({ length: keys }, (_, at) => `k${at}`)),
     done: null,
   });
-  const batches = splitIntoBatches([1000, 1000, 1000, 5000, 1, 1].map(deleting), 1e6);
+  const batches = splitIntoBatches([500, 500, 500, 5000, 1, 1].map(deleting), 1e6);
   expect(batches.map((batch) => batch.length)).toEqual([2, 1, 1, 2]);
 });
 
