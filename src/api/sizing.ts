@@ -63,7 +63,7 @@ const HEAP_MEMORY_FRACTION = 0.7;
 
 /** Young objects fill three such spaces. By default, they can take up to 192 MiB regardless of the memory limit. */
 const SEMI_SPACE_SHARE_OF_MEMORY = 1 / 64;
-const SEMI_SPACE_MIB_MAX = 16;
+const SEMI_SPACE_MIB_MAX = 64;
 
 /**
  * Environment variables for a member with this memory limit (S17). Node.js would limit old objects to about half of it, which is

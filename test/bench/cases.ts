@@ -11,6 +11,8 @@ export interface Case {
   readonly from?: 'followers';
   /** A command of Redis other than SET and GET, with the placeholders {key}, {value} and {number}. etcd has no equivalent. */
   readonly command?: string;
+  /** The write that creates what `command` reads. It runs once for each key. */
+  readonly preparation?: string | undefined;
   /** Happens in the middle of the run. */
   readonly event?: 'backup' | 'catch-up';
   /** Round-trip time between members. */
@@ -35,7 +37,7 @@ const types = [
   ['HSET hash:{key} field {value}', true],
   ['HGETALL hash:{key}', false],
   ['LPUSH list:{key} {number}', false],
-  ['LRANGE list:{key} 0 9', false],
+  ['LRANGE range:{key} 0 9', false],
   ['SADD set:{key} {number}', false],
   ['ZADD scores {number} {key}', false],
   ['ZRANGE scores 0 9', false],
@@ -44,6 +46,11 @@ const types = [
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}", true],
   ['PUBLISH channel {value}', false],
 ] as const;
+const preparations: Readonly<Record<string, string>> = {
+  'HGETALL hash:{key}': 'HSET hash:{key} field {value}',
+  'LRANGE range:{key} 0 9': `LPUSH range:{key}${' {number}'.repeat(10)}`,
+  'ZRANGE scores 0 9': 'ZADD scores {number} {key}',
+};
 const DATA_BYTES_MAX = 32 * KIB * KIB;
 
 export const VALUE_BYTES = 256;
@@ -67,7 +74,7 @@ export const CASES: readonly Case[] = [
   ]),
   ...types.map(([command, quick]): Case => {
     const name = `${command.split(' ')[0]}, 50 connections`;
-    return { name, operation: 'set', connections: 50, command, quick };
+    return { name, operation: 'set', connections: 50, command, quick, preparation: preparations[command] };
   }),
   { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, quick: true },
   { name: 'SET during a backup, 50 connections', operation: 'set', connections: 50, event: 'backup' },

@@ -12,6 +12,8 @@ export interface Measurement {
   readonly cpuSeconds: number;
   /** Disk syncs of each member's log, the leader first; empty if the system doesn't count them. */
   readonly syncs: readonly number[];
+  /** Another member led at the end, so the clients were no longer connected to the leader. */
+  readonly hasNewLeader?: boolean;
   /** Bucket i counts operations that took between 1.02^i and 1.02^(i+1) µs. */
   readonly latencies: readonly number[];
 }
@@ -82,7 +84,8 @@ export function throughputTable(results: readonly CaseResult[]): string {
         const rejected = sum(rounds.map((round) => round.rejected));
         if (rounds.length === 0) return command === undefined ? 'failed' : '–';
         const deviation = rounds.length === 1 ? '' : ` ±${(spread * 100).toFixed(0)}%`;
-        return `${digits(median)}${deviation}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
+        const election = rounds.some(({ hasNewLeader }) => hasNewLeader) ? ', new leader' : '';
+        return `${digits(median)}${deviation}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
       });
       const ratios = rates.slice(1).map(({ median }) => digits((rates[0]?.median ?? 0) / median));
       return [name, ...cells, ...ratios];
@@ -135,7 +138,7 @@ ${throughputTable(results)}
 ## Latency and CPU time
 
 The longest pause is the longest time without any reply. CPU time is that of all members together. Disk syncs are
-those of each of Quorate's members during all rounds, the leader first: many writes share one. At a fixed rate, the
+those of each of Quorate's members during all rounds and their warm-up, the leader first: many writes share one. At a fixed rate, the
 latency includes the time that a command waits because earlier replies are late. In the other cases, each connection
 sends as soon as it has its reply, so the latency depends on the throughput.
 
@@ -157,7 +160,7 @@ ${Object.entries(machine)
   connection, because its protocol has no pipelines.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
-  \`LRANGE\` reads what \`LPUSH\` has added, so a faster system returns more elements.
+  \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured.
 - The member that catches up is stopped until the middle of the run.

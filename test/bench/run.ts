@@ -86,6 +86,15 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
         ),
       );
     }
+    for (const { preparation: command } of system.protocol === 'resp' ? group.map((result) => result.case as Case) : []) {
+      if (command === undefined) continue;
+      await load(
+        plan,
+        system,
+        { name: 'fill', operation: 'fill', connections: 50, command },
+        (await system.members()).slice(0, 1),
+      );
+    }
     const warmUp = { name: 'warm-up', operation: 'mixed', connections: 4 } as const;
     await load({ ...plan, seconds: 3 * plan.seconds }, system, warmUp, (await system.members()).slice(0, 1));
   }
@@ -109,7 +118,8 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
     const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
     const syncs = (await system.syncs()).map((count, member) => count - (syncsBefore[member] ?? 0));
-    const measurement: Measurement = { ...(JSON.parse(output) as Omit<Measurement, 'syncs'>), syncs };
+    const hasNewLeader = (await system.members())[0]?.address !== members[0]?.address;
+    const measurement: Measurement = { ...(JSON.parse(output) as Omit<Measurement, 'syncs'>), syncs, hasNewLeader };
     if (measurement.rejected > 0) plan.say(`${system.name} rejected ${measurement.rejected} commands: ${measurement.rejection}`);
     return measurement;
   } catch (error) {

@@ -92,7 +92,7 @@ function changesInPlace(operation: OrderedOperation): number {
   return operation.commands.filter(({ definition }) => CHANGE_IN_PLACE.has(definition.name)).length;
 }
 
-/** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take about 4 ms. */
+/** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take 2 to 4 ms. */
 const WORDS_MAX = 1024;
 
 function wordsOf(operation: OrderedOperation): number {
