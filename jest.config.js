@@ -3,6 +3,9 @@
 // didn't stop. All reports are written by then.
 process.once('beforeExit', () => process.exit());
 
+// The workers inherit it. See test/support/program.ts.
+process.env.QUORATE_TEST_RUN = `${process.pid}-${Date.now()}`;
+
 /** `make test` runs `unit` and `integration` without their *.long.test.ts; `make check` runs those, `scenarios` and `pages`; `make e2e` runs `e2e`, which needs a cluster. */
 const common = {
   extensionsToTreatAsEsm: ['.ts'],

@@ -1,5 +1,6 @@
 /** Builds the bundles for the tests, so that they run the same programs as users. */
 import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -11,10 +12,14 @@ const root = resolve(import.meta.dirname, '../..');
 export function buildProgram(version = '0.1.0', featureLevel = 1): string {
   const name = `${version}-${featureLevel}-${process.env['JEST_WORKER_ID'] ?? '0'}`;
   const folder = join(root, 'node_modules', '.cache', 'quorate-test', name);
+  // A build takes seconds, so each worker makes it once for each run of Jest.
+  const [run, marker] = [process.env['QUORATE_TEST_RUN'], join(folder, 'test-run')];
+  if (existsSync(marker) && readFileSync(marker, 'utf8') === run) return join(folder, 'quorate.cjs');
   execFileSync(process.execPath, [join(root, 'scripts/build.mjs')], {
     env: { ...process.env, VERSION: version, FEATURE_LEVEL: String(featureLevel), OUTDIR: folder },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
+  writeFileSync(marker, run ?? '');
   return join(folder, 'quorate.cjs');
 }
 
