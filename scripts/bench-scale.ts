@@ -17,8 +17,8 @@ import { eventually } from '../test/support/system.ts';
 
 const keys = Number(process.env['KEYS'] || 10_000_000);
 const KEYS_PER_COMMAND = 500;
-/** With one command each. A member would slow down a single connection with that many keys in flight. */
-const CONNECTIONS = 20;
+/** With one command in flight each. */
+const connections = Number(process.env['CONNECTIONS'] || 20);
 const WAIT_MS = 600_000;
 const AFTERMATH_MS = 1000;
 
@@ -50,12 +50,15 @@ async function load(start: number, end: number): Promise<void> {
     }
     client.close();
   };
-  await Promise.all(Array.from({ length: CONNECTIONS }, worker));
+  await Promise.all(Array.from({ length: connections }, worker));
 }
 
-/** The longest time since the last call between two runs of a 10 ms timer in the first member. No pause was longer than this. */
-async function longestPauseMs(): Promise<number> {
-  return 1000 * (await cluster.metric(first, 'nodejs_eventloop_lag_max_seconds'));
+/** The longest time since the last call between two runs of a 10 ms timer in the member. No pause was longer than this. */
+async function longestPauseMs(member = first): Promise<number> {
+  const seconds = await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds');
+  // After a scrape, Node.js doesn't count the time until the timer's next run.
+  await setTimeout(50);
+  return 1000 * seconds;
 }
 
 /** Prints how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
@@ -107,6 +110,7 @@ try {
   await measure('backup', writer, downloadBackup);
   await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
   await measure('a second member copies the data', writer, () => cluster.join(first, second));
+  console.log(`longest pause of the second member: ${(await longestPauseMs(second)).toFixed(0)} ms`);
   writer.kill();
   await cluster.kill(second);
   const killedAtMs = performance.now();

@@ -30,27 +30,22 @@ const sizes = [
   ['1 MiB', KIB * KIB, 5],
 ] as const;
 /**
- * One command for each data type, scripts and messages. The second item: part of `make bench QUICK=yes`. Every write changes
+ * One command for each data type, scripts and messages. Every write changes
  * something, because Redis would otherwise skip its log. Growing collections get short elements, so that they fit into memory.
  */
-const types = [
+const types: readonly (readonly [command: string, quick: boolean, preparation?: string])[] = [
   ['HSET hash:{key} field {value}', true],
-  ['HGETALL hash:{key}', false],
+  ['HGETALL hash:{key}', false, 'HSET hash:{key} field {value}'],
   ['LPUSH list:{key} {number}', false],
-  ['LRANGE range:{key} 0 9', false],
+  ['LRANGE range:{key} 0 9', false, `LPUSH range:{key}${' {number}'.repeat(10)}`],
   ['SADD set:{key} {number}', false],
   ['ZADD scores {number} {key}', false],
-  ['ZRANGE scores 0 9', false],
+  ['ZRANGE scores 0 9', false, 'ZADD scores {number} {key}'],
   ['XADD stream:{key} MAXLEN ~ 100 * field {number}', false],
   // Words are separated by spaces, so the script has none.
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}", true],
   ['PUBLISH channel {value}', false],
-] as const;
-const preparations: Readonly<Record<string, string>> = {
-  'HGETALL hash:{key}': 'HSET hash:{key} field {value}',
-  'LRANGE range:{key} 0 9': `LPUSH range:{key}${' {number}'.repeat(10)}`,
-  'ZRANGE scores 0 9': 'ZADD scores {number} {key}',
-};
+];
 const DATA_BYTES_MAX = 32 * KIB * KIB;
 
 export const VALUE_BYTES = 256;
@@ -72,15 +67,23 @@ export const CASES: readonly Case[] = [
     { name: `SET ${size}, ${connections} connections`, operation: 'set', connections, valueBytes },
     { name: `GET ${size}, ${connections} connections`, operation: 'get', connections, valueBytes },
   ]),
-  ...types.map(([command, quick]): Case => {
+  ...types.map(([command, quick, preparation]): Case => {
     const name = `${command.split(' ')[0]}, 50 connections`;
-    return { name, operation: 'set', connections: 50, command, quick, preparation: preparations[command] };
+    return { name, operation: 'set', connections: 50, command, quick, preparation };
   }),
   { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, quick: true },
   { name: 'SET during a backup, 50 connections', operation: 'set', connections: 50, event: 'backup' },
   { name: 'SET while a member catches up, 50 connections', operation: 'set', connections: 50, event: 'catch-up' },
   { name: 'SET with 1 ms between members, 50 connections', operation: 'set', connections: 50, linkMs: 1 },
   { name: 'SET with 30 ms between members, 50 connections', operation: 'set', connections: 50, linkMs: 30 },
+  {
+    name: 'MSET of 100 keys with 30 ms between members, 1 × 200 pipelined',
+    operation: 'set',
+    connections: 1,
+    depth: 200,
+    command: `MSET${Array.from({ length: 100 }, (_, at) => ` bulk:${at} {number}`).join('')}`,
+    linkMs: 30,
+  },
 ];
 
 /** Limits the number of large values, so that they all fit into the memory of every system. */

@@ -13,6 +13,7 @@ import type { System } from './systems.ts';
 
 const run = promisify(execFile);
 const WARM_UP_SECONDS = 0.5;
+const AFTERMATH_MS = 1000;
 /** etcd gives up on writes that wait for the disk for more than a few seconds. */
 const FILL_BYTES_IN_FLIGHT = 4 * 1024 * 1024;
 /** Far more than any measurement takes, so it is only reached if something hangs. */
@@ -114,10 +115,12 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
   };
   try {
     // A stopped member can't answer.
-    const syncsBefore = await system.syncs();
+    const syncsBefore = await system.syncs(members);
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
     const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
-    const syncs = (await system.syncs()).map((count, member) => count - (syncsBefore[member] ?? 0));
+    // The rest of a backup or of catching up must not disturb the next system.
+    if (each.event) await sleep(AFTERMATH_MS);
+    const syncs = (await system.syncs(members)).map((count, member) => count - (syncsBefore[member] ?? 0));
     const hasNewLeader = (await system.members())[0]?.address !== members[0]?.address;
     const measurement: Measurement = { ...(JSON.parse(output) as Omit<Measurement, 'syncs'>), syncs, hasNewLeader };
     if (measurement.rejected > 0) plan.say(`${system.name} rejected ${measurement.rejected} commands: ${measurement.rejection}`);

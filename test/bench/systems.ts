@@ -37,8 +37,8 @@ export interface System {
   /** The leader or primary comes first. */
   members(): Promise<readonly Member[]>;
   backup(): Promise<void>;
-  /** How often each member has synced its log to disk, the leader first; empty if the system doesn't say. */
-  syncs(): Promise<readonly number[]>;
+  /** How often each of these members has synced its log to disk; empty if the system doesn't say. */
+  syncs(members: readonly Member[]): Promise<readonly number[]>;
 }
 
 /** What all systems share: they run programs as child processes, and `stop` kills them. */
@@ -59,7 +59,7 @@ abstract class LocalSystem {
     return present(child.pid, `${program} starts`);
   }
 
-  async syncs(): Promise<readonly number[]> {
+  async syncs(_members: readonly Member[]): Promise<readonly number[]> {
     return [];
   }
 
@@ -130,12 +130,14 @@ export class Quorate extends LocalSystem implements System {
     }));
   }
 
-  override async syncs(): Promise<readonly number[]> {
+  override async syncs(members: readonly Member[]): Promise<readonly number[]> {
     const cluster = present(this.#cluster, 'started');
-    const leader = await cluster.leader();
-    const members = [leader, ...cluster.members.filter((member) => member !== leader)];
     return Promise.all(
-      members.map(async ({ httpPort }) => {
+      members.map(async ({ processId }) => {
+        const { httpPort } = present(
+          cluster.members.find((member) => cluster.processId(member) === processId),
+          'a member',
+        );
         const text = await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text();
         return Number(/^quorate_wal_batches (\S+)/m.exec(text)?.[1]);
       }),
