@@ -479,4 +479,10 @@ export const MUTANTS: readonly Mutant[] = [
   one('M91', streaming, ' || !hasLease(state)) return;', ') return;'),
   one('M92', streaming, ' || !hasCommittedInTerm(state, primary) ||', ' ||'),
   one('M93', 'src/consensus/primary-replica/state.ts', 'if (index < this.applyThrough) {', 'if (index < this.commitIndex) {'),
+  one(
+    'M94',
+    'src/node/reads/read-part.ts',
+    'if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;',
+    '',
+  ),
 ];
