@@ -79,10 +79,12 @@ const until = async (what, act) => {
 });
 JS
 
+password=" -a \"\$(cat $folder/client-password)\""
+[ "${QUORATE_LOCAL_PASSWORD:-yes}" != no ] || password=
 cat <<TEXT
 three members are running:
-  redis-cli -p $((base + 10)) -a "\$(cat $folder/client-password)" SET greeting hello
-  redis-cli -p $((base + 20)) -a "\$(cat $folder/client-password)" GET greeting
+  redis-cli -p $((base + 10))$password SET greeting hello
+  redis-cli -p $((base + 20))$password GET greeting
   curl http://127.0.0.1:$((base + 12))/status
 logs: $folder/member-*.log     Ctrl-C stops all members
 TEXT

@@ -1,4 +1,4 @@
-/** Even an empty map is only copied after this many deletions. */
+/** A new Map is started after this many deletions, plus two for each entry that has to be copied. */
 const DELETIONS_MIN = 32;
 
 /**

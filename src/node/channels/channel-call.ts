@@ -1,4 +1,4 @@
-/** Calls that a member sends to all members to publish a message or to query subscriptions, and their results. */
+/** Calls that a member sends to all members to publish a message, or to reach their subscriptions or clients, and their results. */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
@@ -18,14 +18,20 @@ export type ChannelCall =
 /** CLIENT KILL or UNBLOCK, which return a count, or CLIENT LIST, which returns the lines of each member as one name. */
 export interface ClientsCall {
   readonly type: 'clients';
-  readonly callerId: number;
+  /** `ClientRegistry.identity` of the caller's member. */
+  readonly origin: string;
   readonly words: readonly Buffer[];
 }
 
 export interface ChannelResult {
   readonly counts: readonly number[];
   readonly names: readonly Buffer[];
+  /** Some member didn't answer in time, or couldn't be reached. */
+  readonly isPartial?: boolean;
 }
+
+/** Stands for an answer that is missing. */
+export const NO_RESULT: ChannelResult = { counts: [], names: [], isPartial: true };
 
 const TYPES = ['publish', 'count', 'channels', 'patterns', 'event', 'clients'] as const;
 
@@ -52,7 +58,7 @@ function partsOf(call: ChannelCall): readonly Buffer[] {
     case 'patterns':
       return [];
     case 'clients':
-      return [Buffer.from(String(call.callerId)), ...call.words];
+      return [Buffer.from(call.origin), ...call.words];
   }
 }
 
@@ -71,7 +77,7 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
     else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
     else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
     else if (type === 'patterns') calls.push({ type });
-    else if (type === 'clients' && first) calls.push({ type, callerId: Number(first.toString()), words: parts.slice(1) });
+    else if (type === 'clients' && first) calls.push({ type, origin: first.toString(), words: parts.slice(1) });
     else throw new MalformedBytesError('a call about channels is of an unknown kind');
   }
   reader.end();
@@ -80,8 +86,8 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
 
 export function encodeResults(results: readonly ChannelResult[]): Buffer {
   const writer = new ByteWriter(256).uint32(results.length);
-  for (const { counts, names } of results) {
-    writer.uint32(counts.length);
+  for (const { counts, names, isPartial = false } of results) {
+    writer.boolean(isPartial).uint32(counts.length);
     for (const count of counts) writer.uint53(count);
     writer.uint32(names.length);
     for (const name of names) writer.bytes(name);
@@ -94,11 +100,12 @@ export function decodeResults(bytes: Uint8Array): readonly ChannelResult[] {
   const reader = new ByteReader(bytes);
   const results: ChannelResult[] = [];
   for (let left = reader.uint32(); left > 0; left -= 1) {
+    const isPartial = reader.boolean();
     const counts: number[] = [];
     for (let count = reader.uint32(); count > 0; count -= 1) counts.push(reader.uint53());
     const names: Buffer[] = [];
     for (let count = reader.uint32(); count > 0; count -= 1) names.push(Buffer.from(reader.bytes()));
-    results.push({ counts, names });
+    results.push(isPartial ? { counts, names, isPartial } : { counts, names });
   }
   reader.end();
   return results;
@@ -127,5 +134,7 @@ export function answerCall(subscriptions: Subscriptions, call: ChannelCall): Cha
 /** Adds the answers of two members. */
 export function mergeResults(left: ChannelResult, right: ChannelResult): ChannelResult {
   const names = new Map([...left.names, ...right.names].map((name) => [name.toString('latin1'), name]));
-  return { counts: left.counts.map((count, at) => count + (right.counts[at] ?? 0)), names: [...names.values()] };
+  const longer = left.counts.length >= right.counts.length ? left : right;
+  const counts = longer.counts.map((_, at) => (left.counts[at] ?? 0) + (right.counts[at] ?? 0));
+  return { counts, names: [...names.values()], ...(left.isPartial || right.isPartial ? { isPartial: true } : {}) };
 }

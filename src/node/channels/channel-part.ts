@@ -16,7 +16,7 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Relay } from '../shards/relay.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
-import { answerCall, decodeCalls, decodeResults, encodeCalls, encodeResults, mergeResults } from './channel-call.ts';
+import { answerCall, decodeCalls, decodeResults, encodeCalls, encodeResults, mergeResults, NO_RESULT } from './channel-call.ts';
 import type { ChannelCall, ChannelResult } from './channel-call.ts';
 import { HeldCalls } from './held-calls.ts';
 import type { Subscriptions } from './subscriptions.ts';
@@ -31,6 +31,8 @@ interface Waiting {
 /** The calls of one turn, until all members have answered. */
 interface Round {
   readonly missing: Set<MemberId>;
+  /** Like `missing`, but including members that nobody waits for. */
+  unanswered: number;
   readonly askedAtMs: number;
   readonly callbacks: readonly ChannelCallback[];
   results: readonly ChannelResult[];
@@ -83,7 +85,8 @@ export class ChannelPart implements ReplicaComponent {
     const round = this.#rounds.get(request);
     if (!round?.missing.has(from)) return;
     const results = decodeResults(bytes);
-    round.results = round.results.map((result, at) => mergeResults(result, results[at] ?? { counts: [], names: [] }));
+    round.results = round.results.map((result, at) => mergeResults(result, results[at] ?? NO_RESULT));
+    round.unanswered -= 1;
     this.#answered(request, round, from);
   }
 
@@ -148,6 +151,7 @@ export class ChannelPart implements ReplicaComponent {
 
   #beginRound(waiting: readonly Waiting[]): void {
     const request = this.#numbers.next();
+    const { id, configuration } = this.#replica.status;
     const asked = this.#send(
       this.#replica.status,
       request,
@@ -155,6 +159,7 @@ export class ChannelPart implements ReplicaComponent {
     );
     const round = {
       missing: new Set(asked.map((member) => member.id).filter((each) => !this.#silent.has(each))),
+      unanswered: configuration.members.filter((member) => member.id !== id).length,
       askedAtMs: this.#clock.monotonicMs(),
       callbacks: waiting.map(({ done }) => done),
       results: waiting.map(({ call }) => answerCall(this.#subscriptions, call)),
@@ -173,8 +178,11 @@ export class ChannelPart implements ReplicaComponent {
     if (round.missing.size === 0) this.#finish(request, round);
   }
 
-  #finish(request: number, { callbacks, results }: Round): void {
+  #finish(request: number, { callbacks, results, unanswered }: Round): void {
     this.#rounds.delete(request);
-    for (const [at, done] of callbacks.entries()) done(results[at] ?? { counts: [], names: [] });
+    for (const [at, done] of callbacks.entries()) {
+      const result = results[at] ?? NO_RESULT;
+      done(unanswered > 0 ? { ...result, isPartial: true } : result);
+    }
   }
 }

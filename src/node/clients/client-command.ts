@@ -19,6 +19,8 @@ import {
 import type { Container, Handler, LocalCommand } from './local-command.ts';
 
 const NAME_BYTES_MAX = 64 * 1024;
+/** What one member adds to CLIENT LIST on another: about 15,000 clients. The lists of a shard must fit into one frame. */
+const LISTING_BYTES_MAX = 4 * 1024 * 1024;
 const NO_SUCH_CLIENT = errorReply('ERR No such client');
 const clientTypes = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
 
@@ -228,24 +230,51 @@ function forOwnClients(handler: MemberHandler): Handler {
 }
 
 /** Adds what the other members have listed, killed or unblocked. */
-export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { service } }, words) => {
-  if (!memberHandlerOf(words)) return null;
+export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ environment: { registry, service } }, words) => {
+  const handler = memberHandlerOf(words);
+  if (!handler) return null;
+  const send = (done: (result: ChannelResult) => void): void => {
+    if (!service.callChannels({ type: 'clients', origin: registry.identity, words }, done)) done({ counts: [], names: [] });
+  };
   return (own, done) => {
-    const complete = ({ counts: [count = 0], names }: ChannelResult): void => {
-      if (own.type === 'verbatim') done({ type: 'verbatim', text: own.text + names.join('') });
-      else if (own.type === 'integer') done(integerReply(Number(own.value) + count));
-      else done(count > 0 ? OK : own);
-    };
-    const isValid = own.type !== 'error' || own === NO_SUCH_CLIENT;
-    if (!isValid || !service.callChannels({ type: 'clients', callerId: client.id, words }, complete)) done(own);
+    if (own.type === 'verbatim') {
+      const key = `${service.cluster !== null} ${words.slice(2).join(' ')}`;
+      registry.listings.call(key, send, ({ names }) => done({ type: 'verbatim', text: own.text + names.join('') }));
+    } else if (own.type === 'error' && own !== NO_SUCH_CLIENT) done(own);
+    else
+      send(({ counts: [others = 0], isPartial }) => {
+        const count = countOf(own) + others;
+        const isFound = count > 0 && namesOneClient(words);
+        // After a password has leaked, a count would suggest that the intruder is gone.
+        if (handler === kill && isPartial && !isFound) done(partlyKilled(count));
+        else if (own.type === 'integer') done(integerReply(count));
+        else done(count > 0 ? OK : own);
+      });
   };
 };
 
+/** The number of clients that were killed or unblocked. */
+function countOf(result: Reply): number {
+  return result.type === 'integer' ? Number(result.value) : Number(result.type === 'simple');
+}
+
+function namesOneClient(words: readonly Buffer[]): boolean {
+  return words.length === 3 || words.some((word, at) => at % 2 === 0 && /^(id|addr)$/i.test(word.toString('latin1', 0, 8)));
+}
+
+function partlyKilled(count: number): Reply {
+  return errorReply(`ERR a member didn't answer, so its clients may still be connected (closed on the others: ${count})`);
+}
+
+function firstLines(text: string): Buffer {
+  const bytes = Buffer.from(text.slice(0, LISTING_BYTES_MAX));
+  return bytes.subarray(0, bytes.lastIndexOf('\n', LISTING_BYTES_MAX - 1) + 1);
+}
+
 /** Runs the command of another member's client. The caller's member also gets the call, but has run the command already. */
-export function answerOtherMember(registry: ClientRegistry, { callerId, words }: ClientsCall): ChannelResult {
-  const result = registry.hasIssued(callerId) ? undefined : memberHandlerOf(words)?.(registry, null, words);
-  const count = result?.type === 'integer' ? Number(result.value) : Number(result === OK);
-  return { counts: [count], names: result?.type === 'verbatim' ? [Buffer.from(result.text)] : [] };
+export function answerOtherMember(registry: ClientRegistry, { origin, words }: ClientsCall): ChannelResult {
+  const result = origin === registry.identity ? undefined : memberHandlerOf(words)?.(registry, null, words);
+  return { counts: [result ? countOf(result) : 0], names: result?.type === 'verbatim' ? [firstLines(result.text)] : [] };
 }
 
 const helpLines = [

@@ -4,12 +4,14 @@ import type { Command } from '../../keyspace/command.ts';
 import { Permissions } from '../../keyspace/permissions.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { RespVersion } from '../../wire/resp/encoder.ts';
+import type { ChannelResult } from '../channels/channel-call.ts';
 import type { SubscriptionKind } from '../channels/subscriptions.ts';
 import { AclLog } from '../users/acl-log.ts';
 import type { User } from '../users/user.ts';
 import { CommandStatistics } from './command-statistics.ts';
 import { Microseconds } from './microseconds.ts';
 import { RecentRate } from './recent-rate.ts';
+import { SharedCalls } from './shared-calls.ts';
 import { SlowLog } from './slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
 
@@ -74,19 +76,22 @@ export function resetClient(client: ClientState, authenticated: boolean): void {
 }
 
 export class ClientRegistry {
+  /** Differs from those of all other members, even if two have drawn the same offset for IDs. */
+  readonly identity: string;
   readonly #clock: Clock;
   readonly #startedAtMs: number;
   readonly #clients = new Map<number, ClientState>();
   readonly #microseconds = new Microseconds();
   readonly commands = new CommandStatistics();
   readonly slowLog = new SlowLog();
+  /** CLIENT LIST can take another member a long time, so it is asked once for all callers. */
+  readonly listings = new SharedCalls<ChannelResult>();
   readonly aclLog = new AclLog();
   /** The clients that run MONITOR, and how to send them a line. */
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
   #users: ReadonlyMap<string, User> = new Map();
-  readonly #idOffset: number;
   #lastId: number;
   connectionsOpened = 0;
   commandsBegun = 0;
@@ -100,7 +105,7 @@ export class ClientRegistry {
 
   /** @param idOffset distinguishes the IDs from those of other members */
   constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0) {
-    this.#idOffset = idOffset;
+    this.identity = `${idOffset}/${clock.wallMs()}`;
     this.#lastId = idOffset;
     this.#clock = clock;
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
@@ -203,11 +208,6 @@ export class ClientRegistry {
   /** All clients, in the order in which they connected. */
   all(): readonly ClientState[] {
     return [...this.#clients.values()];
-  }
-
-  /** Whether this is the ID of a present or former client. */
-  hasIssued(id: number): boolean {
-    return id > this.#idOffset && id <= this.#lastId;
   }
 
   byId(id: number): ClientState | null {

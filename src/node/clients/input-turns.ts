@@ -12,19 +12,19 @@ export class InputTurns {
     this.#clock = clock;
   }
 
-  /** Calls `parse` now, or in a later turn of the event loop if the time is used up. The calls keep their order. */
-  run(parse: () => void): void {
-    if (this.isSpent) this.#waiting.push(parse);
-    else this.#measure(parse);
+  /** Calls `task` now, or in a later turn of the event loop if the time is used up. The calls keep their order. */
+  run(task: () => void): void {
+    if (this.isSpent) this.#waiting.push(task);
+    else this.#measure(task);
   }
 
   get isSpent(): boolean {
     return this.#spentMs >= INPUT_MS_BETWEEN_PAUSES;
   }
 
-  #measure(parse: () => void): void {
+  #measure(task: () => void): void {
     const startedMs = this.#clock.monotonicMs();
-    parse();
+    task();
     this.#spentMs += this.#clock.monotonicMs() - startedMs;
     if (this.isSpent) this.#clock.schedule(0, () => this.#continue());
   }
@@ -33,6 +33,6 @@ export class InputTurns {
     const waiting = this.#waiting;
     this.#waiting = [];
     this.#spentMs = 0;
-    for (const parse of waiting) this.run(parse);
+    for (const task of waiting) this.run(task);
   }
 }

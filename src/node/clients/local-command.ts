@@ -18,7 +18,7 @@ export interface SessionEnvironment {
 
 /** `requestBytesMax` also limits the size of the arguments that wait for EXEC, over all connections. */
 export interface SessionLimits extends Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'requestBytesMax'> {
-  /** Open commands of one connection; a write counts once for each key. Above the limit, the next one waits and reading pauses. */
+  /** Open commands of one connection. Above the limit, the next one waits and reading pauses. */
   readonly commandsInFlightMax: number;
   /** Total size of their arguments. A single larger command is allowed if no other is open. */
   readonly pipelineBytesMax: number;

@@ -339,7 +339,7 @@ export class ClientSession {
   #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
     const { service } = this.#environment;
     const isWrite = command.action.type === 'write';
-    const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite, isWrite ? command.keys.length : 1);
+    const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite ? command.arguments.length : 0);
     if (mayWait(command)) this.#waits.block(command, done);
     else if (isWrite) service.write(command, done);
     else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);
@@ -352,17 +352,16 @@ export class ClientSession {
     bytes: number,
     copiedBytes: number,
     reply: (outcome: Outcome) => Reply,
-    isWrite = phase === 'write',
-    keys = 1,
+    writtenWords = Number(phase === 'write'),
   ): (outcome: Outcome) => void {
     const slot = this.#replies.reserve(this.#protocol);
     const { registry } = this.#environment;
     const report = this.#reporter.later();
-    this.#window.begun(phase, bytes, keys);
+    this.#window.begun(phase, bytes, writtenWords);
     registry.unread.reserve(copiedBytes);
-    const write = isWrite ? this.#waits.beginWrite() : 0;
+    const write = writtenWords > 0 ? this.#waits.beginWrite() : 0;
     return (outcome) => {
-      const replyLength = this.#window.finished(phase, bytes, outcome, keys);
+      const replyLength = this.#window.finished(phase, bytes, outcome, writtenWords);
       registry.unread.release(copiedBytes);
       if (write > 0) this.#waits.endWrite(write, outcome);
       const answered = reply(outcome);

@@ -7,7 +7,7 @@ import type { Key } from '../../keyspace/key.ts';
 import { NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { decodeResults, mergeResults } from '../channels/channel-call.ts';
+import { decodeResults, mergeResults, NO_RESULT } from '../channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
 import type {
@@ -236,7 +236,7 @@ const NO_STREAM: Stream = { send: () => undefined, stopWaiting: () => undefined,
 /** A shard that didn't answer isn't counted. */
 function resultOf(outcomes: readonly Outcome[]): ChannelResult {
   const results = outcomes.flatMap((each) =>
-    each.type === 'replied' && each.reply.type === 'bulk' ? decodeResults(each.reply.bytes) : [],
+    each.type === 'replied' && each.reply.type === 'bulk' ? decodeResults(each.reply.bytes) : [NO_RESULT],
   );
-  return results.length === 0 ? { counts: [], names: [] } : results.reduce(mergeResults);
+  return results.length === 0 ? NO_RESULT : results.reduce(mergeResults);
 }

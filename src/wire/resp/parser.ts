@@ -43,6 +43,7 @@ const NO_MEMORY = EMPTY.buffer;
 /** With these limits, no command that `#wholeCommand` accepts can exceed another limit. */
 const WHOLE_ARGUMENTS_MAX = 64;
 const WHOLE_DIGITS_MAX = 5;
+const WHOLE_BYTES_MAX = 10 ** WHOLE_DIGITS_MAX - 1;
 
 export type RespArguments = Buffer[];
 
@@ -200,7 +201,7 @@ export class RespParser {
   /** Null if the argument is incomplete or invalid. */
   #argument(): Buffer | null {
     if (this.#bulkLength >= 0) return this.#bulk(this.#bulkLength);
-    const hasRoom = this.#frameBytes + this.#overheadBytes + 10 ** WHOLE_DIGITS_MAX <= FRAME_BYTES_MAX;
+    const hasRoom = this.#frameBytes + this.#overheadBytes + WHOLE_BYTES_MAX <= FRAME_BYTES_MAX;
     const whole = hasRoom && this.#carried === 0 && this.authenticated ? this.#wholeArgument() : null;
     if (whole === null) return this.#beginBulk() ? this.#bulk(this.#bulkLength) : null;
     this.#frameBytes += whole.length;

@@ -119,6 +119,33 @@ describe('three members on loopback', () => {
     expect(await connect(leader).get('after')).toBe('yes');
   });
 
+  test('CLIENT KILL reaches the other members, and reports when one of them is missing', async () => {
+    const leader = await cluster.leader();
+    const [near, far] = cluster.members.filter((member) => member !== leader) as [LocalMember, LocalMember];
+    const [admin, byAddress, byType] = [connect(leader), connect(near), connect(far)];
+    const address = /\baddr=(\S+)/.exec(String(await byAddress.client('INFO')))?.[1] ?? '';
+    await byType.subscribe('news');
+    expect(await admin.client('KILL', address)).toBe('OK');
+    await expect(admin.client('KILL', '192.0.2.1:1')).rejects.toThrow('No such client');
+    expect(await admin.client('KILL', 'TYPE', 'PUBSUB')).toBe(1);
+    byType.disconnect();
+    await cluster.kill(far);
+    await expect(admin.client('KILL', 'TYPE', 'PUBSUB')).rejects.toThrow("a member didn't answer");
+    expect(await admin.client('KILL', 'ID', await connect(near).client('ID'))).toBe(1);
+    await cluster.start(far);
+    await eventually('the member is ready again', async () => (await cluster.status(far))?.ready ?? false);
+  });
+
+  test('a very long CLIENT LIST of another member is cut off after a line', async () => {
+    const [near, far] = cluster.members as [LocalMember, LocalMember];
+    const named = Array.from({ length: 70 }, () => connect(far));
+    await Promise.all(named.map((client) => client.client('SETNAME', 'n'.repeat(64 * 1024))));
+    const listed = String(await connect(near).client('LIST'));
+    for (const client of named) client.disconnect();
+    expect(listed.match(/ name=n+ .* lib-ver=\S*\n/g)).toHaveLength(63);
+    expect(listed.endsWith('\n')).toBe(true);
+  });
+
   test('on SIGTERM, the leader first transfers leadership, then exits normally', async () => {
     const leader = await cluster.leader();
     const other = present(

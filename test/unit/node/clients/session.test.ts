@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { WRITTEN_WORDS_MAX } from '../../../../src/node/clients/pipeline-window.ts';
 import fc from 'fast-check';
 import { bulkReply, errorReply, integerReply } from '../../../../src/shared/reply.ts';
 import { ClientRegistry } from '../../../../src/node/clients/client-state.ts';
@@ -220,11 +221,12 @@ describe('limits', () => {
     expect(client.service.submitted).toHaveLength(4);
   });
 
-  test('a write with several keys counts once for each of them', () => {
-    const client = new Conversation({ limits: { commandsInFlightMax: 3 } }).warmUp().say('DEL a b', 'DEL c d', 'DEL e', 'DEL f');
-    expect(client.service.submitted).toEqual(['write DEL a b', 'write DEL c d']);
-    client.service.end('write DEL a b');
-    expect(client.service.submitted).toEqual(['write DEL a b', 'write DEL c d', 'write DEL e']);
+  test('writes with many words wait until earlier ones have ended', () => {
+    const wide = (key: string): string => `SADD ${key}${' m'.repeat(WRITTEN_WORDS_MAX / 2)}`;
+    const client = new Conversation().warmUp().say(wide('a'), wide('b'), wide('c'));
+    expect(client.service.open).toHaveLength(2);
+    client.service.end(`write ${wide('a')}`);
+    expect(client.service.submitted).toHaveLength(3);
   });
 
   test('on an overloaded member, each connection has one command at a time', () => {

@@ -54,6 +54,11 @@ describe('commands', () => {
     ['an empty bulk string', '*2\r\n$4\r\nECHO\r\n$0\r\n\r\n', [['ECHO', '']]],
     ['line breaks inside a bulk string', '*1\r\n$6\r\na\r\nb\r\n\r\n', [['a\r\nb\r\n']]],
     ['empty arrays', '*0\r\n*-1\r\n*1\r\n$4\r\nPING\r\n', [[], [], ['PING']]],
+    [
+      'many arguments, some of them empty',
+      `*200\r\n${'$2\r\nab\r\n$0\r\n\r\n'.repeat(100)}`,
+      [Array.from({ length: 200 }, (_, at) => (at % 2 === 0 ? 'ab' : ''))],
+    ],
     ['inline', 'PING\r\n', [['PING']]],
     ['inline with a bare newline', 'SET a 1\n', [['SET', 'a', '1']]],
     ['empty lines', '\r\n\n  \r\nPING\r\n', [[], [], [], ['PING']]],

@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import { SharedCalls } from '../../../../src/node/clients/shared-calls.ts';
+
+test('callers share a call, but never one that started before they asked', () => {
+  const calls = new SharedCalls<number>();
+  const open: ((result: number) => void)[] = [];
+  const heard: string[] = [];
+  const ask = (name: string, key: string): void =>
+    calls.call(
+      key,
+      (done) => open.push(done),
+      (result) => heard.push(`${name} ${result}`),
+    );
+  ask('first', 'all');
+  ask('second', 'all');
+  ask('third', 'subscribers');
+  ask('fourth', 'all');
+  for (const result of [1, 2, 3]) {
+    expect(open).toHaveLength(1);
+    open.pop()?.(result);
+  }
+  expect(heard).toEqual(['first 1', 'second 2', 'fourth 2', 'third 3']);
+  expect(open).toEqual([]);
+});
