@@ -186,17 +186,15 @@ const kill: MemberHandler = (registry, caller, words) => {
     const address = first.toString('latin1', 0, 128);
     return killAll([(each) => each.address === address]) > 0 ? OK : NO_SUCH_CLIENT;
   }
-  const conditions: Condition[] = [];
-  let namesSkipMe = false;
+  // As in Redis, a repeated option replaces the earlier one. So a long command can't multiply the work for each client.
+  const conditions = new Map<string, Condition>([['skipme', (each) => each !== caller]]);
   for (let at = 2; at < words.length; at += 2) {
     const [option, value] = [words[at]?.toString('latin1', 0, 16).toLowerCase() ?? '', words[at + 1]];
     const condition = value === undefined ? SYNTAX_ERROR : killCondition(registry, caller, option, value);
     if (typeof condition !== 'function') return condition;
-    conditions.push(condition);
-    namesSkipMe ||= option === 'skipme';
+    conditions.set(option, condition);
   }
-  if (!namesSkipMe) conditions.push((each) => each !== caller);
-  return integerReply(killAll(conditions));
+  return integerReply(killAll([...conditions.values()]));
 };
 
 /** The session reads this setting before it replies to this command. */

@@ -326,3 +326,11 @@ test('many clients that send at once take turns, and all get their replies', asy
   expect(mostBytes).toBeLessThanOrEqual(2 * command.length);
   for (const connection of connections) expect((await connection.reply()).raw.toString()).toContain('hello');
 });
+
+test('CLIENT KILL only uses the last value of a repeated option', async () => {
+  const server = await start();
+  const [admin, victim] = [await connect(server), await connect(server)];
+  const id = (await call(victim, 'CLIENT', 'ID')).slice(1).trim();
+  expect(await call(admin, 'CLIENT', 'KILL', 'ID', '999', 'ID', id)).toBe(':1\r\n');
+  await victim.closed;
+});
