@@ -223,7 +223,7 @@ describe('limits', () => {
 
   test('writes with many words wait until earlier ones have ended', () => {
     const wide = (key: string): string => `SADD ${key}${' m'.repeat(WRITTEN_WORDS_MAX / 2)}`;
-    const client = new Conversation().warmUp().say(wide('a'), wide('b'), wide('c'));
+    const client = new Conversation({ limits: { pipelineBytesMax: Infinity } }).warmUp().say(wide('a'), wide('b'), wide('c'));
     expect(client.service.open).toHaveLength(2);
     client.service.end(`write ${wide('a')}`);
     expect(client.service.submitted).toHaveLength(3);
