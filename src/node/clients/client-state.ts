@@ -14,6 +14,7 @@ import { RecentRate } from './recent-rate.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { SlowLog } from './slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
+import { WideWrites } from './wide-writes.ts';
 
 export interface ClientState {
   /** Unique and increasing since the start of the process. */
@@ -91,6 +92,7 @@ export class ClientRegistry {
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
+  readonly wideWrites: WideWrites;
   #users: ReadonlyMap<string, User> = new Map();
   #lastId: number;
   connectionsOpened = 0;
@@ -109,6 +111,7 @@ export class ClientRegistry {
     this.#lastId = idOffset;
     this.#clock = clock;
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
+    this.wideWrites = new WideWrites(clock);
     this.#startedAtMs = clock.monotonicMs();
     const rate = (): RecentRate => new RecentRate(this.#startedAtMs);
     this.rates = { commands: rate(), received: rate(), sent: rate() };

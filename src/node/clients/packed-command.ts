@@ -1,23 +1,43 @@
 import { Command } from '../../keyspace/command.ts';
+import { copyBytes } from '../../keyspace/record.ts';
+import { BufferView } from '../../shared/bytes.ts';
 
 /**
  * Returns a function that returns the command. If it has to wait, only its bytes are kept until then: a command with thousands of
  * arguments needs several times their length, because each is an object.
  */
 export function keepCommand(command: Command, mustWait: boolean): () => Command {
-  return mustWait ? packCommand(command) : () => command;
+  return mustWait ? unpackerOf(command) : () => command;
 }
 
 /** Copies the bytes of a command. The returned function restores it on the first call. */
-export function packCommand({ definition, arguments: words, database }: Command): () => Command {
-  const lengths = Uint32Array.from(words, (word) => word.length);
-  const bytes = Buffer.concat(words);
+export function packCommand(original: Command): () => Command {
+  const unpack = unpackerOf(original);
   let command: Command | null = null;
-  return () => {
-    if (command) return command;
-    let end = 0;
-    const restored = Array.from(lengths, (length) => bytes.subarray(end, (end += length)));
-    command = Command.arrived(definition, restored, database);
-    return command;
-  };
+  return () => (command ??= unpack());
+}
+
+/** The function doesn't keep its result. After a long wait it is an old object, which would keep the words until a full collection. */
+function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
+  let length = 0;
+  for (const word of words) length += word.length;
+  const bytes = Buffer.allocUnsafe(length);
+  const lengths = new Uint32Array(words.length);
+  let [at, end] = [0, 0];
+  for (const word of words) {
+    copyBytes(word, 0, bytes, end, word.length);
+    lengths[at++] = word.length;
+    end += word.length;
+  }
+  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
+}
+
+function wordsIn({ buffer, byteOffset }: Buffer, lengths: Uint32Array): Buffer[] {
+  const words: Buffer[] = [];
+  let start = byteOffset;
+  for (const length of lengths) {
+    words.push(new BufferView(buffer, start, length));
+    start += length;
+  }
+  return words;
 }

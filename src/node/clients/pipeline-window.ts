@@ -29,9 +29,6 @@ const EXPECTED_BYTES_MIN = 64;
 /** The share of the limit for unread replies that open commands are expected to use at most. */
 const UNREAD_FRACTION = 0.5;
 
-/** The words of open writes. Other clients wait behind them; with fewer, a bulk load would be slow if members are 30 ms apart. */
-export const WRITTEN_WORDS_MAX = 16 * 1024;
-
 /** Input of commands that have not started. Above the limit, reading pauses. */
 export const HELD_BYTES_MAX = 256 * 1024;
 
@@ -41,7 +38,6 @@ export class PipelineWindow {
   /** `write` while the open commands, including reads among them, are answered in the order of the log. */
   #phase: Phase = 'alone';
   #outstanding = 0;
-  #writtenWords = 0;
   #writes = 0;
   #outstandingBytes = 0;
   /** The expected size of a reply: that of the longest recent one, which halves with each shorter reply. */
@@ -65,23 +61,21 @@ export class PipelineWindow {
     if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return false;
     if (this.#isCrowded()) return false;
     const { commandsInFlightMax, pipelineBytesMax, clientUnreadBytesMax } = this.#limits;
-    if (this.#outstanding >= commandsInFlightMax || this.#writtenWords >= WRITTEN_WORDS_MAX) return false;
+    if (this.#outstanding >= commandsInFlightMax) return false;
     if (this.#outstandingBytes + bytes > pipelineBytesMax) return false;
     return (this.#outstanding + 1) * this.#expectedBytes <= clientUnreadBytesMax * UNREAD_FRACTION;
   }
 
-  begun(phase: Phase, bytes: number, writtenWords = 0): void {
+  begun(phase: Phase, bytes: number): void {
     if (this.#outstanding === 0) this.#phase = phase;
     this.#outstanding += 1;
-    this.#writtenWords += writtenWords;
     if (phase === 'write') this.#writes += 1;
     this.#outstandingBytes += bytes;
   }
 
   /** Returns the approximate size of the reply. */
-  finished(phase: Phase, bytes: number, outcome: Outcome, writtenWords = 0): number {
+  finished(phase: Phase, bytes: number, outcome: Outcome): number {
     this.#outstanding -= 1;
-    this.#writtenWords -= writtenWords;
     if (phase === 'write') this.#writes -= 1;
     this.#outstandingBytes -= bytes;
     const replied = outcome.type === 'replied' ? lengthOf(outcome.reply) : 0;

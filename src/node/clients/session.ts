@@ -57,7 +57,7 @@ export class ClientSession {
   readonly #access: SessionAccess;
   /** A parsed command that must wait for open ones. */
   #held: Held | null = null;
-  /** Whether a command is waiting until other replies have been read. */
+  /** Whether a command is waiting until other replies have been read, or other wide writes have started. */
   #waitsForRoom = false;
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
@@ -182,7 +182,7 @@ export class ClientSession {
         const { phase, bytes, copiedBytes, begin } = this.#held;
         if (!this.#window.admits(phase, bytes)) return;
         this.#held = null;
-        this.#beginWithRoom(copiedBytes, begin);
+        this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
         continue;
       }
       const parsed = this.#parser.next();
@@ -205,18 +205,19 @@ export class ClientSession {
 
   /** Calls `begin` now, or once the open commands allow it. Until then, no further command is parsed. */
   #inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void {
-    if (this.#window.admits(phase, bytes)) this.#beginWithRoom(copiedBytes, begin);
+    if (this.#window.admits(phase, bytes)) this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
     else this.#held = { phase, bytes, copiedBytes, begin };
   }
 
-  #beginWithRoom(copiedBytes: number, begin: () => void): void {
+  /** Parses no further command until the returned function is called. */
+  #pauseBefore(begin: () => void): () => void {
     this.#waitsForRoom = true;
-    this.#environment.registry.unread.beforeCopies(copiedBytes, () => {
+    return () => {
       this.#waitsForRoom = false;
       if (this.#disconnected) return;
       begin();
       this.resume();
-    });
+    };
   }
 
   get #protocol(): RespVersion | null {
@@ -309,7 +310,9 @@ export class ClientSession {
     if (prepared.type === 'unknown') this.#reject(prepared.reply, null);
     else if (!this.client.authenticated) this.#reject(NOT_AUTHENTICATED);
     else if (prepared.type === 'wrong-arity') this.#reject(prepared.reply);
-    else if (prepared.type === 'invalid') this.#executeInvalid(words, prepared.reply);
+    // As in Redis, EXEC reports other errors for that command alone.
+    else if (prepared.type === 'invalid' && this.#transactions.isOpen) this.#transactions.queueLocal(() => prepared.reply, words);
+    else if (prepared.type === 'invalid') this.#answerRun(prepared.reply);
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else this.#submitInOrder(prepared, commandBytes(words));
@@ -319,27 +322,25 @@ export class ClientSession {
     // While a command is blocked, no later one may start.
     const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
     const copiedBytes = copiedBytesMax(readKeyCount(prepared));
-    const mustWait = this.#environment.registry.unread.mustWait(copiedBytes);
+    const { unread, wideWrites } = this.#environment.registry;
+    const wideWords = wideWrites.admits(prepared) ? 0 : prepared.arguments.length;
+    const mustWait = wideWords > 0 || unread.mustWait(copiedBytes);
     this.#reporter.prepared(prepared, mustWait);
     // Most commands start at once, which needs no closures.
     if (!mustWait && this.#window.admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
-    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
+    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait), wideWords);
   }
 
-  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
-    this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
-  }
-
-  /** As in Redis, EXEC reports errors other than a wrong number of arguments for that command alone. */
-  #executeInvalid(words: Words, reply: Reply): void {
-    if (this.#transactions.isOpen) this.#transactions.queueLocal(() => reply, words);
-    else this.#answerRun(reply);
+  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command, wideWords: number): void {
+    const submit = (): void => this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
+    if (wideWords > 0) this.#environment.registry.wideWrites.wait(wideWords, this.#pauseBefore(submit));
+    else submit();
   }
 
   #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
     const { service } = this.#environment;
     const isWrite = command.action.type === 'write';
-    const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite ? command.arguments.length : 0);
+    const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite);
     if (mayWait(command)) this.#waits.block(command, done);
     else if (isWrite) service.write(command, done);
     else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);
@@ -352,16 +353,16 @@ export class ClientSession {
     bytes: number,
     copiedBytes: number,
     reply: (outcome: Outcome) => Reply,
-    writtenWords = Number(phase === 'write'),
+    isWrite = phase === 'write',
   ): (outcome: Outcome) => void {
     const slot = this.#replies.reserve(this.#protocol);
     const { registry } = this.#environment;
     const report = this.#reporter.later();
-    this.#window.begun(phase, bytes, writtenWords);
+    this.#window.begun(phase, bytes);
     registry.unread.reserve(copiedBytes);
-    const write = writtenWords > 0 ? this.#waits.beginWrite() : 0;
+    const write = isWrite ? this.#waits.beginWrite() : 0;
     return (outcome) => {
-      const replyLength = this.#window.finished(phase, bytes, outcome, writtenWords);
+      const replyLength = this.#window.finished(phase, bytes, outcome);
       registry.unread.release(copiedBytes);
       if (write > 0) this.#waits.endWrite(write, outcome);
       const answered = reply(outcome);

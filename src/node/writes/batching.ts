@@ -93,7 +93,7 @@ function changesInPlace(operation: OrderedOperation): number {
 }
 
 /** A member does nothing else while it applies an entry. With millions of keys, this many words of MSET take 2 to 4 ms. */
-const WORDS_MAX = 1024;
+export const ENTRY_WORDS_MAX = 1024;
 
 function wordsOf(operation: OrderedOperation): number {
   if (operation.type === 'command') return operation.arguments.length;
@@ -102,7 +102,7 @@ function wordsOf(operation: OrderedOperation): number {
 }
 
 /**
- * Splits operations into batches. A batch stays within `entryBytesMax`, WORDS_MAX and CHANGES_AFTER_READS_MAX, unless it has only
+ * Splits operations into batches. A batch stays within `entryBytesMax`, ENTRY_WORDS_MAX and CHANGES_AFTER_READS_MAX, unless it has only
  * one operation.
  */
 export function splitIntoBatches<Waiting extends WaitingOperation>(
@@ -120,7 +120,7 @@ export function splitIntoBatches<Waiting extends WaitingOperation>(
     const size = operationBytes(operation);
     const ownWords = wordsOf(operation);
     if (hasLent) changes += changesInPlace(operation);
-    const isFull = bytes + size > entryBytesMax || words + ownWords > WORDS_MAX || changes > CHANGES_AFTER_READS_MAX;
+    const isFull = bytes + size > entryBytesMax || words + ownWords > ENTRY_WORDS_MAX || changes > CHANGES_AFTER_READS_MAX;
     if (batch.length > 0 && isFull) {
       batches.push(batch);
       batch = [];

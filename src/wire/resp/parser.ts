@@ -182,6 +182,8 @@ export class RespParser {
         if (count === null) return null;
         if (count === 0) return succeed([]);
         this.#missing = count;
+        // The array from the end of the last command may be an old object by now, and would keep the words until a full collection.
+        this.#arguments = [];
       }
       const argument = this.#argument();
       if (argument === null) return null;

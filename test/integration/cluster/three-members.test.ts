@@ -123,7 +123,7 @@ describe('three members on loopback', () => {
     const leader = await cluster.leader();
     const [near, far] = cluster.members.filter((member) => member !== leader) as [LocalMember, LocalMember];
     const [admin, byAddress, byType] = [connect(leader), connect(near), connect(far)];
-    const address = /\baddr=(\S+)/.exec(String(await byAddress.client('INFO')))?.[1] ?? '';
+    const address = /\baddr=(\S+)/.exec(await byAddress.client('INFO'))?.[1] ?? '';
     await byType.subscribe('news');
     expect(await admin.client('KILL', address)).toBe('OK');
     await expect(admin.client('KILL', '192.0.2.1:1')).rejects.toThrow('No such client');

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { WRITTEN_WORDS_MAX } from '../../../../src/node/clients/pipeline-window.ts';
 import fc from 'fast-check';
 import { bulkReply, errorReply, integerReply } from '../../../../src/shared/reply.ts';
 import { ClientRegistry } from '../../../../src/node/clients/client-state.ts';
@@ -219,14 +218,6 @@ describe('limits', () => {
     expect(client.service.submitted).toHaveLength(3);
     client.service.end('read GET b');
     expect(client.service.submitted).toHaveLength(4);
-  });
-
-  test('writes with many words wait until earlier ones have ended', () => {
-    const wide = (key: string): string => `SADD ${key}${' m'.repeat(WRITTEN_WORDS_MAX / 2)}`;
-    const client = new Conversation({ limits: { pipelineBytesMax: Infinity } }).warmUp().say(wide('a'), wide('b'), wide('c'));
-    expect(client.service.open).toHaveLength(2);
-    client.service.end(`write ${wide('a')}`);
-    expect(client.service.submitted).toHaveLength(3);
   });
 
   test('on an overloaded member, each connection has one command at a time', () => {
