@@ -383,7 +383,8 @@ export class ClientSession {
 
   #signal(): void {
     if (this.#signalled || this.#disconnected) return;
-    if (this.#replies.encodedBytes === 0 && !this.isOver) return;
+    // A paused socket is only read again after a signal, so commands without replies need one, too.
+    if (this.#replies.encodedBytes === 0 && !this.isOver && !this.#isSilent) return;
     this.#signalled = true;
     this.#carrier.ready();
   }

@@ -334,3 +334,12 @@ test('CLIENT KILL only uses the last value of a repeated option', async () => {
   expect(await call(admin, 'CLIENT', 'KILL', 'ID', '999', 'ID', id)).toBe(':1\r\n');
   await victim.closed;
 });
+
+test('a long pipeline runs to its end although its client wants no replies', async () => {
+  const server = await start();
+  const connection = await connect(server);
+  const members = Array.from({ length: 1000 }, (_, at) => `member-${at}`);
+  const writes = Array.from({ length: 60 }, (_, at) => encodeCommand(['SADD', `set-${at}`, ...members]));
+  connection.send(Buffer.concat([encodeCommand(['CLIENT', 'REPLY', 'OFF']), ...writes]));
+  await eventually('all writes are applied', () => server.service.state.keys === writes.length);
+});
