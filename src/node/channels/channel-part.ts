@@ -171,6 +171,7 @@ export class ChannelPart implements ReplicaComponent {
   abandon(): void {
     this.#held.release(Number.POSITIVE_INFINITY, this.#clock.monotonicMs());
     for (const [request, round] of [...this.#rounds]) this.#finish(request, round);
+    for (const { done } of this.#waiting.splice(0)) done(NO_RESULT);
   }
 
   #answered(request: number, round: Round, from: MemberId): void {
