@@ -2,6 +2,7 @@
 import { DEFAULT_USER } from '../../acl/users-file.ts';
 import { NULL, OK, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { NO_RESULT } from '../channels/channel-call.ts';
 import type { ChannelResult, ClientsCall } from '../channels/channel-call.ts';
 import { nameRefusal } from './client-name.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
@@ -232,7 +233,7 @@ export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ environment:
   const handler = memberHandlerOf(words);
   if (!handler) return null;
   const send = (done: (result: ChannelResult) => void): void => {
-    if (!service.callChannels({ type: 'clients', origin: registry.identity, words }, done)) done({ counts: [], names: [] });
+    if (!service.callChannels({ type: 'clients', origin: registry.identity, words }, done)) done(NO_RESULT);
   };
   return (own, done) => {
     if (own.type === 'verbatim') {

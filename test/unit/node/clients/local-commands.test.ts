@@ -61,6 +61,12 @@ describe('CLIENT KILL', () => {
     expect([first!, ...others].map(({ disconnected }) => disconnected)).toEqual(ends);
   });
 
+  test("a member without open data can't ask the others, and reports that", () => {
+    const [first] = three();
+    first!.service.isOpen = false;
+    expect(first!.say('CLIENT KILL USER default').heard().join()).toMatch(/^-ERR a member didn't answer.*: 2\)$/);
+  });
+
   test.each(['CLIENT KILL 10.0.0.1:1234', 'CLIENT KILL SKIPME no'])(
     '%s: the client gets its reply before it is disconnected',
     (line) => {

@@ -1,5 +1,6 @@
 /** A command service whose outcomes the test provides, in any order, and a session that uses it. */
 import type { ChannelCall } from '../../../../src/node/channels/channel-call.ts';
+import type { ChannelCallback } from '../../../../src/node/channels/channel-part.ts';
 import { Subscriptions } from '../../../../src/node/channels/subscriptions.ts';
 import type { Halt } from '../../../../src/api/node-status.ts';
 import type { Command, CommandArguments } from '../../../../src/keyspace/command.ts';
@@ -98,9 +99,10 @@ export class ScriptedService implements CommandService {
     call.end(outcome);
   }
 
-  callChannels(call: ChannelCall): boolean {
-    if (call.type === 'clients') return false;
-    this.submitted.push(call.type);
+  callChannels(call: ChannelCall, done: ChannelCallback): boolean {
+    if (call.type !== 'clients') this.submitted.push(call.type);
+    else if (this.isOpen) done({ counts: [0], names: [] });
+    else return false;
     return true;
   }
 
