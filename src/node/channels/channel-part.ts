@@ -49,7 +49,7 @@ export class ChannelPart implements ReplicaComponent {
   /** As the leader, this member has applied an entry in this turn that published something. */
   #hasPublished = false;
   readonly #rounds = new Map<number, Round>();
-  /** Members whose last answer is overdue. They still get all calls, but nobody waits for them. */
+  /** Members whose last answer is overdue. They still get all calls, but messages don't wait for them. */
   #silent = new Set<MemberId>();
 
   constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions, relay: Relay) {
@@ -157,8 +157,10 @@ export class ChannelPart implements ReplicaComponent {
       request,
       waiting.map(({ call }) => call),
     );
+    // A silent member may be back, and CLIENT KILL would fail without its answer.
+    const needsAll = waiting.some(({ call }) => call.type === 'clients');
     const round = {
-      missing: new Set(asked.map((member) => member.id).filter((each) => !this.#silent.has(each))),
+      missing: new Set(asked.map((member) => member.id).filter((each) => needsAll || !this.#silent.has(each))),
       unanswered: configuration.members.filter((member) => member.id !== id).length,
       askedAtMs: this.#clock.monotonicMs(),
       callbacks: waiting.map(({ done }) => done),

@@ -24,10 +24,10 @@ export class CommandReporter {
     this.#words = words;
   }
 
-  /** @param mustWait its bytes are stored elsewhere until there is room for the reply */
+  /** @param mustWait its bytes are stored elsewhere until it can start. Only MONITOR needs all of its words. */
   prepared(command: Command, mustWait: boolean): void {
     this.#registry.commands.note(command);
-    if (mustWait) this.#words = summaryOf(this.#words);
+    if (mustWait && this.#registry.monitors.size === 0) this.#words = summaryOf(this.#words);
   }
 
   /** The current command ran. */

@@ -5,10 +5,9 @@ export class SharedCalls<Result> {
   #isSending = false;
 
   call(key: string, send: Send<Result>, done: (result: Result) => void): void {
-    const callbacks = this.#waiting.get(key)?.callbacks ?? [];
-    callbacks.push(done);
-    // The newest caller is the most likely to be still connected.
-    this.#waiting.set(key, { send, callbacks });
+    const waiting = this.#waiting.get(key) ?? { send, callbacks: [] };
+    waiting.callbacks.push(done);
+    this.#waiting.set(key, waiting);
     this.#sendNext();
   }
 

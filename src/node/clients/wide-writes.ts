@@ -13,6 +13,9 @@ export const WIDE_WORDS_MIN = 128;
 /** The words of one entry start in this many turns of the event loop. A member applies an entry at least in every second turn. */
 export const TURNS_PER_ENTRY = 3;
 
+/** If other work makes the turns this long, the next words start sooner. */
+export const WAIT_MS_MAX = 10;
+
 export class WideWrites {
   readonly #clock: Clock;
   readonly #waiting: { readonly words: number; readonly start: () => void }[] = [];
@@ -35,14 +38,17 @@ export class WideWrites {
   }
 
   #take(words: number): boolean {
-    if (this.#startedWords === 0) this.#resumeAfter(TURNS_PER_ENTRY);
+    if (this.#startedWords === 0) this.#resumeAfter(TURNS_PER_ENTRY, this.#clock.monotonicMs() + WAIT_MS_MAX);
     else if (this.#startedWords + words > ENTRY_WORDS_MAX) return false;
     this.#startedWords += words;
     return true;
   }
 
-  #resumeAfter(turns: number): void {
-    this.#clock.schedule(0, () => (turns > 1 ? this.#resumeAfter(turns - 1) : this.#resume()));
+  #resumeAfter(turns: number, latestMs: number): void {
+    this.#clock.schedule(0, () => {
+      if (turns > 1 && this.#clock.monotonicMs() < latestMs) this.#resumeAfter(turns - 1, latestMs);
+      else this.#resume();
+    });
   }
 
   #resume(): void {

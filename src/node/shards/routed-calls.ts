@@ -84,7 +84,13 @@ export class RoutedCalls implements CommandService, DispatchRules {
   callChannels(call: ChannelCall, done: ChannelCallback): boolean {
     const shards = this.#sharded();
     if (!shards || (this.cluster && call.type === 'clients')) return this.#local.callChannels(call, done);
-    this.#ask({ type: 'channels', call }, shards.numbers, (outcomes) => done(resultOf(outcomes)));
+    // Other connections may wait for the same list of clients, so that call must outlive this connection.
+    const own = call.type === 'clients' ? new Dispatcher(this.#node, this.#node.connectLocally()) : null;
+    const finish = (outcomes: readonly Outcome[]): void => {
+      own?.close();
+      done(resultOf(outcomes));
+    };
+    this.#ask({ type: 'channels', call }, shards.numbers, finish, own ?? this.#dispatcher);
     return true;
   }
 
@@ -201,12 +207,17 @@ export class RoutedCalls implements CommandService, DispatchRules {
     else this.#dispatcher.send(request, awaitApplied);
   }
 
-  #ask(request: ShardRequest, numbers: readonly number[], done: (outcomes: readonly Outcome[]) => void): void {
+  #ask(
+    request: ShardRequest,
+    numbers: readonly number[],
+    done: (outcomes: readonly Outcome[]) => void,
+    dispatcher = this.#dispatcher,
+  ): void {
     const outcomes: Outcome[] = [];
     const add = (outcome: Outcome): void => {
       if (outcomes.push(outcome) === numbers.length) done(outcomes);
     };
-    for (const shard of numbers) this.#dispatcher.send(request, add, shard);
+    for (const shard of numbers) dispatcher.send(request, add, shard);
   }
 
   /** Has its own dispatcher, so that a shard that doesn't answer can't hold up the client's next commands. */

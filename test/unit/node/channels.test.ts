@@ -122,6 +122,16 @@ test('the messages of a transaction and keyspace notifications reach the clients
   expect(heard).toEqual([expected, expected]);
 });
 
+test('a call about clients counts a member that is back from its first answer on', async () => {
+  const group = await NodeGroup.create(3);
+  const [leader, silent] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  const kill = { type: 'clients', origin: 'leader', words: [] } as const;
+  group.passes = ({ frame, from }) => from !== silent.name || frame.type !== 'channel-answer';
+  expect((await call(group, leader, kill)).isPartial).toBe(true);
+  group.passes = () => true;
+  expect((await call(group, leader, kill)).isPartial).toBeUndefined();
+});
+
 test('only the first message waits for a member that has stopped answering, which counts again once it answers', async () => {
   const group = await NodeGroup.create(3);
   const [leader, silent] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
