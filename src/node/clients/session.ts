@@ -323,7 +323,7 @@ export class ClientSession {
     const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
     const copiedBytes = copiedBytesMax(readKeyCount(prepared));
     const { unread, wideWrites } = this.#environment.registry;
-    const wideWords = wideWrites.admits(prepared) ? 0 : prepared.arguments.length;
+    const wideWords = wideWrites.tryStart(prepared) ? 0 : prepared.arguments.length;
     const mustWait = wideWords > 0 || unread.mustWait(copiedBytes);
     this.#reporter.prepared(prepared, mustWait);
     // Most commands start at once, which needs no closures.

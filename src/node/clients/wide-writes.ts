@@ -8,7 +8,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { ENTRY_WORDS_MAX } from '../writes/batching.ts';
 
 /** Writes with fewer words never wait here. */
-export const WIDE_WORDS_MIN = 128;
+const WIDE_WORDS_MIN = 128;
 
 /** The words of one entry start in this many turns of the event loop. A member applies an entry at least in every second turn. */
 export const TURNS_PER_ENTRY = 3;
@@ -27,7 +27,7 @@ export class WideWrites {
   }
 
   /** True if the command may start now, which is then counted. Otherwise, call `wait`. */
-  admits({ action, arguments: { length: words } }: Command): boolean {
+  tryStart({ action, arguments: { length: words } }: Command): boolean {
     if (words < WIDE_WORDS_MIN || action.type !== 'write') return true;
     return this.#waiting.length === 0 && this.#take(words);
   }
