@@ -266,7 +266,7 @@ bench-memory: build node redis ## measure the memory of members that are empty, 
 bench: build node redis go ## compare Quorate with Redis and etcd (writes a report): ROUNDS=1, QUICK=yes, ONLY='etcd;Quorate;64 KiB'
 	@npx esbuild scripts/bench.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/bench.mjs
 	@tools=$$(scripts/bench-tools.sh); TMPDIR='$(or $(DISK),/var/tmp)' ONLY='$(ONLY)' QUICK='$(QUICK)' ROUNDS='$(ROUNDS)' \
-	  REPORT='$(if $(ONLY)$(QUICK),,docs/reference/benchmarks.md)' exec node node_modules/.cache/bench.mjs $$tools
+	  REPORT='$(if $(ONLY)$(QUICK),,docs/benchmarks.md)' exec node node_modules/.cache/bench.mjs $$tools
 
 .PHONY: bench-protocols
 bench-protocols: build node redis go ## compare the replication protocols (writes docs/how-it-works/protocols.md): ROUNDS=1, KILLS=20

@@ -1,8 +1,9 @@
 /**
  * `make bench-scale`: loads KEYS small keys into one member, and measures how long a backup, a new member and a restart take. A client
  * writes all the time. The report has the member's longest pause, and the client's longest wait, which includes the disk's sync.
+ * It also has the longest pause of an idle process: a virtual machine can stop all its processes at once.
  */
-import { execFile, fork } from 'node:child_process';
+import { execFile, fork, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -21,6 +22,12 @@ const KEYS_PER_COMMAND = 500;
 const connections = Number(process.env['CONNECTIONS'] || 20);
 const WAIT_MS = 600_000;
 const AFTERMATH_MS = 1000;
+/** Answers each message with its longest pause since the last one, measured like that of a member. */
+const IDLE_PROGRAM = `
+  const delays = require('node:perf_hooks').monitorEventLoopDelay();
+  delays.enable();
+  process.on('message', () => process.send(delays.max / 1e6, () => delays.reset()));
+`;
 
 const cluster = await LocalCluster.prepare({
   program: process.env['PROGRAM'] || 'dist/quorate.cjs',
@@ -29,6 +36,14 @@ const cluster = await LocalCluster.prepare({
   limits: { segmentBytes: 16 * 1024 * 1024 },
 });
 const [first, second] = [present(cluster.members[0], 'a member'), present(cluster.members[1], 'another member')];
+
+const idle = spawn(process.execPath, ['-e', IDLE_PROGRAM], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+
+async function idlePauseMs(): Promise<number> {
+  idle.send('report');
+  const [pauseMs] = (await once(idle, 'message')) as [number];
+  return pauseMs;
+}
 
 function connect({ clientPort: port }: LocalMember): Promise<RespClient> {
   return RespClient.connect({ host: '127.0.0.1', port, password: PASSWORD, commandTimeoutMs: WAIT_MS });
@@ -70,7 +85,7 @@ async function measure(name: string, writer: ChildProcess, act: () => Promise<vo
   await setTimeout(AFTERMATH_MS);
   writer.send('report');
   const [waitsMs] = (await once(writer, 'message')) as [number[]];
-  const pause = `longest pause ${(await longestPauseMs()).toFixed(0)} ms`;
+  const pause = `longest pause ${(await longestPauseMs()).toFixed(0)} ms (idle process: ${(await idlePauseMs()).toFixed(0)} ms)`;
   waitsMs.sort((left, right) => left - right);
   const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
   console.log(
@@ -98,7 +113,7 @@ try {
   await eventually('the member leads', async () => (await cluster.status(first, true))?.confirmed === true);
   const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
   await once(writer, 'message');
-  await longestPauseMs();
+  await Promise.all([longestPauseMs(), idlePauseMs()]);
   const most = Math.floor(0.8 * keys);
   await measure(`loading ${most.toLocaleString('en')} keys`, writer, () => load(0, most));
   // The hardest case: when a snapshot begins, almost every key of a command is in a page that must be copied.
@@ -127,5 +142,6 @@ try {
   const size = await client.call('DBSIZE').finally(() => client.close());
   assert(size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys, 'the restart keeps every key');
 } finally {
+  idle.kill();
   await cluster.stop();
 }

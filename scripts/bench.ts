@@ -1,4 +1,4 @@
-/** `make bench`: compares Quorate, Redis and etcd under the same load. A run of all cases writes docs/reference/benchmarks.md. */
+/** `make bench`: compares Quorate, Redis and etcd under the same load. A run of all cases writes docs/benchmarks.md. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,9 +1,10 @@
-/** The charts of docs/reference/benchmarks.md, as SVG that is readable on light and dark pages. */
-import { digits, percentile, rate } from './report.ts';
+/** The charts of docs/benchmarks.md, as SVG that is readable on light and dark pages. */
+import { digits, labelOf, percentile, rate } from './report.ts';
 import type { CaseResult } from './report.ts';
 
 const COLORS = ['#2563eb', '#dc2626', '#16a34a', '#9333ea'];
 const [LABEL_WIDTH, PLOT_WIDTH, VALUE_WIDTH, BAR_HEIGHT, GAP, TOP] = [300, 420, 70, 9, 8, 50] as const;
+const [LEGEND_LEFT, LEGEND_WIDTH] = [130, 165] as const;
 
 interface Group {
   readonly label: string;
@@ -23,7 +24,7 @@ function barChart(title: string, unit: string, systems: readonly string[], group
   const text = (atX: number, atY: number, content: string, more = ''): string =>
     `<text x="${atX}" y="${atY}" ${more}>${content.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</text>`;
   const legend = systems.map((system, at) => {
-    const left = LABEL_WIDTH + at * 90;
+    const left = LEGEND_LEFT + at * LEGEND_WIDTH;
     return `<rect x="${left}" y="24" width="10" height="10" fill="${COLORS[at]}"/>${text(left + 15, 33, system)}`;
   });
   const grid = Array.from({ length: high - low + 1 }, (_, power) => {
@@ -53,7 +54,7 @@ function barChart(title: string, unit: string, systems: readonly string[], group
 }
 
 function systemsOf(results: readonly CaseResult[]): readonly string[] {
-  return results[0]?.outcomes.map(({ system }) => system) ?? [];
+  return results[0]?.outcomes.map(labelOf) ?? [];
 }
 
 export function throughputChart(results: readonly CaseResult[]): string {

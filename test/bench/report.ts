@@ -1,4 +1,4 @@
-/** Writes docs/reference/benchmarks.md from the measurements. */
+/** Writes docs/benchmarks.md from the measurements. */
 import type { Case } from './cases.ts';
 
 /** What test/bench/load prints. */
@@ -18,9 +18,16 @@ export interface Measurement {
   readonly latencies: readonly number[];
 }
 
+/** What a system promises in the measured setup. Its numbers can only be compared with this in mind. */
+export interface Guarantee {
+  readonly keepsWritesInFailover: boolean;
+  readonly hasLinearizableReads: boolean;
+}
+
 /** The measurements of one system, one for each round that it completed. */
 export interface Outcome {
   readonly system: string;
+  readonly guarantee: Guarantee;
   readonly rounds: readonly Measurement[];
 }
 
@@ -71,26 +78,44 @@ export function table(labels: number, header: readonly string[], rows: readonly 
     .join('\n');
 }
 
+const yesOrNo = (holds: boolean): string => (holds ? 'yes' : '**no**');
+
+/** The system's name, with a warning if it can lose acknowledged writes. */
+export function labelOf({ system, guarantee }: Outcome): string {
+  return guarantee.keepsWritesInFailover ? system : `${system} (can lose writes)`;
+}
+
 export function throughputTable(results: readonly CaseResult[]): string {
-  const systems = results[0]?.outcomes.map(({ system }) => system) ?? [];
-  const [first = '', ...others] = systems;
+  const systems = results[0]?.outcomes ?? [];
+  const [first = '', ...others] = systems.map(({ system }) => system);
+  const guaranteeRow = (name: string, promise: keyof Guarantee): string[] => [
+    `*${name}*`,
+    ...systems.map(({ guarantee }) => yesOrNo(guarantee[promise])),
+    ...others.map(() => ''),
+  ];
   return table(
     1,
-    ['Operations per second', ...systems, ...others.map((other) => `${first} / ${other}`)],
-    results.map(({ case: { name, command }, outcomes }) => {
-      const rates = outcomes.map(({ rounds }) => rate(rounds));
-      const cells = outcomes.map(({ rounds }, index) => {
-        const { median = 0, spread = 0 } = rates[index] ?? {};
-        const rejected = sum(rounds.map((round) => round.rejected));
-        if (rounds.length === 0) return command === undefined ? 'failed' : '–';
-        const deviation = rounds.length === 1 ? '' : ` ±${(spread * 100).toFixed(0)}%`;
-        const election = rounds.some(({ hasNewLeader }) => hasNewLeader) ? ', new leader' : '';
-        return `${digits(median)}${deviation}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
-      });
-      const ratios = rates.slice(1).map(({ median }) => digits((rates[0]?.median ?? 0) / median));
-      return [name, ...cells, ...ratios];
-    }),
+    ['Operations per second', first, ...others, ...others.map((other) => `${first} / ${other}`)],
+    [
+      guaranteeRow('Acknowledged writes survive a failover', 'keepsWritesInFailover'),
+      guaranteeRow('Reads are always up to date', 'hasLinearizableReads'),
+      ...results.map(throughputRow),
+    ],
   );
+}
+
+function throughputRow({ case: { name, command }, outcomes }: CaseResult): string[] {
+  const rates = outcomes.map(({ rounds }) => rate(rounds));
+  const cells = outcomes.map(({ rounds }, index) => {
+    const { median = 0, spread = 0 } = rates[index] ?? {};
+    const rejected = sum(rounds.map((round) => round.rejected));
+    if (rounds.length === 0) return command === undefined ? 'failed' : '–';
+    const deviation = rounds.length === 1 ? '' : ` ±${(spread * 100).toFixed(0)}%`;
+    const election = rounds.some(({ hasNewLeader }) => hasNewLeader) ? ', new leader' : '';
+    return `${digits(median)}${deviation}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
+  });
+  const ratios = rates.slice(1).map(({ median }) => digits((rates[0]?.median ?? 0) / median));
+  return [name, ...cells, ...ratios];
 }
 
 export function latencyTable(results: readonly CaseResult[]): string {
@@ -100,9 +125,10 @@ export function latencyTable(results: readonly CaseResult[]): string {
     results.flatMap(({ case: { name }, outcomes }) =>
       outcomes
         .filter(({ rounds }) => rounds.length > 0)
-        .map(({ system, rounds }, index) => [
+        .map((outcome) => ({ label: labelOf(outcome), rounds: outcome.rounds }))
+        .map(({ label, rounds }, index) => [
           index === 0 ? name : '',
-          system,
+          label,
           ...[0.5, 0.99, 0.999].map((fraction) => `${digits(percentile(rounds, fraction))} ms`),
           `${digits(Math.max(...rounds.map(({ pauseSeconds }) => pauseSeconds)) * 1_000)} ms`,
           `${digits((sum(rounds.map(({ cpuSeconds }) => cpuSeconds)) / sum(rounds.map(({ operations }) => operations))) * 1e6)} µs`,
@@ -117,7 +143,7 @@ export function describeBenchmarks({ machine, rounds, seconds, results }: Report
 
 \`make bench\` wrote this page. It compares Quorate with Redis and etcd on one machine, where all members, the clients and
 the disk are shared. Run it on yours: it takes about half an hour, \`make bench ROUNDS=1\` ten minutes, and
-\`make bench QUICK=yes\` one minute. [Performance](../how-it-works/performance.md) explains why Quorate is slower than Redis.
+\`make bench QUICK=yes\` one minute. [Performance](how-it-works/performance.md) explains why Quorate is slower than Redis.
 
 | System | Setup | An acknowledged write | A read |
 |---|---|---|---|
@@ -163,7 +189,8 @@ ${Object.entries(machine)
   \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured.
-- The member that catches up is stopped until the middle of the run.
+- The member that catches up is stopped until the middle of the run. The round fails if it doesn't catch up afterwards.
+- A read that finds no data fails the round.
 - A proxy delays the traffic between members by half of the round-trip time in each direction.
 - \`make bench ONLY='etcd;Quorate;64 KiB'\` measures only these systems and the cases with "64 KiB" in their name.
 `;

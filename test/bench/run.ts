@@ -33,7 +33,7 @@ export interface Plan {
 export async function measureAll(plan: Plan): Promise<readonly CaseResult[]> {
   const results = plan.cases.map((each) => ({
     case: each,
-    outcomes: plan.systems.map(({ name }) => ({ system: name, rounds: new Array<Measurement>() })),
+    outcomes: plan.systems.map(({ name, guarantee }) => ({ system: name, guarantee, rounds: new Array<Measurement>() })),
   }));
   const total = results.length * plan.rounds;
   let done = 0;
@@ -118,6 +118,7 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     const syncsBefore = await system.syncs(members);
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
     const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
+    if (stopped) await caughtUp(system, members);
     // The rest of a backup or of catching up must not disturb the next system.
     if (each.event) await sleep(AFTERMATH_MS);
     const syncs = (await system.syncs(members)).map((count, member) => count - (syncsBefore[member] ?? 0));
@@ -130,6 +131,14 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     plan.say(`${each.name} failed with ${system.name}: ${reasonOf(error)}`);
     return null;
   }
+}
+
+/** Waits until every member has applied what the leader has applied by now. */
+async function caughtUp(system: System, members: Members): Promise<void> {
+  const [target = NaN] = await system.progress(members);
+  await eventually('the stopped member has caught up', async () =>
+    (await system.progress(members)).every((applied) => applied >= target),
+  );
 }
 
 /** The last line that a program printed as an error, without its command line. */

@@ -10,10 +10,14 @@ import { DEFAULT_MEMORY_LIMIT } from '../../src/api/pod-template.ts';
 import { present } from '../../src/shared/assert.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { LocalCluster, PASSWORD, TOKEN, freePorts } from '../support/local-cluster.ts';
+import type { LocalMember } from '../support/local-cluster.ts';
 import { eventually } from '../support/system.ts';
 import { newTlsFiles } from '../support/tls.ts';
+import type { Guarantee } from './report.ts';
 
 const run = promisify(execFile);
+const CONSENSUS: Guarantee = { keepsWritesInFailover: true, hasLinearizableReads: true };
+const ASYNCHRONOUS: Guarantee = { keepsWritesInFailover: false, hasLinearizableReads: false };
 
 export interface Programs {
   /** test/bench/load */
@@ -30,6 +34,7 @@ export interface Member {
 export interface System {
   readonly name: string;
   readonly protocol: 'resp' | 'etcd';
+  readonly guarantee: Guarantee;
   readonly password?: string;
   /** @param linkMs round-trip time between members */
   start(linkMs: number): Promise<void>;
@@ -37,6 +42,8 @@ export interface System {
   /** The leader or primary comes first. */
   members(): Promise<readonly Member[]>;
   backup(): Promise<void>;
+  /** How much of the log each of these members has applied, in the system's own unit; NaN if it doesn't answer. */
+  progress(members: readonly Member[]): Promise<readonly number[]>;
   /** How often each of these members has synced its log to disk; empty if the system doesn't say. */
   syncs(members: readonly Member[]): Promise<readonly number[]>;
 }
@@ -86,6 +93,7 @@ abstract class LocalSystem {
 export class Quorate extends LocalSystem implements System {
   readonly name: string;
   readonly protocol = 'resp';
+  readonly guarantee: Guarantee;
   readonly password = PASSWORD;
   readonly #replication: ProtocolName;
   readonly #hasTls: boolean;
@@ -98,6 +106,7 @@ export class Quorate extends LocalSystem implements System {
   constructor(programs: Programs, replication?: ProtocolName, hasTls = true) {
     super(programs);
     this.name = replication ?? (hasTls ? 'Quorate' : 'Quorate without TLS');
+    this.guarantee = replication === 'PrimaryReplica' ? ASYNCHRONOUS : CONSENSUS;
     this.#hasTls = hasTls;
     this.#replication = replication ?? 'Raft';
   }
@@ -130,17 +139,22 @@ export class Quorate extends LocalSystem implements System {
     }));
   }
 
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    const cluster = present(this.#cluster, 'started');
+    const statuses = await Promise.all(members.map((member) => cluster.status(this.#local(member))));
+    return statuses.map((status) => status?.replication?.appliedIndex ?? NaN);
+  }
+
   override async syncs(members: readonly Member[]): Promise<readonly number[]> {
     const cluster = present(this.#cluster, 'started');
-    return Promise.all(
-      members.map(async ({ processId }) => {
-        const { httpPort } = present(
-          cluster.members.find((member) => cluster.processId(member) === processId),
-          'a member',
-        );
-        const text = await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text();
-        return Number(/^quorate_wal_batches (\S+)/m.exec(text)?.[1]);
-      }),
+    return Promise.all(members.map((member) => cluster.metric(this.#local(member), 'quorate_wal_batches')));
+  }
+
+  #local({ processId }: Member): LocalMember {
+    const cluster = present(this.#cluster, 'started');
+    return present(
+      cluster.members.find((member) => cluster.processId(member) === processId),
+      'a member',
     );
   }
 
@@ -157,6 +171,7 @@ export class Quorate extends LocalSystem implements System {
 export class Redis extends LocalSystem implements System {
   readonly name = 'Redis';
   readonly protocol = 'resp';
+  readonly guarantee = ASYNCHRONOUS;
   #members: readonly Member[] = [];
 
   async start(linkMs: number): Promise<void> {
@@ -178,9 +193,14 @@ export class Redis extends LocalSystem implements System {
     return this.#members;
   }
 
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    const answers = await Promise.all(members.map((member) => this.#call(portOf(member), 'INFO', 'replication')));
+    return answers.map((answer) => Number(/^master_repl_offset:(\d+)/m.exec(answer)?.[1]));
+  }
+
   async backup(): Promise<void> {
     // SCHEDULE: Redis would otherwise reject it while it rewrites its log.
-    const reply = await this.#call(Number(this.#members[0]?.address.split(':')[1]), 'BGSAVE', 'SCHEDULE');
+    const reply = await this.#call(portOf(present(this.#members[0], 'started')), 'BGSAVE', 'SCHEDULE');
     if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
   }
 
@@ -193,6 +213,7 @@ export class Redis extends LocalSystem implements System {
 export class Etcd extends LocalSystem implements System {
   readonly name = 'etcd';
   readonly protocol = 'etcd';
+  readonly guarantee = CONSENSUS;
   #members: readonly Member[] = [];
 
   async start(linkMs: number): Promise<void> {
@@ -225,11 +246,16 @@ export class Etcd extends LocalSystem implements System {
   async members(): Promise<readonly Member[]> {
     let leader: Member | undefined;
     await eventually('etcd has a leader', async () => {
-      const leads = await Promise.all(this.#members.map(isEtcdLeader));
+      const statuses = await Promise.all(this.#members.map(etcdStatus));
+      const leads = statuses.map((status) => status.leader !== undefined && status.leader === status.header?.member_id);
       leader = this.#members.find((_, index) => leads[index]);
       return leader !== undefined;
     });
     return [present(leader, 'just found'), ...this.#members.filter((member) => member !== leader)];
+  }
+
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    return (await Promise.all(members.map(etcdStatus))).map(({ raftAppliedIndex }) => Number(raftAppliedIndex));
   }
 
   async backup(): Promise<void> {
@@ -238,12 +264,22 @@ export class Etcd extends LocalSystem implements System {
   }
 }
 
-async function isEtcdLeader({ address }: Member): Promise<boolean> {
+function portOf({ address }: Member): number {
+  return Number(address.split(':')[1]);
+}
+
+interface EtcdStatus {
+  readonly leader?: string;
+  readonly raftAppliedIndex?: string;
+  readonly header?: { readonly member_id?: string };
+}
+
+/** Empty if the member doesn't answer. */
+async function etcdStatus({ address }: Member): Promise<EtcdStatus> {
   try {
     const answer = await fetch(`http://${address}/v3/maintenance/status`, { method: 'POST', body: '{}' });
-    const status = (await answer.json()) as { readonly leader?: string; readonly header?: { readonly member_id?: string } };
-    return status.leader !== undefined && status.leader === status.header?.member_id;
+    return (await answer.json()) as EtcdStatus;
   } catch {
-    return false;
+    return {};
   }
 }

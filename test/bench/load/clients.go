@@ -103,6 +103,9 @@ func (client *respClient) exchange(replies int) (rejected []error, err error) {
 			}
 			_, err = io.CopyN(io.Discard, client.reader, int64(length+2))
 		case '*':
+			if length <= 0 {
+				return rejected, fmt.Errorf("a collection is empty")
+			}
 			replies += length
 		}
 	}

@@ -17,6 +17,9 @@ const measured = (operations: number, latencies: Readonly<Record<number, number>
   latencies: Array.from({ length: 1_000 }, (_, bucket) => latencies[bucket] ?? 0),
 });
 
+const strong = { keepsWritesInFailover: true, hasLinearizableReads: true };
+const weak = { keepsWritesInFailover: false, hasLinearizableReads: false };
+
 describe('percentiles', () => {
   const rounds = [measured(0, { 349: 98 }), measured(0, { 349: 1, 465: 1 })];
 
@@ -47,38 +50,41 @@ test('numbers have at most three digits', () => {
   expect([0.01234, 1.2345, 1_234_567, Number.NaN].map(digits)).toEqual(['0.012', '1.23', '1,230,000', '–']);
 });
 
-test('tables compare the first system with the others', () => {
+test('tables compare the first system with the others, and state what each one guarantees', () => {
   const results = [
     {
       case: { name: 'SET' },
       outcomes: [
-        { system: 'Quorate', rounds: [measured(2_000, { 349: 1 })] },
-        { system: 'Redis', rounds: [measured(8_000, { 349: 1 }, 5)] },
-        { system: 'etcd', rounds: [] },
+        { system: 'Quorate', guarantee: strong, rounds: [measured(2_000, { 349: 1 })] },
+        { system: 'Redis', guarantee: weak, rounds: [measured(8_000, { 349: 1 }, 5)] },
+        { system: 'etcd', guarantee: strong, rounds: [] },
       ],
     },
   ];
   expect(throughputTable(results).split('\n')).toEqual([
     '| Operations per second | Quorate | Redis | etcd | Quorate / Redis | Quorate / etcd |',
     '| --- | ---: | ---: | ---: | ---: | ---: |',
+    '| *Acknowledged writes survive a failover* | yes | **no** | yes |  |  |',
+    '| *Reads are always up to date* | yes | **no** | yes |  |  |',
     '| SET | 1,000 | 4,000, 5 rejected | failed | 0.25 | – |',
   ]);
   expect(latencyTable(results).split('\n').slice(2)).toEqual([
     '| SET | Quorate | 1.02 ms | 1.02 ms | 1.02 ms | 200 ms | 50 µs | 200 / 100 |',
-    '|  | Redis | 1.02 ms | 1.02 ms | 1.02 ms | 800 ms | 12.5 µs | 800 / 400 |',
+    '|  | Redis (can lose writes) | 1.02 ms | 1.02 ms | 1.02 ms | 800 ms | 12.5 µs | 800 / 400 |',
   ]);
 });
 
 test('a chart has a bar for each system that was measured', () => {
   const outcomes = [
-    { system: 'Quorate', rounds: [measured(2_000, { 349: 1 })] },
-    { system: 'Redis', rounds: [measured(8_000, { 349: 1 })] },
-    { system: 'etcd', rounds: [] },
+    { system: 'Quorate', guarantee: strong, rounds: [measured(2_000, { 349: 1 })] },
+    { system: 'Redis', guarantee: weak, rounds: [measured(8_000, { 349: 1 })] },
+    { system: 'etcd', guarantee: strong, rounds: [] },
   ];
   for (const chart of [throughputChart, latencyChart]) {
     const svg = chart([{ case: { name: 'SET at 500 per second' }, outcomes }]);
     const bars = svg.match(/height="8" fill="#(2563eb|dc2626|16a34a)"/g) ?? [];
     expect(new Set(bars).size).toBe(2);
+    expect(svg).toContain('Redis (can lose writes)');
     expect(svg).not.toContain('NaN');
   }
 });
