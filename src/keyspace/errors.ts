@@ -2,6 +2,7 @@
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import {
+  ARGUMENT_BYTES_OVERHEAD,
   ELEMENTS_PER_ENTRY_MAX,
   FLOAT_DIGITS_PER_ENTRY_MAX,
   KEY_BYTES_MAX,
@@ -40,7 +41,9 @@ export const NAME_TOO_LONG = errorReply(
   `ERR name of a field, member, group or consumer exceeds the limit of ${KEY_BYTES_MAX} bytes`,
 );
 export const VALUE_TOO_LONG = errorReply(`ERR value exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
-export const COMMAND_TOO_LONG = errorReply(`ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes`);
+export const COMMAND_TOO_LONG = errorReply(
+  `ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
+);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const GENERATED_BYTES_EXCEEDED = errorReply(
   `OOM no room for the result, or commands sent together would add more than ${GENERATED_BYTES_PER_ENTRY_MAX} bytes`,

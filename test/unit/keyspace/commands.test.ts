@@ -387,7 +387,9 @@ describe('limits', () => {
     expect(reply('MSET', 'a', '1', Buffer.concat([key, Buffer.of(0)]), 'v')).toBe('-ERR key exceeds the limit of 65536 bytes');
     expect(reply('SET', 'k', value)).toBe('write');
     expect(reply('SET', 'k', Buffer.concat([value, Buffer.of(0)]))).toBe('-ERR value exceeds the limit of 8 MiB');
-    expect(reply('MSET', 'a', value, 'b', value)).toBe(`-ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes`);
+    expect(reply('MSET', 'a', value, 'b', value)).toBe(
+      `-ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes, counting 96 extra bytes per argument`,
+    );
   });
 
   test('APPEND and SETRANGE never make a value longer than allowed', () => {
