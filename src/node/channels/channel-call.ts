@@ -46,6 +46,11 @@ export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
   return writer.view();
 }
 
+/** The length of a call in `encodeCalls`. */
+export function callBytes(call: ChannelCall): number {
+  return partsOf(call).reduce((sum, part) => sum + 4 + part.length, 6);
+}
+
 function partsOf(call: ChannelCall): readonly Buffer[] {
   switch (call.type) {
     case 'publish':

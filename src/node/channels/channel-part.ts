@@ -16,12 +16,24 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Relay } from '../shards/relay.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
-import { answerCall, decodeCalls, decodeResults, encodeCalls, encodeResults, mergeResults, NO_RESULT } from './channel-call.ts';
+import {
+  answerCall,
+  callBytes,
+  decodeCalls,
+  decodeResults,
+  encodeCalls,
+  encodeResults,
+  mergeResults,
+  NO_RESULT,
+} from './channel-call.ts';
 import type { ChannelCall, ChannelResult } from './channel-call.ts';
 import { HeldCalls } from './held-calls.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 export type ChannelCallback = (result: ChannelResult) => void;
+
+/** Further calls of a turn go into another round. A member closes the connection if a frame exceeds FRAME_BYTES_MAX. */
+const ROUND_BYTES_MAX = 8 * 1024 * 1024;
 
 interface Waiting {
   readonly call: ChannelCall;
@@ -138,7 +150,7 @@ export class ChannelPart implements ReplicaComponent {
     const waiting = this.#waiting;
     if (waiting.length > 0) {
       this.#waiting = [];
-      this.#held.add(0, nowMs, () => this.#beginRound(waiting));
+      for (const calls of splitIntoRounds(waiting)) this.#held.add(0, nowMs, () => this.#beginRound(calls));
     }
     this.#held.release(appliedIndex, nowMs);
   }
@@ -188,4 +200,21 @@ export class ChannelPart implements ReplicaComponent {
       done(unanswered > 0 ? { ...result, isPartial: true } : result);
     }
   }
+}
+
+function splitIntoRounds(waiting: readonly Waiting[]): readonly (readonly Waiting[])[] {
+  const rounds: Waiting[][] = [];
+  let bytes = 0;
+  for (const each of waiting) {
+    const size = callBytes(each.call);
+    const last = rounds.at(-1);
+    if (last && bytes + size <= ROUND_BYTES_MAX) {
+      last.push(each);
+      bytes += size;
+    } else {
+      rounds.push([each]);
+      bytes = size;
+    }
+  }
+  return rounds;
 }
