@@ -155,6 +155,7 @@ function parseMset(name: 'mset' | 'msetnx'): CommandDefinition['parse'] {
     if (command.length % 2 === 0) return invalid(wrongNumberOfArguments(name));
     return growingWrite((writer) => {
       if (name === 'msetnx' && keys.some((key) => writer.find(key))) return integerReply(0);
+      // Saves the pair that `entries()` would allocate for each key.
       keys.forEach((key, at) => {
         writer.put(key, valueOf(argumentAt(command, 2 * at + 2), writer.owner), null);
         writer.notify('$', 'set', key);

@@ -23,6 +23,10 @@ export interface ClientsCall {
   readonly words: readonly Buffer[];
 }
 
+export function isListing({ words }: ClientsCall): boolean {
+  return words[1]?.toString('latin1', 0, 8).toLowerCase() === 'list';
+}
+
 export interface ChannelResult {
   readonly counts: readonly number[];
   readonly names: readonly Buffer[];

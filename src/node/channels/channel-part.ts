@@ -9,6 +9,7 @@
 import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { MemberId } from '../../shared/ids.ts';
+import { FRAME_BYTES_MAX } from '../../wire/peer/frame.ts';
 import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../wire/peer/frame.ts';
 import { CHANNEL_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
@@ -23,6 +24,7 @@ import {
   decodeResults,
   encodeCalls,
   encodeResults,
+  isListing,
   mergeResults,
   NO_RESULT,
 } from './channel-call.ts';
@@ -33,17 +35,19 @@ import type { Subscriptions } from './subscriptions.ts';
 export type ChannelCallback = (result: ChannelResult) => void;
 
 /** Further calls of a turn go into another round. A member closes the connection if a frame exceeds FRAME_BYTES_MAX. */
-const ROUND_BYTES_MAX = 8 * 1024 * 1024;
+const ROUND_BYTES_MAX = FRAME_BYTES_MAX / 4;
+/** Leaves room for the header of the frame. A longer answer is replaced by an empty one, which counts as missing. */
+const ANSWER_BYTES_MAX = FRAME_BYTES_MAX - 1024;
 
 interface Waiting {
   readonly call: ChannelCall;
   readonly done: ChannelCallback;
 }
 
-/** The calls of one turn, until all members have answered. */
+/** Calls that were sent together, until all members have answered. */
 interface Round {
   readonly missing: Set<MemberId>;
-  /** Like `missing`, but including members that nobody waits for. */
+  /** How many of the other members the results leave out, including those that the round doesn't wait for. */
   unanswered: number;
   readonly askedAtMs: number;
   readonly callbacks: readonly ChannelCallback[];
@@ -61,8 +65,8 @@ export class ChannelPart implements ReplicaComponent {
   /** As the leader, this member has applied an entry in this turn that published something. */
   #hasPublished = false;
   readonly #rounds = new Map<number, Round>();
-  /** Members whose last answer is overdue. They still get all calls, but messages don't wait for them. */
-  #silent = new Set<MemberId>();
+  /** Members whose last answer is overdue, and when they last missed a deadline. They still get all calls. */
+  readonly #silent = new Map<MemberId, number>();
 
   constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions, relay: Relay) {
     this.#relay = relay;
@@ -85,8 +89,9 @@ export class ChannelPart implements ReplicaComponent {
     if (calls.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
     this.#held.add(bytes.length, nowMs, () => {
-      const results = calls.map((call) => answerCall(this.#subscriptions, call));
-      this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: encodeResults(results) });
+      const results = encodeResults(calls.map((call) => answerCall(this.#subscriptions, call)));
+      const answer = results.length <= ANSWER_BYTES_MAX ? results : encodeResults([]);
+      this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: answer });
     });
     this.#held.release(this.#replica.appliedIndex, nowMs);
   }
@@ -110,8 +115,9 @@ export class ChannelPart implements ReplicaComponent {
   expire(nowMs: number): void {
     for (const [request, round] of [...this.#rounds]) {
       if (nowMs - round.askedAtMs < CHANNEL_TIMEOUT_MS) continue;
-      const ids = this.#replica.status.configuration.members.map(({ id }) => id);
-      this.#silent = new Set(ids.filter((id) => this.#silent.has(id) || round.missing.has(id)));
+      const { members } = this.#replica.status.configuration;
+      for (const id of round.missing) this.#silent.set(id, nowMs);
+      for (const id of this.#silent.keys()) if (!members.some((member) => member.id === id)) this.#silent.delete(id);
       this.#finish(request, round);
     }
   }
@@ -169,17 +175,26 @@ export class ChannelPart implements ReplicaComponent {
       request,
       waiting.map(({ call }) => call),
     );
-    // A silent member may be back, and CLIENT KILL would fail without its answer.
-    const needsAll = waiting.some(({ call }) => call.type === 'clients');
+    const askedAtMs = this.#clock.monotonicMs();
     const round = {
-      missing: new Set(asked.map((member) => member.id).filter((each) => needsAll || !this.#silent.has(each))),
+      missing: new Set(asked.map((member) => member.id).filter((each) => this.#waitsFor(each, waiting, askedAtMs))),
       unanswered: configuration.members.filter((member) => member.id !== id).length,
-      askedAtMs: this.#clock.monotonicMs(),
+      askedAtMs,
       callbacks: waiting.map(({ done }) => done),
       results: waiting.map(({ call }) => answerCall(this.#subscriptions, call)),
     };
     if (round.missing.size === 0) this.#finish(request, round);
     else this.#rounds.set(request, round);
+  }
+
+  /**
+   * Messages never wait for a silent member. Calls about clients do, because it may be back, and CLIENT KILL fails without its answer.
+   * Only CLIENT LIST doesn't right after a missed deadline: listings are sent one at a time, and each would take another second.
+   */
+  #waitsFor(id: MemberId, [first]: readonly Waiting[], nowMs: number): boolean {
+    const missedAtMs = this.#silent.get(id);
+    if (missedAtMs === undefined) return true;
+    return first?.call.type === 'clients' && (!isListing(first.call) || nowMs - missedAtMs >= CHANNEL_TIMEOUT_MS);
   }
 
   abandon(): void {
@@ -202,11 +217,13 @@ export class ChannelPart implements ReplicaComponent {
   }
 }
 
+/** Keeps the order. Calls whose answers can be long get a round of their own, which also keeps messages from sharing their wait. */
 function splitIntoRounds(waiting: readonly Waiting[]): readonly (readonly Waiting[])[] {
   const rounds: Waiting[][] = [];
   let bytes = 0;
   for (const each of waiting) {
-    const size = callBytes(each.call);
+    const { type } = each.call;
+    const size = type === 'clients' || type === 'channels' || type === 'patterns' ? Infinity : callBytes(each.call);
     const last = rounds.at(-1);
     if (last && bytes + size <= ROUND_BYTES_MAX) {
       last.push(each);

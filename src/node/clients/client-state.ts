@@ -85,7 +85,7 @@ export class ClientRegistry {
   readonly #microseconds = new Microseconds();
   readonly commands = new CommandStatistics();
   readonly slowLog = new SlowLog();
-  /** CLIENT LIST can take another member a long time, so it is asked once for all callers. */
+  /** A listing is expensive for the other members, so callers that wait at the same time share one. */
   readonly listings = new SharedCalls<ChannelResult>();
   readonly aclLog = new AclLog();
   /** The clients that run MONITOR, and how to send them a line. */

@@ -24,6 +24,7 @@ function unpackerOf({ definition, arguments: words, database }: Command): () => 
   const bytes = Buffer.allocUnsafe(length);
   const lengths = new Uint32Array(words.length);
   let [at, end] = [0, 0];
+  // Saves a native call for each short word, which `Buffer.concat` would make.
   for (const word of words) {
     copyBytes(word, 0, bytes, end, word.length);
     lengths[at++] = word.length;

@@ -10,7 +10,7 @@ import { ENTRY_WORDS_MAX } from '../writes/batching.ts';
 /** Writes with fewer words never wait here. */
 const WIDE_WORDS_MIN = 128;
 
-/** The words of one entry start in this many turns of the event loop. A member applies an entry at least in every second turn. */
+/** At most ENTRY_WORDS_MAX words start within this many turns of the event loop. A member applies an entry at least in every second turn. */
 export const TURNS_PER_ENTRY = 3;
 
 /** If other work makes the turns this long, the next words start sooner. */

@@ -203,6 +203,7 @@ export class RespParser {
   /** Null if the argument is incomplete or invalid. */
   #argument(): Buffer | null {
     if (this.#bulkLength >= 0) return this.#bulk(this.#bulkLength);
+    // Reading length and bytes in one step saves a view for each length. It skips the limits, so none of them may be near.
     const hasRoom = this.#frameBytes + this.#overheadBytes + WHOLE_BYTES_MAX <= FRAME_BYTES_MAX;
     const whole = hasRoom && this.#carried === 0 && this.authenticated ? this.#wholeArgument() : null;
     if (whole === null) return this.#beginBulk() ? this.#bulk(this.#bulkLength) : null;
