@@ -106,13 +106,15 @@ export function throughputTable(results: readonly CaseResult[]): string {
 
 function throughputRow({ case: { name, command }, outcomes }: CaseResult): string[] {
   const rates = outcomes.map(({ rounds }) => rate(rounds));
-  const cells = outcomes.map(({ rounds }, index) => {
+  const roundsMax = Math.max(...outcomes.map(({ rounds }) => rounds.length));
+  const cells = outcomes.map(({ system, rounds }, index) => {
     const { median = 0, spread = 0 } = rates[index] ?? {};
     const rejected = sum(rounds.map((round) => round.rejected));
-    if (rounds.length === 0) return command === undefined ? 'failed' : '–';
+    if (rounds.length === 0) return command !== undefined && system === 'etcd' ? '–' : 'failed';
     const deviation = rounds.length === 1 ? '' : ` ±${(spread * 100).toFixed(0)}%`;
     const election = rounds.some(({ hasNewLeader }) => hasNewLeader) ? ', new leader' : '';
-    return `${digits(median)}${deviation}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
+    const failures = rounds.length < roundsMax ? `, ${roundsMax - rounds.length} of ${roundsMax} rounds failed` : '';
+    return `${digits(median)}${deviation}${failures}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
   });
   const ratios = rates.slice(1).map(({ median }) => digits((rates[0]?.median ?? 0) / median));
   return [name, ...cells, ...ratios];
@@ -188,7 +190,7 @@ ${Object.entries(machine)
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
   \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
-- The other systems are idle while one is measured.
+- The other systems are idle while one is measured: after each measurement, all members catch up and finish their work.
 - The member that catches up is stopped until the middle of the run. The round fails if it doesn't catch up afterwards.
 - A read that finds no data fails the round.
 - A proxy delays the traffic between members by half of the round-trip time in each direction.

@@ -1,5 +1,6 @@
 /** Measures the cases on all systems, which take turns. */
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { present } from '../../src/shared/assert.ts';
@@ -14,6 +15,10 @@ import type { System } from './systems.ts';
 const run = promisify(execFile);
 const WARM_UP_SECONDS = 0.5;
 const AFTERMATH_MS = 1000;
+/** A system is idle if its members together use at most a fifth of a core for this long. */
+const IDLE_MS = 200;
+const IDLE_CPU_MS_MAX = IDLE_MS / 5;
+const MS_PER_TICK = 10;
 /** etcd gives up on writes that wait for the disk for more than a few seconds. */
 const FILL_BYTES_IN_FLIGHT = 4 * 1024 * 1024;
 /** Far more than any measurement takes, so it is only reached if something hangs. */
@@ -27,6 +32,12 @@ export interface Plan {
   readonly seconds: number;
   readonly signal: AbortSignal;
   say(progress: string): void;
+}
+
+/** The order of the systems in a round. It rotates and changes direction, so that none always follows the same one. */
+export function turns(round: number, systems: number): readonly number[] {
+  const order = Array.from({ length: systems }, (_, turn) => (round + turn) % systems);
+  return round % 2 === 0 ? order : order.toReversed();
 }
 
 /** Starts the systems once for each kind of link between members, and stops them again. */
@@ -44,9 +55,7 @@ export async function measureAll(plan: Plan): Promise<readonly CaseResult[]> {
     for (let round = 0; round < plan.rounds; round += 1)
       for (const result of group) {
         const startedMs = performance.now();
-        // Each round starts with another system, so that none always follows the same one.
-        for (let turn = 0; turn < plan.systems.length; turn += 1) {
-          const index = (round + turn) % plan.systems.length;
+        for (const index of turns(round, plan.systems.length)) {
           const measurement = await measure(plan, present(plan.systems[index], 'in range'), result.case);
           if (measurement) result.outcomes[index]?.rounds.push(measurement);
         }
@@ -118,9 +127,10 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     const syncsBefore = await system.syncs(members);
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
     const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
-    if (stopped) await caughtUp(system, members);
+    await caughtUp(system, members);
     // The rest of a backup or of catching up must not disturb the next system.
     if (each.event) await sleep(AFTERMATH_MS);
+    await idle(members);
     const syncs = (await system.syncs(members)).map((count, member) => count - (syncsBefore[member] ?? 0));
     const hasNewLeader = (await system.members())[0]?.address !== members[0]?.address;
     const measurement: Measurement = { ...(JSON.parse(output) as Omit<Measurement, 'syncs'>), syncs, hasNewLeader };
@@ -136,9 +146,26 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
 /** Waits until every member has applied what the leader has applied by now. */
 async function caughtUp(system: System, members: Members): Promise<void> {
   const [target = NaN] = await system.progress(members);
-  await eventually('the stopped member has caught up', async () =>
+  await eventually('all members have caught up', async () =>
     (await system.progress(members)).every((applied) => applied >= target),
   );
+}
+
+/** Waits for snapshots and rewrites of the log, which would take the cores and the disk from the next system. */
+async function idle(members: Members): Promise<void> {
+  const cpuMs = (): number => members.reduce((total, { processId }) => total + cpuMsOf(processId), 0);
+  await eventually('the members are idle', async () => {
+    const beforeMs = cpuMs();
+    await sleep(IDLE_MS);
+    return cpuMs() - beforeMs <= IDLE_CPU_MS_MAX;
+  });
+}
+
+/** User and system time. */
+function cpuMsOf(processId: number): number {
+  const stat = readFileSync(`/proc/${processId}/stat`, 'utf8');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK;
 }
 
 /** The last line that a program printed as an error, without its command line. */

@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -41,13 +42,21 @@ type chunk struct {
 	bytes []byte
 }
 
+// Go rounds a time.Sleep up to whole milliseconds, which would more than double a round trip of 1 ms.
+func sleepUntil(due time.Time) {
+	for left := time.Until(due); left > 0; left = time.Until(due) {
+		duration := syscall.NsecToTimespec(int64(left))
+		_ = syscall.Nanosleep(&duration, nil)
+	}
+}
+
 func forward(from io.ReadCloser, to io.WriteCloser, delay time.Duration) {
 	// Enough chunks for a fast link; a full queue slows the sender as a full window of TCP would.
 	chunks := make(chan chunk, 4096)
 	go func() {
 		defer to.Close()
 		for each := range chunks {
-			time.Sleep(time.Until(each.due))
+			sleepUntil(each.due)
 			if _, err := to.Write(each.bytes); err != nil {
 				from.Close()
 			}

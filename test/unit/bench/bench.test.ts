@@ -4,6 +4,7 @@ import { latencyChart, throughputChart } from '../../bench/charts.ts';
 import { CASES, choose, keysOf } from '../../bench/cases.ts';
 import { digits, latencyTable, percentile, rate, throughputTable } from '../../bench/report.ts';
 import type { Measurement } from '../../bench/report.ts';
+import { turns } from '../../bench/run.ts';
 
 /** @param latencies number of operations per bucket; bucket 349 ends at 1.02^350 µs, which is 1.02 ms */
 const measured = (operations: number, latencies: Readonly<Record<number, number>> = {}, rejected = 0): Measurement => ({
@@ -72,6 +73,24 @@ test('tables compare the first system with the others, and state what each one g
     '| SET | Quorate | 1.02 ms | 1.02 ms | 1.02 ms | 200 ms | 50 µs | 200 / 100 |',
     '|  | Redis (can lose writes) | 1.02 ms | 1.02 ms | 1.02 ms | 800 ms | 12.5 µs | 800 / 400 |',
   ]);
+});
+
+test('the table shows rounds that failed, and tells them from commands that etcd lacks', () => {
+  const outcomes = [
+    { system: 'Quorate', guarantee: strong, rounds: [measured(2_000)] },
+    { system: 'Redis', guarantee: weak, rounds: [measured(8_000), measured(8_000)] },
+    { system: 'etcd', guarantee: strong, rounds: [] },
+    { system: 'Quorate without TLS', guarantee: strong, rounds: [] },
+  ];
+  expect(throughputTable([{ case: { name: 'HSET', command: 'HSET' }, outcomes }])).toContain(
+    '| HSET | 1,000, 1 of 2 rounds failed | 4,000 ±0% | – | failed |',
+  );
+});
+
+test.each([0, 1, 2, 3])('system %d does not follow the same one in every round', (system) => {
+  const orders = [0, 1, 2].map((round) => turns(round, 4));
+  // The first system of a case follows the last one of the case before.
+  expect(new Set(orders.map((order) => order.at(order.indexOf(system) - 1))).size).toBeGreaterThan(1);
 });
 
 test('a chart has a bar for each system that was measured', () => {
