@@ -15,6 +15,7 @@ import { LocalCluster, PASSWORD, TOKEN } from '../test/support/local-cluster.ts'
 import type { LocalMember } from '../test/support/local-cluster.ts';
 import { RespClient } from '../test/support/resp-client.ts';
 import { eventually } from '../test/support/system.ts';
+import { newTlsFiles } from '../test/support/tls.ts';
 
 const keys = Number(process.env['KEYS'] || 10_000_000);
 const KEYS_PER_COMMAND = 500;
@@ -32,6 +33,7 @@ const IDLE_PROGRAM = `
 const cluster = await LocalCluster.prepare({
   program: process.env['PROGRAM'] || 'dist/quorate.cjs',
   members: 2,
+  tls: newTlsFiles({ http: 'AcceptBoth' }),
   memoryLimit: '8Gi',
   limits: { segmentBytes: 16 * 1024 * 1024 },
 });

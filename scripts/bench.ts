@@ -32,7 +32,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal
 
 async function bench(): Promise<void> {
   const machine = describeMachine(etcd);
-  const minutes = (cases.length * rounds * systems.length * (seconds + 1)) / 60 + 0.3;
+  const minutes = (cases.length * rounds * systems.length * (seconds + 2)) / 60 + 0.3;
   console.log(`${cases.length} cases, ${systems.length} systems, ${rounds} rounds: about ${minutes.toFixed(1)} minutes`);
   const plan = { load, systems, cases, rounds, seconds, signal: interrupted.signal, say: (text: string) => console.log(text) };
   const results = await measureAll(plan);

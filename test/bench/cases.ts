@@ -8,6 +8,8 @@ export interface Case {
   readonly valueBytes?: number;
   /** Operations per second; as many as possible if left out. */
   readonly rate?: number;
+  /** Makes each round this many times as long, so that a low rate has enough samples for its percentiles. */
+  readonly stretch?: number;
   readonly from?: 'followers';
   /** A command of Redis other than SET and GET, with the placeholders {key}, {value} and {number}. etcd has no equivalent. */
   readonly command?: string;
@@ -71,7 +73,7 @@ export const CASES: readonly Case[] = [
     const name = `${command.split(' ')[0]}, 50 connections`;
     return { name, operation: 'set', connections: 50, command, quick, preparation };
   }),
-  { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, quick: true },
+  { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, stretch: 4 },
   { name: 'SET during a backup, 50 connections', operation: 'set', connections: 50, event: 'backup' },
   { name: 'SET while a member catches up, 50 connections', operation: 'set', connections: 50, event: 'catch-up' },
   { name: 'SET with 1 ms between members, 50 connections', operation: 'set', connections: 50, linkMs: 1 },

@@ -116,7 +116,7 @@ function throughputRow({ case: { name, command }, outcomes }: CaseResult): strin
     const failures = rounds.length < roundsMax ? `, ${roundsMax - rounds.length} of ${roundsMax} rounds failed` : '';
     return `${digits(median)}${deviation}${failures}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
   });
-  const ratios = rates.slice(1).map(({ median }) => digits((rates[0]?.median ?? 0) / median));
+  const ratios = rates.slice(1).map(({ median }) => digits(Number(((rates[0]?.median ?? 0) / median).toPrecision(2))));
   return [name, ...cells, ...ratios];
 }
 
@@ -144,7 +144,7 @@ export function describeBenchmarks({ machine, rounds, seconds, results }: Report
   return `# Benchmarks
 
 \`make bench\` wrote this page. It compares Quorate with Redis and etcd on one machine, where all members, the clients and
-the disk are shared. Run it on yours: it takes about half an hour, \`make bench ROUNDS=1\` ten minutes, and
+the disk are shared. Run it on yours: it takes about 40 minutes, \`make bench ROUNDS=1\` 15 minutes, and
 \`make bench QUICK=yes\` one minute. [Performance](how-it-works/performance.md) explains why Quorate is slower than Redis.
 
 | System | Setup | An acknowledged write | A read |
@@ -156,8 +156,8 @@ the disk are shared. Run it on yours: it takes about half an hour, \`make bench 
 
 ## Throughput
 
-${rounds === 1 ? `One round of ${seconds} s.` : `Median of ${rounds} rounds of ${seconds} s. ± is the largest deviation from the median.`} The systems take turns. Values have 256 bytes
-unless the case says otherwise.
+${rounds === 1 ? `One round of ${seconds} s.` : `Median of ${rounds} rounds of ${seconds} s. ± is the largest deviation from the median.`} The systems take turns. Values have 256 random
+bytes unless the case says otherwise. A ratio that is closer to 1 than the deviations shows no difference.
 
 ${throughputTable(results)}
 
@@ -188,10 +188,13 @@ ${Object.entries(machine)
   connection, because its protocol has no pipelines.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
-  \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field.
+  \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field. No stream gets long enough to be trimmed, and
+  \`PUBLISH\` has no subscriber.
+- The rounds at a fixed rate are four times as long as the others.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured: after each measurement, all members catch up and finish their work.
 - The member that catches up is stopped until the middle of the run. The round fails if it doesn't catch up afterwards.
+  [Performance](how-it-works/performance.md#large-data-sets) measures the transfer of a large snapshot.
 - A read that finds no data fails the round.
 - A proxy delays the traffic between members by half of the round-trip time in each direction.
 - \`make bench ONLY='etcd;Quorate;64 KiB'\` measures only these systems and the cases with "64 KiB" in their name.

@@ -197,7 +197,7 @@ async function load(
     keys: keysOf(valueBytes),
     rate: each.rate ?? 0,
     'warm-up': `${WARM_UP_SECONDS}s`,
-    duration: `${plan.seconds}s`,
+    duration: `${plan.seconds * (each.stretch ?? 1)}s`,
   };
   const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
   const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout: TIMEOUT_MS });

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import { DEFAULT_MEMORY_LIMIT } from '../../src/api/pod-template.ts';
+import { PROTOCOLS } from '../../src/protocols/protocols.ts';
 import { present } from '../../src/shared/assert.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { LocalCluster, PASSWORD, TOKEN, freePorts } from '../support/local-cluster.ts';
@@ -106,7 +107,7 @@ export class Quorate extends LocalSystem implements System {
   constructor(programs: Programs, replication?: ProtocolName, hasTls = true) {
     super(programs);
     this.name = replication ?? (hasTls ? 'Quorate' : 'Quorate without TLS');
-    this.guarantee = replication === 'PrimaryReplica' ? ASYNCHRONOUS : CONSENSUS;
+    this.guarantee = PROTOCOLS[replication ?? 'Raft'].isAsynchronous ? ASYNCHRONOUS : CONSENSUS;
     this.#hasTls = hasTls;
     this.#replication = replication ?? 'Raft';
   }

@@ -105,7 +105,9 @@ func run(options Options) (*Result, error) {
 // Connect opens all connections. Over RESP, one worker sends `Depth` commands together. etcd's protocol has no such pipeline, so `Depth`
 // workers share a connection.
 func connect(options Options) ([]*worker, error) {
-	value := bytes.Repeat([]byte("x"), options.ValueBytes)
+	// Random, because Redis compresses its snapshots, and would write almost nothing for a repeated letter.
+	value := make([]byte, options.ValueBytes)
+	rand.New(rand.NewSource(0)).Read(value)
 	var workers []*worker
 	add := func(client Client, depth int) {
 		random := rand.New(rand.NewSource(int64(len(workers))))
