@@ -6,7 +6,8 @@
 import { execFile, fork, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../src/api/admin-calls.ts';
@@ -23,15 +24,10 @@ const KEYS_PER_COMMAND = 500;
 const connections = Number(process.env['CONNECTIONS'] || 20);
 const WAIT_MS = 600_000;
 const AFTERMATH_MS = 1000;
-/** Answers each message with its longest pause since the last one, measured like that of a member. */
-const IDLE_PROGRAM = `
-  const delays = require('node:perf_hooks').monitorEventLoopDelay();
-  delays.enable();
-  process.on('message', () => process.send(delays.max / 1e6, () => delays.reset()));
-`;
+const PROBE = 'scripts/bench-scale-probe.cjs';
 
 const cluster = await LocalCluster.prepare({
-  program: process.env['PROGRAM'] || 'dist/quorate.cjs',
+  program: PROBE,
   members: 2,
   tls: newTlsFiles({ http: 'AcceptBoth' }),
   memoryLimit: '8Gi',
@@ -39,13 +35,9 @@ const cluster = await LocalCluster.prepare({
 });
 const [first, second] = [present(cluster.members[0], 'a member'), present(cluster.members[1], 'another member')];
 
-const idle = spawn(process.execPath, ['-e', IDLE_PROGRAM], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-
-async function idlePauseMs(): Promise<number> {
-  idle.send('report');
-  const [pauseMs] = (await once(idle, 'message')) as [number];
-  return pauseMs;
-}
+process.env['PAUSES_FOLDER'] = cluster.folder;
+const idle = spawn(process.execPath, [PROBE], { stdio: 'inherit' });
+process.env['MEASURED_PROGRAM'] = resolve(process.env['PROGRAM'] || 'dist/quorate.cjs');
 
 function connect({ clientPort: port }: LocalMember): Promise<RespClient> {
   return RespClient.connect({ host: '127.0.0.1', port, password: PASSWORD, commandTimeoutMs: WAIT_MS });
@@ -70,12 +62,26 @@ async function load(start: number, end: number): Promise<void> {
   await Promise.all(Array.from({ length: connections }, worker));
 }
 
-/** The longest time since the last call between two runs of a 10 ms timer in the member. No pause was longer than this. */
-async function longestPauseMs(member = first): Promise<number> {
-  const seconds = await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds');
-  // After a scrape, Node.js doesn't count the time until the timer's next run.
-  await setTimeout(50);
-  return 1000 * seconds;
+/** The longest time since the last call between two runs of a 1 ms timer in the process. No pause was longer than this. */
+async function longestPauseMs(processId: number): Promise<number> {
+  const file = join(cluster.folder, String(processId));
+  process.kill(processId, 'SIGUSR2');
+  await eventually('the process reports its pauses', () => existsSync(file));
+  const pauseMs = Number(readFileSync(file, 'utf8'));
+  rmSync(file);
+  return pauseMs;
+}
+
+async function describePauses(member: LocalMember): Promise<string> {
+  const ownMs = await longestPauseMs(cluster.processId(member));
+  // What Prometheus would see. Its timer adds up to 10 ms.
+  const metricMs = 1000 * (await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds'));
+  return `longest pause ${ownMs.toFixed(0)} ms (metric ${metricMs.toFixed(0)} ms)`;
+}
+
+async function describeAllPauses(): Promise<string> {
+  const idleMs = await longestPauseMs(present(idle.pid, 'the idle process runs'));
+  return `${await describePauses(first)}, of an idle process ${idleMs.toFixed(0)} ms`;
 }
 
 /** Prints how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
@@ -87,7 +93,7 @@ async function measure(name: string, writer: ChildProcess, act: () => Promise<vo
   await setTimeout(AFTERMATH_MS);
   writer.send('report');
   const [waitsMs] = (await once(writer, 'message')) as [number[]];
-  const pause = `longest pause ${(await longestPauseMs()).toFixed(0)} ms (idle process: ${(await idlePauseMs()).toFixed(0)} ms)`;
+  const pause = await describeAllPauses();
   waitsMs.sort((left, right) => left - right);
   const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
   console.log(
@@ -115,7 +121,7 @@ try {
   await eventually('the member leads', async () => (await cluster.status(first, true))?.confirmed === true);
   const writer = fork(new URL('bench-scale-writer.mjs', import.meta.url), [String(first.clientPort), String(keys)]);
   await once(writer, 'message');
-  await Promise.all([longestPauseMs(), idlePauseMs()]);
+  await describeAllPauses();
   const most = Math.floor(0.8 * keys);
   await measure(`loading ${most.toLocaleString('en')} keys`, writer, () => load(0, most));
   // The hardest case: when a snapshot begins, almost every key of a command is in a page that must be copied.
@@ -126,8 +132,12 @@ try {
   await measure('writes only', writer, () => setTimeout(10_000));
   await measure('backup', writer, downloadBackup);
   await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
-  await measure('a second member copies the data', writer, () => cluster.join(first, second));
-  console.log(`longest pause of the second member: ${(await longestPauseMs(second)).toFixed(0)} ms`);
+  await measure('a second member copies the data', writer, async () => {
+    await cluster.start(second);
+    console.log(`the second member while it starts: ${await describePauses(second)}`);
+    await cluster.join(first, second);
+  });
+  console.log(`the second member while it copies: ${await describePauses(second)}`);
   writer.kill();
   await cluster.kill(second);
   const killedAtMs = performance.now();

@@ -208,9 +208,9 @@ export class LocalCluster {
     }
   }
 
-  /** Starts `member` with an empty folder, adds it to the cluster of `leader` as a learner, and promotes it to a voter. */
+  /** Starts the empty `member` unless it is running, adds it to the cluster of `leader` as a learner, and promotes it to a voter. */
   async join(leader: LocalMember, member: LocalMember): Promise<void> {
-    await this.start(member);
+    if (!this.isRunning(member)) await this.start(member);
     const { memberId } = present(await this.status(member), 'the member answers');
     const { clusterId, generation } = present(await this.status(leader), 'the leader answers');
     const joined = await this.admin(member, ADMIN_PATHS.join, { clusterId, generation });
