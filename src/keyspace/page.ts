@@ -23,13 +23,21 @@ const TWO_TO_16 = 2 ** 16;
 /** A copy of a fuller page would soon need a buffer of its own anyway. */
 const ROOM_TO_SHARE_BYTES = 512;
 
+/**
+ * Several indexes share one array. An array for each would triple the objects that survive the first collection after a snapshot has
+ * begun, which pauses the member. It has the size of a page, so an old page never keeps more memory than a full copy would (rule S17).
+ */
+let oldIndexes = new Uint32Array(0);
+let oldIndexesEnd = 0;
+
 export class Page {
   readonly isPage = true;
   /** The tree that may change this page. */
   readonly owner: object;
   readonly bytes: Buffer;
-  /** Ends with the index. A view of `bytes`, unless a copy has taken those over. */
+  /** Contains the index, which ends at `#wordsEnd`. A view of `bytes`, unless a copy has taken those over. */
   #words: Uint32Array;
+  #wordsEnd: number;
   /** Records before this offset also belong to an older page, so they must not be overwritten. */
   #sharedEnd = 0;
   #count = 0;
@@ -47,12 +55,30 @@ export class Page {
       const buffer = new ArrayBuffer(Math.max(PAGE_BYTES, INDEX_BYTES * Math.ceil(content / INDEX_BYTES + 1)));
       this.bytes = Buffer.from(buffer);
       this.#words = new Uint32Array(buffer);
+      this.#wordsEnd = this.#words.length;
     } else {
       this.bytes = content.bytes;
       this.#words = content.#words;
+      this.#wordsEnd = content.#wordsEnd;
       this.#sharedEnd = content.#end;
-      content.#words = content.#words.slice(content.#wordOf(content.#count - 1));
+      content.#moveIndexOut();
     }
+  }
+
+  #moveIndexOut(): void {
+    const index = this.#index();
+    if (oldIndexesEnd + index.length > oldIndexes.length) {
+      oldIndexes = new Uint32Array(PAGE_BYTES / Uint32Array.BYTES_PER_ELEMENT);
+      oldIndexesEnd = 0;
+    }
+    oldIndexes.set(index, oldIndexesEnd);
+    oldIndexesEnd += index.length;
+    this.#words = oldIndexes;
+    this.#wordsEnd = oldIndexesEnd;
+  }
+
+  #index(): Uint32Array {
+    return this.#words.subarray(this.#wordOf(this.#count - 1), this.#wordsEnd);
   }
 
   get count(): number {
@@ -204,11 +230,11 @@ export class Page {
    * a copy, and new memory for the whole page would take several times as long as the write itself.
    */
   copyFor(owner: object): Page {
-    const canShare = this.#count > 0 && this.#words.byteLength === PAGE_BYTES && this.hasRoom(ROOM_TO_SHARE_BYTES);
+    const canShare = this.#count > 0 && this.#words.buffer === this.bytes.buffer && this.hasRoom(ROOM_TO_SHARE_BYTES);
     const copy = new Page(owner, canShare ? this : this.bytes.length - INDEX_BYTES);
     if (!canShare) {
       this.bytes.copy(copy.bytes, 0, 0, this.#end);
-      copy.#words.set(this.#words.subarray(this.#wordOf(this.#count - 1)), copy.#wordOf(this.#count - 1));
+      copy.#words.set(this.#index(), copy.#wordOf(this.#count - 1));
     }
     copy.#count = this.#count;
     copy.#end = this.#end;
@@ -238,6 +264,6 @@ export class Page {
 
   /** The address of an index entry. The index grows towards the front, so later entries have lower addresses. */
   #wordOf(at: number): number {
-    return this.#words.length - INDEX_WORDS * (at + 1);
+    return this.#wordsEnd - INDEX_WORDS * (at + 1);
   }
 }
