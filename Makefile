@@ -253,7 +253,7 @@ bench-keyspace: install node ## measure what a key costs in memory and time, and
 
 .PHONY: bench-scale
 bench-scale: build node ## measure a backup, a new member and a restart with much data: KEYS=10000000, CONNECTIONS=20
-	@npx esbuild scripts/bench-scale.ts scripts/bench-scale-writer.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outdir=node_modules/.cache --out-extension:.js=.mjs
+	@npx esbuild scripts/bench-scale*.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outdir=node_modules/.cache --out-extension:.js=.mjs
 	@TMPDIR='$(or $(DISK),/var/tmp)' KEYS='$(KEYS)' exec node node_modules/.cache/bench-scale.mjs
 
 .PHONY: bench-memory

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../src/api/admin-calls.ts';
 import { assert, present } from '../src/shared/assert.ts';
@@ -19,9 +20,6 @@ import { eventually } from '../test/support/system.ts';
 import { newTlsFiles } from '../test/support/tls.ts';
 
 const keys = Number(process.env['KEYS'] || 10_000_000);
-const KEYS_PER_COMMAND = 500;
-/** With one command in flight each. */
-const connections = Number(process.env['CONNECTIONS'] || 20);
 const WAIT_MS = 600_000;
 const AFTERMATH_MS = 1000;
 const PROBE = 'scripts/bench-scale-probe.cjs';
@@ -43,23 +41,10 @@ function connect({ clientPort: port }: LocalMember): Promise<RespClient> {
   return RespClient.connect({ host: '127.0.0.1', port, password: PASSWORD, commandTimeoutMs: WAIT_MS });
 }
 
+/** With a lower priority. A real client has its own machine, and this one would take the member's core for up to 36 ms at a time. */
 async function load(start: number, end: number): Promise<void> {
-  let next = start;
-  const worker = async (): Promise<void> => {
-    const client = await connect(first);
-    while (next < end) {
-      const from = next;
-      next += KEYS_PER_COMMAND;
-      const words = Array.from({ length: Math.min(KEYS_PER_COMMAND, end - from) }, (_, at) => [
-        `key:${String(from + at).padStart(12, '0')}`,
-        'v'.repeat(16),
-      ]);
-      const outcome = await client.call('MSET', ...words.flat());
-      assert(outcome.type === 'replied' && outcome.reply.type === 'simple', `MSET: ${JSON.stringify(outcome)}`);
-    }
-    client.close();
-  };
-  await Promise.all(Array.from({ length: connections }, worker));
+  const loader = fileURLToPath(new URL('bench-scale-loader.mjs', import.meta.url));
+  await promisify(execFile)('nice', [process.execPath, loader, ...[first.clientPort, start, end].map(String)]);
 }
 
 /** The longest time since the last call between two runs of a 1 ms timer in the process. No pause was longer than this. */
