@@ -89,8 +89,10 @@ export class SessionChannels {
   }
 
   #call(call: ChannelCall, reply: (result: ChannelResult) => Reply): void {
-    this.#calls.inOrder('message', 0, 0, () => {
-      const done = this.#calls.begin('message', 0, 0, outcomeReply);
+    // Every member sends all its names, which the window can't tell from a reply such as that of NUMPAT.
+    const phase = call.type === 'channels' || call.type === 'patterns' ? 'alone' : 'message';
+    this.#calls.inOrder(phase, 0, 0, () => {
+      const done = this.#calls.begin(phase, 0, 0, outcomeReply);
       const isCalled = this.#service.callChannels(call, (result) => done({ type: 'replied', reply: reply(result) }));
       if (!isCalled) done({ type: 'replied', reply: NOT_OPEN });
     });

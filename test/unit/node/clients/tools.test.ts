@@ -58,6 +58,14 @@ test('commands about channels wait for EXEC, so that it has one reply for each q
   expect(client.say('EXEC').heard().join()).toMatch(/^\*2,\*3,\$9,subscribe,\$1,a,:1,-ERR /);
 });
 
+test.each([
+  ['PUBSUB NUMPAT', 1],
+  ['PUBSUB CHANNELS', 1],
+  ['PUBLISH news hello', 2],
+])('of two pipelined %s, %d run at once, because lists of names can be long', (line, count) => {
+  expect(new Conversation().say(line, line).service.submitted).toHaveLength(count);
+});
+
 test('INFO counts the keys that clients wait for', () => {
   const client = new Conversation();
   for (const line of ['BLPOP a b 0', 'BLPOP a 0', 'XREADGROUP GROUP g c BLOCK 0 STREAMS s >'])
