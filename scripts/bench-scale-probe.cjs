@@ -6,10 +6,11 @@ const { join } = require('node:path');
 const { MEASURED_PROGRAM, PAUSES_FOLDER } = process.env;
 const file = join(PAUSES_FOLDER, String(process.pid));
 let longestMs = 0;
+let lastMs = 0;
 
 // Starts after the program's code has loaded.
 setImmediate(() => {
-  let lastMs = performance.now();
+  lastMs = performance.now();
   const timer = setInterval(() => {
     const nowMs = performance.now();
     longestMs = Math.max(longestMs, nowMs - lastMs);
@@ -19,7 +20,7 @@ setImmediate(() => {
 });
 
 process.on('SIGUSR2', () => {
-  writeFileSync(`${file}.draft`, String(longestMs));
+  writeFileSync(`${file}.draft`, String(Math.max(longestMs, performance.now() - lastMs)));
   renameSync(`${file}.draft`, file);
   longestMs = 0;
 });
