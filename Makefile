@@ -175,7 +175,7 @@ style: install
 
 .PHONY: long
 long: install node ## run the long tests that only need CPU time: simulations, crash points, random histories
-	$(JEST) --selectProjects unit -w 2 $(LONG) $(call report,long)
+	$(JEST) --selectProjects unit -w 2 $(LONG) $(if $(TEST_MS_MAX),--testTimeout $(TEST_MS_MAX)) $(call report,long)
 
 # These tests mostly wait, so three run at once on two cores.
 .PHONY: processes

@@ -1,7 +1,7 @@
 import type { SeedReport } from '../test/simulation/run.ts';
 
 interface SeedReportsOptions {
-  /** A process that prints nothing for this long counts as hung and is killed. Null: no limit. */
+  /** A process that prints nothing for this long counts as hung and is killed. Waiting for a core doesn't count. Null: no limit. */
   readonly silenceMsMax?: number | null;
   /** What to do with the process's stderr. */
   readonly stderr?: 'ignore' | 'inherit';
