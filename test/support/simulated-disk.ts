@@ -470,9 +470,20 @@ export class SimulatedDisk implements Disk {
 
 function overwrite(target: Buffer, offset: number, bytes: Buffer): Buffer {
   const end = offset + bytes.length;
-  const result = end > target.length ? Buffer.concat([target, Buffer.alloc(end - target.length)]) : target;
+  const result = end > target.length ? extended(target, end) : target;
   bytes.copy(result, offset);
   return result;
+}
+
+/** Memory in which one file is followed by zeros. Without this room, each append would copy the whole file. */
+const withRoom = new WeakSet<ArrayBufferLike>();
+
+function extended(file: Buffer, length: number): Buffer {
+  if (withRoom.has(file.buffer) && length <= file.buffer.byteLength) return Buffer.from(file.buffer, 0, length);
+  const larger = Buffer.from(new ArrayBuffer(Math.max(length, 2 * file.length)), 0, length);
+  withRoom.add(larger.buffer);
+  file.copy(larger);
+  return larger;
 }
 
 /** Decides whether the next item survives. The order of the items depends only on the state. */
