@@ -35,18 +35,18 @@ const sizes = [
  * One command for each data type, scripts and messages. Every write changes
  * something, because Redis would otherwise skip its log. Growing collections get short elements, so that they fit into memory.
  */
-const types: readonly (readonly [command: string, quick: boolean, preparation?: string])[] = [
-  ['HSET hash:{key} field {value}', true],
-  ['HGETALL hash:{key}', false, 'HSET hash:{key} field {value}'],
-  ['LPUSH list:{key} {number}', false],
-  ['LRANGE range:{key} 0 9', false, `LPUSH range:{key}${' {number}'.repeat(10)}`],
-  ['SADD set:{key} {number}', false],
-  ['ZADD scores {number} {key}', false],
-  ['ZRANGE scores 0 9', false, 'ZADD scores {number} {key}'],
-  ['XADD stream:{key} MAXLEN ~ 100 * field {number}', false],
+const types: readonly (readonly [command: string, preparation?: string])[] = [
+  ['HSET hash:{key} field {value}'],
+  ['HGETALL hash:{key}', 'HSET hash:{key} field {value}'],
+  ['LPUSH list:{key} {number}'],
+  ['LRANGE range:{key} 0 9', `LPUSH range:{key}${' {number}'.repeat(10)}`],
+  ['SADD set:{key} {number}'],
+  ['ZADD scores {number} {key}'],
+  ['ZRANGE scores 0 9', 'ZADD scores {number} {key}'],
+  ['XADD stream:{key} MAXLEN ~ 100 * field {number}'],
   // Words are separated by spaces, so the script has none.
-  ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}", true],
-  ['PUBLISH channel {value}', false],
+  ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}"],
+  ['PUBLISH channel {value}'],
 ];
 const DATA_BYTES_MAX = 32 * KIB * KIB;
 
@@ -56,22 +56,22 @@ export const CASES: readonly Case[] = [
   ...(['set', 'get'] as const).flatMap((operation): Case[] => {
     const verb = operation.toUpperCase();
     return [
-      { name: `${verb}, 1 connection`, operation, connections: 1, quick: true },
+      { name: `${verb}, 1 connection`, operation, connections: 1, quick: operation === 'set' },
       { name: `${verb}, 50 connections`, operation, connections: 50, quick: true },
       { name: `${verb}, 1,000 connections`, operation, connections: 1_000 },
       { name: `${verb}, 50 × 16 pipelined`, operation, connections: 50, depth: 16, quick: true },
     ];
   }),
-  { name: 'GET from followers, 50 connections', operation: 'get', connections: 50, from: 'followers', quick: true },
-  { name: '80% GET and 20% SET, 50 connections', operation: 'mixed', connections: 50, quick: true },
+  { name: 'GET from followers, 50 connections', operation: 'get', connections: 50, from: 'followers' },
+  { name: '80% GET and 20% SET, 50 connections', operation: 'mixed', connections: 50 },
   { name: 'SET and GET in turn, 50 × 16 pipelined', operation: 'alternate', connections: 50, depth: 16 },
   ...sizes.flatMap(([size, valueBytes, connections]): Case[] => [
     { name: `SET ${size}, ${connections} connections`, operation: 'set', connections, valueBytes },
     { name: `GET ${size}, ${connections} connections`, operation: 'get', connections, valueBytes },
   ]),
-  ...types.map(([command, quick, preparation]): Case => {
+  ...types.map(([command, preparation]): Case => {
     const name = `${command.split(' ')[0]}, 50 connections`;
-    return { name, operation: 'set', connections: 50, command, quick, preparation };
+    return { name, operation: 'set', connections: 50, command, preparation };
   }),
   { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, stretch: 4 },
   { name: 'SET during a backup, 50 connections', operation: 'set', connections: 50, event: 'backup' },
