@@ -7,25 +7,36 @@ import { createInterface } from 'node:readline';
 
 export class SimulationEnded extends Error {}
 
-/** A clock in ms that doesn't count the time in which the threads of a process wait for a core. Only Linux reports that time. */
-function ownTimeMs(processId) {
+/** How long the threads of a process have waited for a core. 0 if it has ended, and on other systems than Linux. */
+function waitedForCoreMs(processId) {
   const folder = `/proc/${processId}/task`;
   try {
     const waitsNs = readdirSync(folder).map((thread) => readFileSync(`${folder}/${thread}/schedstat`, 'utf8').split(' ')[1]);
-    return performance.now() - waitsNs.reduce((total, waitNs) => total + waitNs / 1e6, 0);
+    return waitsNs.reduce((total, waitNs) => total + waitNs / 1e6, 0);
   } catch {
-    return performance.now();
+    return 0;
   }
+}
+
+/** A clock in ms that stands still while the process waits for a core. */
+function ownClock(processId) {
+  let waitedMs = 0;
+  return () => {
+    // The waits of a thread are no longer reported once it has ended.
+    waitedMs = Math.max(waitedMs, waitedForCoreMs(processId));
+    return performance.now() - waitedMs;
+  };
 }
 
 export async function* seedReports(folder, words, { silenceMsMax = null, stderr = 'ignore', env = process.env } = {}) {
   const child = spawn(process.execPath, [join(folder, 'run.mjs'), folder, ...words], { stdio: ['ignore', 'pipe', stderr], env });
   const closed = once(child, 'close');
+  const ownTimeMs = ownClock(child.pid);
   let hangs = false;
   let timer = null;
-  const watch = (startMs = ownTimeMs(child.pid)) => {
+  const watch = (startMs = ownTimeMs()) => {
     if (silenceMsMax === null) return;
-    const leftMs = startMs + silenceMsMax - ownTimeMs(child.pid);
+    const leftMs = startMs + silenceMsMax - ownTimeMs();
     hangs = leftMs <= 0;
     if (hangs) child.kill('SIGKILL');
     else timer = setTimeout(watch, Math.min(leftMs, silenceMsMax), startMs);
