@@ -35,6 +35,8 @@ const TOMBSTONE_BYTES = 8 + 8;
 const ORDER_BYTES = 8;
 /** Zero padding at the end, so that a reader can always look ahead by the longest record header. */
 const END_BYTES = RECORD_HEADER_BYTES_MAX;
+/** Longer items are decoded in a buffer of their own. */
+const REUSED_BYTES_MAX = 4 * 1024 * 1024;
 
 /** @param keyspace a clone, which is empty afterwards */
 export function* keyspaceChunks(
@@ -147,6 +149,8 @@ interface OpenCollection {
 export class KeyspaceReader {
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
+  /** V8 starts a full collection after every 64 MiB of new buffers, so chunks are decoded in this one. Keep no view of it. */
+  #reused: Buffer = Buffer.alloc(0);
   /** Nothing can be decoded before this many bytes have arrived. */
   #neededBytes = 1;
   /** Where the bytes that are being decoded are, for views of them. */
@@ -168,13 +172,28 @@ export class KeyspaceReader {
       this.#waiting.push(Buffer.from(chunk));
       return;
     }
-    const bytes = Buffer.concat([...this.#waiting, chunk]);
+    const bytes = this.#joined([...this.#waiting, chunk]);
     this.#memory = { buffer: bytes.buffer, at: bytes.byteOffset };
     const reader = new ByteReader(bytes);
     while (reader.remaining > 0 && this.#readItem(reader, bytes));
     this.#waiting = reader.remaining > 0 ? [bytes.subarray(reader.offset)] : [];
     this.#waitingBytes = reader.remaining;
     if (reader.remaining === 0) this.#neededBytes = 1;
+    const database = this.#database;
+    // The next chunk overwrites the bytes of the key.
+    if (database?.lastKey) database.lastKey = new Key(Buffer.from(database.lastKey.bytes), database.number);
+  }
+
+  /** Only the first piece may be a part of the previous result, which this overwrites. */
+  #joined(pieces: readonly Uint8Array[]): Buffer {
+    if (this.#waitingBytes > REUSED_BYTES_MAX) return Buffer.concat(pieces);
+    if (this.#waitingBytes > this.#reused.length) this.#reused = Buffer.allocUnsafeSlow(2 * this.#waitingBytes);
+    let length = 0;
+    for (const piece of pieces) {
+      this.#reused.set(piece, length);
+      length += piece.length;
+    }
+    return this.#reused.subarray(0, length);
   }
 
   /** @throws MalformedBytesError if the snapshot is incomplete */
@@ -222,7 +241,7 @@ export class KeyspaceReader {
     const hash = new StateHash(reader.uint32(), reader.uint32());
     this.#databasesLeft = reader.uint8();
     this.#keyspace = Keyspace.restore({ timeMs, index, revision, hash });
-    decodeSettings(reader.bytes(), this.#keyspace);
+    decodeSettings(Buffer.from(reader.bytes()), this.#keyspace);
     return true;
   }
 

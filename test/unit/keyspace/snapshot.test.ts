@@ -43,6 +43,30 @@ describe('snapshots', () => {
     expect(restored.nextDeadlineMs()).toBe(driver.state.nextDeadlineMs());
   });
 
+  test.each([7, 1000, 65_536])('later chunks of %d bytes overwrite nothing that has been restored', (pieceBytes) => {
+    const driver = new Driver();
+    for (let at = 0; at < 40; at += 1) {
+      const value = String(at).repeat(at * 90);
+      driver.run('HSET', `hash:${at % 3}`, `field:${at}`, value);
+      driver.run('RPUSH', `list:${at % 3}`, value);
+      driver.run('XADD', `stream:${at % 3}`, '*', 'field', value);
+      driver.run('SET', `key:${at}`, value, 'EX', String(at + 1));
+    }
+    driver.run('SCRIPT', 'LOAD', 'return 1');
+    driver.run('SET', 'longer than the reused buffer', Buffer.alloc(pieceBytes === 7 ? 0 : 5_000_000, 'L'));
+    const bytes = snapshotOf(driver.state);
+    expect(snapshotOf(restore(bytes, pieceBytes)).equals(bytes)).toBe(true);
+  });
+
+  test('a key that occurs twice is rejected, wherever the chunks end', () => {
+    const driver = new Driver();
+    driver.line(`MSET key:a ${'a'.repeat(100)} key:b ${'a'.repeat(100)}`);
+    const bytes = snapshotOf(driver.state);
+    bytes.write('key:a', bytes.indexOf('key:b'));
+    for (let pieceBytes = 1; pieceBytes <= bytes.length; pieceBytes += 1)
+      expect(() => restore(bytes, pieceBytes)).toThrow('out of order');
+  });
+
   test("a snapshot doesn't contain changes that were made while it was written", () => {
     const driver = filled();
     const before = snapshotOf(driver.state);
