@@ -1,29 +1,21 @@
 // Runs seeds or a saved simulation in a separate process, so that a failed simulation cannot affect the next one.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 export class SimulationEnded extends Error {}
 
-/** How long the threads of a process have waited for a core. 0 if it has ended, and on other systems than Linux. */
-function waitedForCoreMs(processId) {
-  const folder = `/proc/${processId}/task`;
-  try {
-    const waitsNs = readdirSync(folder).map((thread) => readFileSync(`${folder}/${thread}/schedstat`, 'utf8').split(' ')[1]);
-    return waitsNs.reduce((total, waitNs) => total + waitNs / 1e6, 0);
-  } catch {
-    return 0;
-  }
-}
-
-/** A clock in ms that stands still while the process waits for a core. */
+/** A clock in ms that stands still while the main thread of a process waits for a core. Only Linux reports that time. */
 function ownClock(processId) {
   let waitedMs = 0;
   return () => {
-    // The waits of a thread are no longer reported once it has ended.
-    waitedMs = Math.max(waitedMs, waitedForCoreMs(processId));
+    try {
+      waitedMs = readFileSync(`/proc/${processId}/schedstat`, 'utf8').split(' ')[1] / 1e6;
+    } catch {
+      // The process has ended, or this is another system.
+    }
     return performance.now() - waitedMs;
   };
 }

@@ -48,6 +48,13 @@ test('a process that hangs is killed', async () => {
   expect(await seedsOf(100)).toEqual({ seeds: [], error: new SimulationEnded('did not finish within 0.1 s') });
 });
 
+test('a process that hangs is killed even if its threads compete for the cores', async () => {
+  const threads = `for (let left = 2 * availableParallelism(); left > 0; left -= 1) new Worker('for (;;);', { eval: true });`;
+  const imports = "import { availableParallelism } from 'node:os'; import { Worker } from 'node:worker_threads';";
+  await writeFile(join(folder, 'run.mjs'), `${imports} ${threads} setTimeout(process.exit, 20_000);`);
+  expect(await seedsOf(500)).toEqual({ seeds: [], error: new SimulationEnded('did not finish within 0.5 s') });
+});
+
 test('if the process is killed from outside, the seed does not count as failed', async () => {
   await simulator("process.kill(process.pid, 'SIGKILL');");
   const { error } = await seedsOf(null);
