@@ -8,6 +8,11 @@
 const CHARACTERS = 256;
 const WORD_BITS = 32;
 
+/** Approximate memory of a `Glob`: its objects, and the table with a word for each character. */
+export function globBytes(pattern: string): number {
+  return 1024 + 4 * CHARACTERS * Math.ceil((pattern.length + 1) / WORD_BITS);
+}
+
 export class Glob {
   readonly #words: number;
   /** One entry per word: bit i is set if part i of the pattern matches every character that it doesn't list in `#listed`. */

@@ -65,7 +65,7 @@ export class StorageNode {
   /** Kept while `#serving` is replaced: calls wait while the member reopens its data. */
   readonly admission: Admission;
   readonly writeGaps: WriteGaps;
-  readonly subscriptions = new Subscriptions();
+  readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
   /** Set by the server of the etcd API. */
   etcdActivity: (() => EtcdActivity) | null = null;
@@ -90,7 +90,8 @@ export class StorageNode {
     this.#log = parts.log;
     this.#fatal = parts.fatal;
     this.#dataFolder = parts.dataFolder;
-    const { requestsMax, requestBytesMax } = parts.config.limits;
+    const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
+    this.subscriptions = new Subscriptions(dataBytesMax);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax);
     this.startedAtMs = parts.ports.clock.wallMs();

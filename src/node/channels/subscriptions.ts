@@ -1,5 +1,5 @@
 /** The channels and patterns that clients of this member have subscribed to. */
-import { Glob } from '../../keyspace/glob.ts';
+import { Glob, globBytes } from '../../keyspace/glob.ts';
 import { bulkReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { ChannelResult, ClientsCall } from './channel-call.ts';
@@ -19,7 +19,22 @@ interface Topic {
   readonly subscribers: Set<Subscriber>;
 }
 
+/** The limit for the subscriptions of a member, unless it has room for more. About 60,000 channels with short names fit. */
+const BYTES_MAX_MIN = 32 * 1024 * 1024;
+
+/** Approximate memory of a topic, which has its name as a string and as a buffer. */
+function topicBytes(kind: SubscriptionKind, name: string): number {
+  return 320 + 2 * name.length + (kind === 'pattern' ? globBytes(name) : 0);
+}
+
+/** Approximate memory for each subscriber of a topic, whose connection has the name again. */
+function subscriberBytes(name: string): number {
+  return 80 + name.length;
+}
+
 export class Subscriptions {
+  readonly bytesMax: number;
+  #bytes = 0;
   readonly #topics: Readonly<Record<SubscriptionKind, Map<string, Topic>>> = {
     channel: new Map(),
     pattern: new Map(),
@@ -32,21 +47,42 @@ export class Subscriptions {
   /** Set by the server that has the connections. */
   answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
 
+  /** @param dataBytesMax the member's limit for keys and values; subscriptions may take an eighth of that in addition */
+  constructor(dataBytesMax = 0) {
+    this.bytesMax = Math.max(BYTES_MAX_MIN, Math.floor(dataBytesMax / 8));
+  }
+
+  /** Whether one more subscriber for each of these names fits into `bytesMax` (rule S17). */
+  hasRoomFor(kind: SubscriptionKind, names: readonly string[]): boolean {
+    let bytes = this.#bytes;
+    for (const name of names) bytes += subscriberBytes(name) + (this.#topics[kind].has(name) ? 0 : topicBytes(kind, name));
+    return bytes <= this.bytesMax;
+  }
+
+  /** The subscriber must not have this subscription yet. */
   add(kind: SubscriptionKind, name: Buffer, subscriber: Subscriber): void {
     const text = name.toString('latin1');
     const topics = this.#topics[kind];
     let topic = topics.get(text);
     if (!topic) {
-      topic = { name: Buffer.from(name), glob: kind === 'pattern' ? new Glob(text) : null, subscribers: new Set() };
+      // Not from the shared pool: a short name would keep the garbage around it in memory.
+      const own = Buffer.alloc(name.length);
+      name.copy(own);
+      topic = { name: own, glob: kind === 'pattern' ? new Glob(text) : null, subscribers: new Set() };
       topics.set(text, topic);
+      this.#bytes += topicBytes(kind, text);
     }
     topic.subscribers.add(subscriber);
+    this.#bytes += subscriberBytes(text);
   }
 
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     const topic = this.#topics[kind].get(name);
-    topic?.subscribers.delete(subscriber);
-    if (topic?.subscribers.size === 0) this.#topics[kind].delete(name);
+    if (!topic?.subscribers.delete(subscriber)) return;
+    this.#bytes -= subscriberBytes(name);
+    if (topic.subscribers.size > 0) return;
+    this.#topics[kind].delete(name);
+    this.#bytes -= topicBytes(kind, name);
   }
 
   /** Sends a message to the clients of this member. Returns how many received it; a client may count more than once. */

@@ -87,6 +87,8 @@ export class ClientRegistry {
   readonly slowLog = new SlowLog();
   /** A listing is expensive for the other members, so callers that wait at the same time share one. */
   readonly listings = new SharedCalls<ChannelResult>();
+  /** The same for PUBSUB. The result is null if the member hasn't opened its data. */
+  readonly channelListings = new SharedCalls<ChannelResult | null>();
   readonly aclLog = new AclLog();
   /** The clients that run MONITOR, and how to send them a line. */
   readonly monitors = new Map<ClientState, (line: string) => void>();

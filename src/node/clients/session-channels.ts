@@ -11,6 +11,11 @@ import { NOT_OPEN, outcomeReply } from './outcome-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
 import { helpReply, unknownSubcommand, wrongArity } from './local-command.ts';
+import type { SessionEnvironment } from './local-command.ts';
+import type { SharedCalls } from './shared-calls.ts';
+
+/** Each caller needs a reply of its own, which takes about 5 ms for 40,000 names. */
+const LISTING_CALLERS_MAX = 8;
 
 interface SubscriptionCommand {
   readonly kind: SubscriptionKind;
@@ -29,13 +34,15 @@ export const subscriptionCommands: ReadonlyMap<string, SubscriptionCommand> = ne
 export class SessionChannels {
   readonly #client: ClientState;
   readonly #service: CommandService;
+  readonly #listings: SharedCalls<ChannelResult | null>;
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
 
   /** @param push sends a message to the client */
-  constructor(client: ClientState, service: CommandService, calls: OrderedCalls, push: Subscriber['push']) {
+  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: Subscriber['push']) {
     this.#client = client;
     this.#service = service;
+    this.#listings = registry.channelListings;
     this.#calls = calls;
     this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
       push,
@@ -89,14 +96,25 @@ export class SessionChannels {
   }
 
   #call(call: ChannelCall, reply: (result: ChannelResult) => Reply): void {
+    const key = listingKeyOf(call);
     // Every member sends all its names, which the window can't tell from a reply such as that of NUMPAT.
-    const phase = call.type === 'channels' || call.type === 'patterns' ? 'alone' : 'message';
+    const phase = key === null ? 'message' : 'alone';
     this.#calls.inOrder(phase, 0, 0, () => {
       const done = this.#calls.begin(phase, 0, 0, outcomeReply);
-      const isCalled = this.#service.callChannels(call, (result) => done({ type: 'replied', reply: reply(result) }));
-      if (!isCalled) done({ type: 'replied', reply: NOT_OPEN });
+      const send = (answer: (result: ChannelResult | null) => void): void => {
+        if (!this.#service.callChannels(call, answer)) answer(null);
+      };
+      const answer = (result: ChannelResult | null): void => done({ type: 'replied', reply: result ? reply(result) : NOT_OPEN });
+      if (key === null) send(answer);
+      else this.#listings.call(key, send, answer, LISTING_CALLERS_MAX);
     });
   }
+}
+
+/** Equal for calls that list the same names; null for other calls. */
+function listingKeyOf(call: ChannelCall): string | null {
+  if (call.type === 'patterns') return call.type;
+  return call.type === 'channels' ? `${call.type} ${call.isSharded} ${call.pattern?.toString('latin1') ?? '*'}` : null;
 }
 
 /** The only commands that a RESP2 client with subscriptions may send. */

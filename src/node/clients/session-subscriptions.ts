@@ -1,5 +1,6 @@
 /** SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their opposites, for one connection. */
-import { PATTERN_BYTES_MAX } from '../../keyspace/limits.ts';
+import { CHANNEL_TOO_LONG } from '../../keyspace/errors.ts';
+import { CHANNEL_BYTES_MAX, PATTERN_BYTES_MAX } from '../../keyspace/limits.ts';
 import { bulkReply, errorReply, integerReply, NULL } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Subscriber, SubscriptionKind, Subscriptions } from '../channels/subscriptions.ts';
@@ -9,6 +10,9 @@ import type { ClientState } from './client-state.ts';
 const SUBSCRIPTIONS_MAX = 65_536;
 const TOO_MANY = errorReply(`ERR a connection can have at most ${SUBSCRIPTIONS_MAX} subscriptions`);
 const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
+
+const noRoom = (bytesMax: number): Reply =>
+  errorReply(`OOM the subscriptions of this member would exceed ${bytesMax} bytes; unsubscribe, or raise its memory limit`);
 
 const PREFIXES: Readonly<Record<SubscriptionKind, string>> = { channel: '', pattern: 'p', shard: 's' };
 
@@ -33,9 +37,12 @@ export class SessionSubscriptions {
   subscribe(kind: SubscriptionKind, names: readonly Buffer[]): readonly Reply[] {
     if (this.count + names.length > SUBSCRIPTIONS_MAX) return [TOO_MANY];
     if (kind === 'pattern' && names.some(({ length }) => length > PATTERN_BYTES_MAX)) return [PATTERN_TOO_LONG];
+    if (names.some(({ length }) => length > CHANNEL_BYTES_MAX)) return [CHANNEL_TOO_LONG];
+    const own = this.#client.subscriptions[kind];
+    const added = names.map((name) => name.toString('latin1')).filter((text) => !own.has(text));
+    if (!this.#subscriptions.hasRoomFor(kind, added)) return [noRoom(this.#subscriptions.bytesMax)];
     return names.map((name) => {
       const text = name.toString('latin1');
-      const own = this.#client.subscriptions[kind];
       if (!own.has(text)) this.#subscriptions.add(kind, name, this.#subscriber);
       own.add(text);
       return this.#confirm(`${PREFIXES[kind]}subscribe`, kind, bulkReply(name));

@@ -83,7 +83,7 @@ export class ClientSession {
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
     this.#transactions = new SessionTransactions(client, environment, calls);
-    this.#channels = new SessionChannels(client, environment.service, calls, (items) => this.#push({ type: 'push', items }));
+    this.#channels = new SessionChannels(client, environment, calls, (items) => this.#push({ type: 'push', items }));
     this.#waits = new SessionWaits(client, environment.service, calls);
     this.#reads = new SessionReads(client, environment);
     this.#access = new SessionAccess(this.#context, {

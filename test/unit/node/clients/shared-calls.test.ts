@@ -1,6 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { SharedCalls } from '../../../../src/node/clients/shared-calls.ts';
 
+test('further callers get another call if one has as many as allowed', () => {
+  const calls = new SharedCalls<number>();
+  const open: ((result: number) => void)[] = [];
+  const heard: number[] = [];
+  const send = (done: (result: number) => void): void => void open.push(done);
+  for (let left = 6; left > 0; left -= 1) calls.call('all', send, (result) => heard.push(result), 2);
+  for (const result of [1, 2, 3, 4]) open.pop()?.(result);
+  expect(heard).toEqual([1, 2, 2, 3, 3, 4]);
+});
+
 test('callers share a call, but never one that started before they asked', () => {
   const calls = new SharedCalls<number>();
   const open: ((result: number) => void)[] = [];

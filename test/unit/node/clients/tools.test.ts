@@ -66,6 +66,34 @@ test.each([
   expect(new Conversation().say(line, line).service.submitted).toHaveLength(count);
 });
 
+test.each(['PUBSUB NUMPAT', 'PUBSUB CHANNELS'])('of %s from many connections, one runs at a time', (line) => {
+  const { registry } = new Conversation();
+  const clients = Array.from({ length: 20 }, () => new Conversation({ registry }).say(line));
+  expect(clients.flatMap(({ service }) => service.submitted)).toHaveLength(1);
+});
+
+test.each(['SUBSCRIBE %', 'SSUBSCRIBE %', 'PUBLISH % hello'])('%s rejects a name over 64 KiB', (line) => {
+  const client = new Conversation();
+  const words = line.replace('%', 'c'.repeat(65_537)).split(' ');
+  client.say(`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]));
+  expect(client.heard()).toEqual(['-ERR name of a channel exceeds the limit of 65536 bytes']);
+});
+
+test('S17: subscriptions are rejected while they take too much memory', () => {
+  const client = new Conversation();
+  const subscribe = (at: number): string =>
+    client
+      .say(`PSUBSCRIBE ${String(at).padEnd(1000, '?')}`)
+      .heard()
+      .join();
+  const replies = Array.from({ length: 1000 }, (_, at) => subscribe(at));
+  const accepted = replies.findIndex((reply) => reply.startsWith('-OOM the subscriptions of this member would exceed 33554432'));
+  expect(accepted).toBeGreaterThan(800);
+  expect(subscribe(0)).toContain('psubscribe');
+  client.say('PUNSUBSCRIBE').heard();
+  expect(Array.from({ length: 1000 }, (_, at) => subscribe(at))).toEqual(replies);
+});
+
 test('INFO counts the keys that clients wait for', () => {
   const client = new Conversation();
   for (const line of ['BLPOP a b 0', 'BLPOP a 0', 'XREADGROUP GROUP g c BLOCK 0 STREAMS s >'])
