@@ -4,6 +4,7 @@
  * entries.
  */
 import type { Reply } from '../shared/reply.ts';
+import type { SpaceName } from '../shared/space.ts';
 
 /** Identifies a blocked command. */
 export interface WaiterId {
@@ -26,5 +27,7 @@ export type Announcement =
   | { readonly type: 'forgotten'; readonly waiter: WaiterId }
   /** The shard serves other slots than before, or is no longer the only one. */
   | { readonly type: 'slots' }
+  /** An operation has changed rows of a space, which may concern its watchers. */
+  | { readonly type: 'space'; readonly space: SpaceName }
   /** A stream has changed, and may have entries that XREAD is waiting for. Null: any stream of the database, after SWAPDB. */
   | { readonly type: 'stream'; readonly database: number; readonly key: Buffer | null };

@@ -58,7 +58,7 @@ export class StateFacts {
     }));
   }
 
-  get spaces(): Pick<Spaces, 'view' | 'changes' | 'bytes'> {
+  get spaces(): Pick<Spaces, 'view' | 'bytes'> {
     return this.#keyspace.spaces;
   }
 

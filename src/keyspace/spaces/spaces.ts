@@ -5,6 +5,7 @@ import { bulkReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../shared/space.ts';
 import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../shared/space.ts';
+import type { Announcement } from '../announcement.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { SpaceOperation } from '../operation.ts';
 import type { ShardState } from '../shard/shard-state.ts';
@@ -20,6 +21,7 @@ interface ApplyContext {
   readonly hash: StateHash;
   readonly shard: ShardState | null;
   hasRoom(bytes: number): boolean;
+  announce(announcement: Announcement): void;
 }
 
 export interface StoredTable {
@@ -31,8 +33,8 @@ export interface StoredTable {
 export class Spaces {
   /** What all tables count towards the memory limit (rule S17). */
   bytes = 0;
-  /** Counts the changes since this state was created or restored. Not part of the state. */
-  changes = 0;
+  /** Counts the changed rows. Not part of the state. */
+  #changes = 0;
   /** Null during a restore, which doesn't count as a change. */
   #hash: StateHash | null = null;
   readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
@@ -92,13 +94,16 @@ export class Spaces {
       isAnswered,
     };
     this.#hash = state.hash;
-    return bulkReply(SPACE_MACHINES[space].apply(writer, payload));
+    const changesBefore = this.#changes;
+    const reply = bulkReply(SPACE_MACHINES[space].apply(writer, payload));
+    if (this.#changes > changesBefore) state.announce({ type: 'space', space });
+    return reply;
   }
 
   /** The state hash covers every change (rule S15). */
   changed(grownBytes: number, tableChecksum: number, key: Buffer, value: Buffer | null): void {
     this.bytes += grownBytes;
-    this.changes += 1;
+    this.#changes += 1;
     if (!this.#hash) return;
     this.#hash.add(checksumOf(key, tableChecksum));
     if (value) this.#hash.add(checksumOf(value, value.length));

@@ -44,6 +44,9 @@ export class CommitNotices implements ReplicaComponent {
       case 'stream':
         // With an asynchronous protocol, members read without asking the leader.
         return this.#streamReaders.has(id) || this.#replica.protocol.isAsynchronous === true;
+      case 'space':
+        // The leader doesn't know which members have watchers, and notices to all would slow down every write.
+        return false;
       case 'event':
       case 'message':
       case 'slots':

@@ -1,3 +1,4 @@
+import type { Entry } from '../../consensus/core.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 
@@ -5,19 +6,17 @@ import type { ReplicaComponent } from '../replica-component.ts';
 export class SpaceChanges implements ReplicaComponent {
   readonly #replica: Replica;
   readonly #listeners: ReadonlySet<() => void>;
-  #seen = 0;
 
   constructor(replica: Replica, listeners: ReadonlySet<() => void>) {
     this.#replica = replica;
     this.#listeners = listeners;
   }
 
-  applied(): void {
-    if (this.#replica.state.spaces.changes !== this.#seen) this.installed();
+  applied({ kind }: Entry): void {
+    if (kind === 'command' && this.#replica.state.announcements.some(({ type }) => type === 'space')) this.installed();
   }
 
   installed(): void {
-    this.#seen = this.#replica.state.spaces.changes;
     for (const listener of this.#listeners) listener();
   }
 }
