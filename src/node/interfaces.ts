@@ -2,6 +2,7 @@
 import { INTERFACE_NAMES } from '../api/interfaces.ts';
 import type { InterfaceName } from '../api/interfaces.ts';
 import type { ResolveAddress } from '../shared/address-book.ts';
+import { isAsynchronous } from '../shared/protocol-name.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import { startEtcdServer } from './etcd/server.ts';
 import type { Log } from './log.ts';
@@ -46,7 +47,7 @@ export function interfaceProblem(config: NodeConfig): string | null {
   const [name] = configuredInterfaces(config);
   if (name === undefined) return null;
   if (config.shard !== 0) return `${name}Port requires shard 0, which has the data of this API (got ${config.shard})`;
-  if (config.protocol === 'PrimaryReplica') return `${name}Port cannot be used with the protocol PrimaryReplica`;
+  if (isAsynchronous(config.protocol)) return `${name}Port cannot be used with the protocol ${config.protocol}`;
   if (config.etcdClientCaFile && !(config.tlsFolder && config.clientPasswordFile))
     return 'etcdClientCaFile requires tlsFolder and clientPasswordFile: without a password, every client has all permissions';
   return null;

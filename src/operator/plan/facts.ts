@@ -6,6 +6,7 @@ import { MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { ConfigurationStatus, StorageCluster } from '../../api/storage-cluster.ts';
 import { sameGeneration } from '../../shared/ids.ts';
 import type { ClusterId, Generation, MemberId } from '../../shared/ids.ts';
+import { isAsynchronous } from '../../shared/protocol-name.ts';
 import { ordinalOf } from '../render/names.ts';
 import { maintenanceOf, requestedReplacements } from './annotations.ts';
 import type { MaintenanceMode } from './annotations.ts';
@@ -96,7 +97,7 @@ function targetOf(
   const current = configuration?.members.length ?? 0;
   const isGrowing = current > 0 && current < replicas;
   if (!isGrowing || statefulSet?.state !== 'current' || statefulSet.replicas !== current) return replicas;
-  if (leader?.status.guarantees.protocol === 'PrimaryReplica' && replication.protocol !== 'PrimaryReplica') return current;
+  if (isAsynchronous(leader?.status.guarantees.protocol) && !isAsynchronous(replication.protocol)) return current;
   const isRaised = (replication.minReplicasToAck ?? 0) * 2 >= current;
   const isUpdated = members.every(({ pod }) => pod === null || pod.revision === statefulSet.updateRevision);
   return isRaised && !isUpdated ? current : replicas;

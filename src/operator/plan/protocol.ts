@@ -2,9 +2,9 @@
  * Switches a running cluster to the protocol in `spec.replication.protocol` (rule S23). All members must be up to date, because a member
  * that misses the switch has to copy all data.
  */
-import { PROTOCOL_NAMES } from '../../shared/protocol-name.ts';
+import { isAsynchronous, PROTOCOL_NAMES } from '../../shared/protocol-name.ts';
 import type { ProtocolName } from '../../shared/protocol-name.ts';
-import { isLeavingPrimaryReplica } from '../render/pod-template.ts';
+import { isBecomingSynchronous } from '../render/pod-template.ts';
 import { votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
@@ -27,8 +27,8 @@ export function protocolInUse({ leader, cluster, observation }: Facts): Protocol
  * while they still use it, so they are updated after the switch. The pod template is final once status has the new protocol.
  */
 export function isSwitchedBeforeUpdates(facts: Facts): boolean {
-  if (isLeavingPrimaryReplica(facts.cluster)) return true;
-  return protocolInUse(facts) === 'PrimaryReplica' && facts.cluster.spec.replication.protocol !== 'PrimaryReplica';
+  if (isBecomingSynchronous(facts.cluster)) return true;
+  return isAsynchronous(protocolInUse(facts)) && !isAsynchronous(facts.cluster.spec.replication.protocol);
 }
 
 export function planProtocol(facts: Facts): Proposal {
@@ -37,7 +37,7 @@ export function planProtocol(facts: Facts): Proposal {
   const current = protocolInUse(facts);
   if (leader === null) return NOTHING;
   if (protocol === current) {
-    if (!isLeavingPrimaryReplica(cluster)) return NOTHING;
+    if (!isBecomingSynchronous(cluster)) return NOTHING;
     return proposal({ activity: { reason: 'SwitchingProtocol', message: `completing the switch to ${protocol}` } });
   }
   const message = `The cluster uses ${current}, and spec.replication.protocol is ${protocol}.`;

@@ -9,6 +9,7 @@ import { variableOf } from '../../api/settings.ts';
 import { dataBytesMaxOf, environmentOfMemory, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../shared/assert.ts';
+import { isAsynchronous } from '../../shared/protocol-name.ts';
 import type { JsonObject } from './applied.ts';
 import { interfacePortsOf } from './interfaces.ts';
 import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
@@ -112,15 +113,15 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
   };
 }
 
-export function isLeavingPrimaryReplica({ spec, status }: StorageCluster): boolean {
-  return status?.protocol === 'PrimaryReplica' && spec.replication.protocol !== 'PrimaryReplica';
+export function isBecomingSynchronous({ spec, status }: StorageCluster): boolean {
+  return isAsynchronous(status?.protocol) && !isAsynchronous(spec.replication.protocol);
 }
 
 /** The settings of the node (src/api/node-settings.ts). */
 function environment(cluster: StorageCluster): readonly JsonObject[] {
   const { limits, auth, podTemplate: template, replication } = cluster.spec;
   // The spec can no longer contain the setting, but a pod that restarts before the switch needs it. It waits for a majority.
-  const minReplicasToAck = isLeavingPrimaryReplica(cluster) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
+  const minReplicasToAck = isBecomingSynchronous(cluster) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
   const memory = environmentOfMemory(template.spec.resources.limits.memory);
   const secretFile = (purpose: SecretPurpose) => `${SECRETS_PATH}/${purpose}/${SECRET_KEYS[purpose]}`;
   const setting = (key: NodeSettingKey, source: JsonObject): JsonObject => ({ name: variableOf(key), ...source });

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
+import { isAsynchronous } from '../../../src/shared/protocol-name.ts';
 
 const ALL = Object.entries(PROTOCOLS).map(([name, { guarantees }]) => ({ name, ...guarantees }));
 const page = readFileSync('docs/how-it-works/guarantees.md', 'utf8');
@@ -9,6 +10,10 @@ const page = readFileSync('docs/how-it-works/guarantees.md', 'utf8');
 describe('S22: every protocol that a resource can select', () => {
   test('declares its guarantees under its own name', () => {
     expect(ALL.filter(({ name, protocol }) => name !== protocol)).toEqual([]);
+  });
+
+  test.each(Object.entries(PROTOCOLS))('the operator knows whether %s is asynchronous', (name, protocol) => {
+    expect(isAsynchronous(name)).toBe(protocol.isAsynchronous === true);
   });
 
   test.each(ALL)('the docs describe $protocol with the same guarantees', ({ protocol, canLose, ...promises }) => {
