@@ -9,6 +9,7 @@ import {
 } from '../../../src/keyspace/batch-codec.ts';
 import { MalformedBytesError } from '../../../src/shared/bytes.ts';
 import { batches } from '../../support/arbitrary.ts';
+import { commandOf } from '../../support/commands.ts';
 
 describe('encoding batches', () => {
   test('a decoded batch equals the original, and its length was computed correctly', () => {
@@ -18,6 +19,15 @@ describe('encoding batches', () => {
         expect(bytes.length).toBe(encodedBatchBytes(value));
         expect(decodeBatch(bytes)).toEqual(value);
       }),
+    );
+  });
+
+  test('S16: the bytes of a batch stay the same, including the positions of its keys', () => {
+    const transaction = { type: 'transaction', watches: [], commands: [commandOf('INCR', 'n')] } as const;
+    const operations = [commandOf('SET', 'key', 'value'), { type: 'tick' }, transaction] as const;
+    expect(encodeBatch({ timeMs: 1000, dataBytesMax: 2000, operations }).toString('hex')).toBe(
+      '03e8030000000000d00700000000000300000033000200000057374591edc300030000006b65790500000076616c7565' +
+        '0200010000000000010000002200010000009681c910a33500010000006e',
     );
   });
 

@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { fitsArity } from '../../../src/keyspace/command.ts';
-import { commandNames, commandTable, prepareCommand } from '../../../src/keyspace/command-table.ts';
+import { commandByOpcode, commandNames, commandTable, prepareCommand } from '../../../src/keyspace/command-table.ts';
 import {
   KEY_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
@@ -306,6 +307,13 @@ describe('the command table', () => {
     const opcodes = [...commandTable.values()].map(({ opcode }) => opcode);
     expect(new Set(opcodes).size).toBe(opcodes.length);
     expect(Math.min(...opcodes)).toBeGreaterThanOrEqual(16);
+  });
+
+  test('S16: no opcode changes its meaning, because logs contain them', () => {
+    const names = Array.from({ length: 4096 }, (_, opcode) => commandByOpcode(opcode)?.name);
+    const lines = names.flatMap((name, opcode) => (name ? [`${opcode} ${name}\n`] : []));
+    expect(lines.join('')).toBe(readFileSync('test/unit/keyspace/opcodes.txt', 'utf8'));
+    for (const definition of commandTable.values()) expect(commandByOpcode(definition.opcode)).toBe(definition);
   });
 
   test('S16: a command is unknown below its feature level', () => {
