@@ -19,7 +19,7 @@ const crcTable = Uint16Array.from({ length: 256 }, (_, byte) => {
 
 export class Key {
   readonly bytes: Buffer;
-  /** An integer from 0 to ORDERS - 1. */
+  /** An integer from 0 to SORT_KEYS - 1. */
   readonly position: number;
   /** The number of the key's database. */
   readonly database: number;

@@ -9,7 +9,7 @@ import { assert } from '../shared/assert.ts';
 import { copyBytes, partsOf } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
-/** Orders are integers from 0 to ORDERS - 1. */
+/** Sort keys are integers from 0 to SORT_KEYS - 1. */
 export const SORT_KEYS = 2 ** 48;
 
 /** All pages have this size, so that freed memory can be reused. Only a record that doesn't fit gets a larger page of its own. */

@@ -27,7 +27,7 @@ export function copyBytes(source: Buffer, from: number, target: Buffer, to: numb
   else source.copy(target, to, from, from + length);
 }
 
-/** The number of bytes of a length as a varint: 1 to 3 bytes with seven bits each, least significant first. */
+/** The number of bytes of a length as a varint: 1 to 4 bytes with seven bits each, least significant first. */
 export function lengthBytes(length: number): number {
   return length < 0x80 ? 1 : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : 4;
 }
@@ -94,7 +94,7 @@ export function partsOf(bytes: Buffer, start: number): RecordParts {
 /** Records are built here, one at a time, before a tree copies them into a page. */
 export const scratchRecord = Buffer.allocUnsafeSlow(RECORD_BYTES_MAX);
 
-/** Writes the start of a record, including its key, into the draft. Returns the offset for the rest. */
+/** Writes the start of a record, including its key, into `scratchRecord`. Returns the offset for the rest. */
 export function beginRecord(first: number, key: Buffer, payloadLength: number): number {
   scratchRecord[0] = first;
   const keyStart = writeLength(scratchRecord, writeLength(scratchRecord, 1, key.length), payloadLength);

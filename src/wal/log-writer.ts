@@ -1,4 +1,4 @@
-/** The writing side of the log: the queue, the batches, new segments, and writing X to disk when idle. */
+/** The writing side of the log: the queue, the batches, new segments, and recording the last sync when idle (rule S11). */
 import type { HardState, Persist } from '../consensus/core.ts';
 import { assert, present } from '../shared/assert.ts';
 import type { Clock } from '../shared/clock.ts';

@@ -17,7 +17,10 @@ export function packCommand(original: Command): () => Command {
   return () => (command ??= unpack());
 }
 
-/** The function doesn't keep its result. After a long wait it is an old object, which would keep the words until a full collection. */
+/**
+ * The function doesn't keep its result. V8 frees objects that have lived long, like this function after a wait, only in a full
+ * collection, and the words would stay in memory until then.
+ */
 function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
   let length = 0;
   for (const word of words) length += word.length;
