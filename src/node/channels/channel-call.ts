@@ -27,6 +27,11 @@ export function isListing({ words }: ClientsCall): boolean {
   return words[1]?.toString('latin1', 0, 8).toLowerCase() === 'list';
 }
 
+/** Whether the answer can be long, because it may list all clients, channels or patterns of a member. */
+export function mayListAll({ type }: ChannelCall): boolean {
+  return type === 'clients' || type === 'channels' || type === 'patterns';
+}
+
 export interface ChannelResult {
   readonly counts: readonly number[];
   readonly names: readonly Buffer[];

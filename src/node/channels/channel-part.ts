@@ -25,6 +25,7 @@ import {
   encodeCalls,
   encodeResults,
   isListing,
+  mayListAll,
   mergeResults,
   NO_RESULT,
 } from './channel-call.ts';
@@ -222,8 +223,7 @@ function splitIntoRounds(waiting: readonly Waiting[]): readonly (readonly Waitin
   const rounds: Waiting[][] = [];
   let bytes = 0;
   for (const each of waiting) {
-    const { type } = each.call;
-    const size = type === 'clients' || type === 'channels' || type === 'patterns' ? Infinity : callBytes(each.call);
+    const size = mayListAll(each.call) ? Infinity : callBytes(each.call);
     const last = rounds.at(-1);
     if (last && bytes + size <= ROUND_BYTES_MAX) {
       last.push(each);

@@ -53,7 +53,7 @@ export class Subscriptions {
   }
 
   /** Whether one more subscriber for each of these names fits into `bytesMax` (rule S17). */
-  hasRoomFor(kind: SubscriptionKind, names: readonly string[]): boolean {
+  hasRoomFor(kind: SubscriptionKind, names: ReadonlySet<string>): boolean {
     let bytes = this.#bytes;
     for (const name of names) bytes += subscriberBytes(name) + (this.#topics[kind].has(name) ? 0 : topicBytes(kind, name));
     return bytes <= this.bytesMax;

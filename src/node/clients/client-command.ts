@@ -229,7 +229,7 @@ function forOwnClients(handler: MemberHandler): Handler {
 }
 
 /** Adds what the other members have listed, killed or unblocked. */
-export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ environment: { registry, service } }, words) => {
+export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { registry, service } }, words) => {
   const handler = memberHandlerOf(words);
   if (!handler) return null;
   const send = (done: (result: ChannelResult) => void): void => {
@@ -238,7 +238,8 @@ export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ environment:
   return (own, done) => {
     if (own.type === 'verbatim') {
       const key = `${service.cluster !== null} ${words.slice(2).join(' ')}`;
-      registry.listings.call(key, send, ({ names }) => done({ type: 'verbatim', text: own.text + names.join('') }));
+      const isGone = (): boolean => !registry.byId(client.id);
+      registry.listings.call(key, send, ({ names }) => done({ type: 'verbatim', text: own.text + names.join('') }), isGone);
     } else if (own.type === 'error' && own !== NO_SUCH_CLIENT) done(own);
     else
       send(({ counts: [others = 0], isPartial }) => {

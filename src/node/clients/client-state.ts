@@ -16,6 +16,9 @@ import { SlowLog } from './slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
 import { WideWrites } from './wide-writes.ts';
 
+/** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
+const CHANNEL_LISTING_CALLERS_MAX = 8;
+
 export interface ClientState {
   /** Unique and increasing since the start of the process. */
   readonly id: number;
@@ -88,7 +91,7 @@ export class ClientRegistry {
   /** A listing is expensive for the other members, so callers that wait at the same time share one. */
   readonly listings = new SharedCalls<ChannelResult>();
   /** The same for PUBSUB. The result is null if the member hasn't opened its data. */
-  readonly channelListings = new SharedCalls<ChannelResult | null>();
+  readonly channelListings = new SharedCalls<ChannelResult | null>(CHANNEL_LISTING_CALLERS_MAX);
   readonly aclLog = new AclLog();
   /** The clients that run MONITOR, and how to send them a line. */
   readonly monitors = new Map<ClientState, (line: string) => void>();

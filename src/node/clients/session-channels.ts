@@ -14,9 +14,6 @@ import { helpReply, unknownSubcommand, wrongArity } from './local-command.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import type { SharedCalls } from './shared-calls.ts';
 
-/** Each caller needs a reply of its own, which takes about 5 ms for 40,000 names. */
-const LISTING_CALLERS_MAX = 8;
-
 interface SubscriptionCommand {
   readonly kind: SubscriptionKind;
   readonly ends: boolean;
@@ -37,6 +34,7 @@ export class SessionChannels {
   readonly #listings: SharedCalls<ChannelResult | null>;
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
+  #isClosed = false;
 
   /** @param push sends a message to the client */
   constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: Subscriber['push']) {
@@ -58,6 +56,11 @@ export class SessionChannels {
     this.#subscriptions.endAll();
   }
 
+  close(): void {
+    this.#isClosed = true;
+    this.endAll();
+  }
+
   /** As in Redis, there is one reply for each channel. */
   changeSubscriptions(words: readonly Buffer[]): void {
     const change = this.#changeOf(words);
@@ -77,7 +80,11 @@ export class SessionChannels {
 
   #changeOf([, ...names]: readonly Buffer[]): () => readonly Reply[] {
     const { kind, ends } = present(subscriptionCommands.get(this.#client.lastCommand), 'the session found this command');
-    return () => (ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names));
+    return () => {
+      // A transaction can finish after its connection has closed, and nobody would end its subscriptions.
+      if (this.#isClosed) return [];
+      return ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names);
+    };
   }
 
   /** PUBLISH and SPUBLISH outside of transactions. */
@@ -106,7 +113,7 @@ export class SessionChannels {
       };
       const answer = (result: ChannelResult | null): void => done({ type: 'replied', reply: result ? reply(result) : NOT_OPEN });
       if (key === null) send(answer);
-      else this.#listings.call(key, send, answer, LISTING_CALLERS_MAX);
+      else this.#listings.call(key, send, answer, () => this.#isClosed);
     });
   }
 }

@@ -39,7 +39,7 @@ export class SessionSubscriptions {
     if (kind === 'pattern' && names.some(({ length }) => length > PATTERN_BYTES_MAX)) return [PATTERN_TOO_LONG];
     if (names.some(({ length }) => length > CHANNEL_BYTES_MAX)) return [CHANNEL_TOO_LONG];
     const own = this.#client.subscriptions[kind];
-    const added = names.map((name) => name.toString('latin1')).filter((text) => !own.has(text));
+    const added = new Set(names.map((name) => name.toString('latin1')).filter((text) => !own.has(text)));
     if (!this.#subscriptions.hasRoomFor(kind, added)) return [noRoom(this.#subscriptions.bytesMax)];
     return names.map((name) => {
       const text = name.toString('latin1');

@@ -156,7 +156,7 @@ export class ClientSession {
     this.#ending = true;
     this.#held = null;
     this.#transactions.leave();
-    this.#channels.endAll();
+    this.#channels.close();
     this.#waits.cancel();
     this.#reads.close();
     this.#environment.service.close();

@@ -7,7 +7,7 @@ import type { Key } from '../../keyspace/key.ts';
 import { NO_SLOT } from '../../keyspace/shard/refusals.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { decodeResults, mergeResults, NO_RESULT } from '../channels/channel-call.ts';
+import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
 import type {
@@ -84,8 +84,8 @@ export class RoutedCalls implements CommandService, DispatchRules {
   callChannels(call: ChannelCall, done: ChannelCallback): boolean {
     const shards = this.#sharded();
     if (!shards || (this.cluster && call.type === 'clients')) return this.#local.callChannels(call, done);
-    // Other connections may wait for the same list of clients, so that call must outlive this connection.
-    const own = call.type === 'clients' ? new Dispatcher(this.#node, this.#node.connectLocally()) : null;
+    // Other connections may wait for the same list, so that call must outlive this connection.
+    const own = mayListAll(call) ? new Dispatcher(this.#node, this.#node.connectLocally()) : null;
     const finish = (outcomes: readonly Outcome[]): void => {
       own?.close();
       done(resultOf(outcomes));

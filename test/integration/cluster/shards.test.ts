@@ -160,6 +160,20 @@ describe('a plain client', () => {
     expect(received).toEqual(['direct', 'scripted', key]);
   });
 
+  test('gets the channels of all shards, even if a client that asked at the same time disconnects', async () => {
+    await connect(1).subscribe('remote');
+    const client = connect(0);
+    for (let round = 0; round < 20; round += 1) {
+      const others = [connect(0), connect(0), connect(0)];
+      await Promise.all(others.map((other) => other.ping()));
+      for (const other of others) other.pubsub('CHANNELS', 'remote').catch(() => undefined);
+      const listed = client.pubsub('CHANNELS', 'remote');
+      for (const other of others) other.stream.resetAndDestroy();
+      for (const other of others) other.disconnect();
+      expect(await listed).toEqual(['remote']);
+    }
+  });
+
   test('finds the clients of other members in CLIENT LIST', async () => {
     await connect(2).client('SETNAME', 'worker');
     const client = connect(0);

@@ -4,6 +4,7 @@ import { catalogue } from '../../../../src/node/clients/local-commands.ts';
 import { documentation } from '../../../../src/node/clients/command-documentation.ts';
 import { quotedCommand } from '../../../../src/node/clients/shown-command.ts';
 import { summaryOf } from '../../../../src/node/clients/slow-log.ts';
+import { arrayReply, OK } from '../../../../src/shared/reply.ts';
 import { Conversation } from './scripted-service.ts';
 
 const words = (text: string): Buffer[] => text.split(' ').map((word) => Buffer.from(word));
@@ -77,6 +78,19 @@ test.each(['SUBSCRIBE %', 'SSUBSCRIBE %', 'PUBLISH % hello'])('%s rejects a name
   const words = line.replace('%', 'c'.repeat(65_537)).split(' ');
   client.say(`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]));
   expect(client.heard()).toEqual(['-ERR name of a channel exceeds the limit of 65536 bytes']);
+});
+
+test('a transaction that finishes after its connection has closed subscribes to nothing', () => {
+  const client = new Conversation().say('MULTI', 'SET a 1', 'SUBSCRIBE news', 'EXEC');
+  client.session.disconnect();
+  expect(client.service.open).toHaveLength(1);
+  for (const { text } of [...client.service.open]) client.service.end(text, { type: 'replied', reply: arrayReply([OK]) });
+  expect(client.service.subscriptions.names('channel')).toEqual([]);
+});
+
+test('a pattern that a command repeats takes memory only once', () => {
+  const heard = new Conversation().say(`PSUBSCRIBE${' a*'.repeat(15_000)}`).heard();
+  expect(heard.slice(-2)).toEqual(['a*', ':1']);
 });
 
 test('S17: subscriptions are rejected while they take too much memory', () => {
