@@ -17,7 +17,7 @@ import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
-import { partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
+import { copyBytes, partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
 import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
 import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
@@ -129,7 +129,8 @@ interface OpenDatabase {
   readonly young: Tombstone[];
   readonly old: Tombstone[];
   keysRead: number;
-  lastKey: Key | null;
+  /** -1 before the first key. */
+  lastPosition: number;
 }
 
 /** A collection whose elements are being read. */
@@ -155,6 +156,9 @@ export class KeyspaceReader {
   #neededBytes = 1;
   /** Where the bytes that are being decoded are, for views of them. */
   #memory: { readonly buffer: ArrayBufferLike; readonly at: number } = { buffer: new ArrayBuffer(0), at: 0 };
+  /** A copy of the last key, because the next chunk overwrites its bytes. */
+  #lastKey: Buffer = Buffer.alloc(0);
+  #lastKeyLength = 0;
   #keyspace: Keyspace | null = null;
   #featureLevel = 0;
   #databasesLeft = 0;
@@ -179,9 +183,6 @@ export class KeyspaceReader {
     this.#waiting = reader.remaining > 0 ? [bytes.subarray(reader.offset)] : [];
     this.#waitingBytes = reader.remaining;
     if (reader.remaining === 0) this.#neededBytes = 1;
-    const database = this.#database;
-    // The next chunk overwrites the bytes of the key.
-    if (database?.lastKey) database.lastKey = new Key(Buffer.from(database.lastKey.bytes), database.number);
   }
 
   /** Only the first piece may be a part of the previous result, which this overwrites. */
@@ -255,7 +256,7 @@ export class KeyspaceReader {
     if (Math.max(youngCount, oldCount) > TOMBSTONES_PER_GENERATION_MAX)
       throw new MalformedBytesError('the data contains too many tombstones');
     this.#databasesLeft -= 1;
-    this.#database = { number, floor, youngCount, oldCount, keys, young: [], old: [], keysRead: 0, lastKey: null };
+    this.#database = { number, floor, youngCount, oldCount, keys, young: [], old: [], keysRead: 0, lastPosition: -1 };
     this.#continue(this.#keyspace, this.#database);
     return true;
   }
@@ -385,11 +386,14 @@ export class KeyspaceReader {
 
   /** Keys must be in ascending order, so none can occur twice. */
   #countKey(key: Key, database: OpenDatabase): void {
-    const last = database.lastKey;
-    const follows = !last || key.position > last.position;
-    if (!follows && (key.position < last.position || Buffer.compare(key.bytes, last.bytes) <= 0))
+    const { position, bytes } = key;
+    const { lastPosition } = database;
+    if (position < lastPosition || (position === lastPosition && bytes.compare(this.#lastKey, 0, this.#lastKeyLength) <= 0))
       throw new MalformedBytesError('the keys in the data are out of order');
-    database.lastKey = key;
+    database.lastPosition = position;
+    if (bytes.length > this.#lastKey.length) this.#lastKey = Buffer.allocUnsafeSlow(2 * bytes.length);
+    copyBytes(bytes, 0, this.#lastKey, 0, bytes.length);
+    this.#lastKeyLength = bytes.length;
     database.keysRead += 1;
   }
 }

@@ -159,7 +159,7 @@ export class SnapshotReceiver {
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
     const stored = await sink.complete();
     this.#incoming = null;
-    const state = await restoreState(this.#parts.files, stored);
+    const state = await restoreState(this.#parts.files, stored, this.#parts.clock);
     await this.#parts.files.retainNewest();
     this.#parts.received({ from, transfer: offer.transfer, leaderTerm: offer.term, base: stored.header.base, state });
   }
