@@ -171,11 +171,12 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
         await orders.ready(3, SECOND);
         await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === 2 ? true : null));
         for (const ordinal of [0, 1, 2]) {
-          expect(await orders.nodeStatus(`orders-shard-0-${ordinal}`)).toMatchObject({
-            version: SECOND,
-            featureLevelMax: 2,
-            featureLevel: 2,
+          // Status has the leader's level. A follower applies that entry later.
+          const status = await waitFor(`member ${ordinal} has applied the level`, async () => {
+            const seen = await orders.nodeStatus(`orders-shard-0-${ordinal}`);
+            return seen.featureLevel === 1 ? null : seen;
           });
+          expect(status).toMatchObject({ version: SECOND, featureLevelMax: 2, featureLevel: 2 });
         }
       });
     });

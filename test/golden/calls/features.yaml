@@ -229,6 +229,9 @@
 - PATCH: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/notes.golden.quorate.io?fieldManager=kubectl-label
   as: merge
   body: { metadata: { labels: { app.kubernetes.io/managed-by: Helm } } }
+# If the storage for the objects isn't ready when the definition is deleted, the API server can take minutes to try again.
+- until: /apis/golden.quorate.io/v1/notes
+  holds: { code: 200 }
 # The API server adds a condition of its own, as in definitions.yaml.
 - DELETE: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/notes.golden.quorate.io
   unseen: true
