@@ -20,7 +20,7 @@ interface Topic {
 }
 
 /** The limit for the subscriptions of a member, unless it has room for more. About 60,000 channels with short names fit. */
-const BYTES_MAX_MIN = 32 * 1024 * 1024;
+const SMALLEST_LIMIT_BYTES = 32 * 1024 * 1024;
 
 /** Approximate memory of a topic, which has its name as a string and as a buffer. */
 function topicBytes(kind: SubscriptionKind, name: string): number {
@@ -49,7 +49,7 @@ export class Subscriptions {
 
   /** @param dataBytesMax the member's limit for keys and values; subscriptions may take an eighth of that in addition */
   constructor(dataBytesMax = 0) {
-    this.bytesMax = Math.max(BYTES_MAX_MIN, Math.floor(dataBytesMax / 8));
+    this.bytesMax = Math.max(SMALLEST_LIMIT_BYTES, Math.floor(dataBytesMax / 8));
   }
 
   /** Whether one more subscriber for each of these names fits into `bytesMax` (rule S17). */

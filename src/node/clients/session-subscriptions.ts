@@ -12,7 +12,7 @@ const TOO_MANY = errorReply(`ERR a connection can have at most ${SUBSCRIPTIONS_M
 const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
 const noRoom = (bytesMax: number): Reply =>
-  errorReply(`OOM the subscriptions of this member would exceed ${bytesMax} bytes; unsubscribe, or raise its memory limit`);
+  errorReply(`OOM the subscriptions of this member would exceed ${bytesMax} bytes; unsubscribe, or raise limits.dataBytesMax`);
 
 const PREFIXES: Readonly<Record<SubscriptionKind, string>> = { channel: '', pattern: 'p', shard: 's' };
 
