@@ -26,7 +26,7 @@ export class CommandReporter {
 
   /** @param mustWait its bytes are stored elsewhere until it can start. Only MONITOR needs all of its words. */
   prepared(command: Command, mustWait: boolean): void {
-    this.#registry.commands.note(command);
+    this.#registry.commands.note(command, this.#client);
     if (mustWait && this.#registry.monitors.size === 0) this.#words = summaryOf(this.#words);
   }
 

@@ -2,6 +2,7 @@
 import type { Command } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
 import type { TransactionOperation } from '../../keyspace/operation.ts';
+import { IMPORT_KEY_PREFIX } from '../../shared/import-keys.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { needsOneShard } from '../shards/all-shards.ts';
 
@@ -28,13 +29,13 @@ export class CommandStatistics {
 
   /** Commands and transactions that fail with several shards, mostly because their keys are in several slots. */
   crossSlot = 0;
-  /** The name of the last one, so that users can find it in their application. */
-  lastCrossSlot = '';
+  /** The name of the last one and the address of its client, so that users can find it in their application. */
+  lastCrossSlot = { name: '', address: '' };
 
-  note(operation: Command | TransactionOperation): void {
-    if (!needsOneShard(operation)) return;
+  note(operation: Command | TransactionOperation, { address }: { readonly address: string }): void {
+    if (!needsOneShard(operation) || isImport(operation)) return;
     this.crossSlot += 1;
-    this.lastCrossSlot = operation.type === 'command' ? operation.definition.name : 'exec';
+    this.lastCrossSlot = { name: operation.type === 'command' ? operation.definition.name : 'exec', address };
   }
 
   /** Counts by command name with its subcommand: `client|list`. */
@@ -89,4 +90,10 @@ export class CommandStatistics {
     const code = end < 0 ? message : message.slice(0, end);
     this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
   }
+}
+
+/** `quorate import` ends each transaction with its marker. It isn't an application, so it must not raise the warning about shards. */
+function isImport(operation: Command | TransactionOperation): boolean {
+  const key = operation.type === 'command' ? undefined : operation.commands.at(-1)?.keys[0];
+  return key?.bytes.toString('latin1', 0, IMPORT_KEY_PREFIX.length) === IMPORT_KEY_PREFIX;
 }

@@ -195,7 +195,8 @@ function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFac
     ['learners', facts.learners],
     ['feature_level', facts.featureLevel],
     ['cross_slot_commands', registry.commands.crossSlot],
-    ['last_cross_slot_command', registry.commands.lastCrossSlot],
+    ['last_cross_slot_command', registry.commands.lastCrossSlot.name],
+    ['last_cross_slot_client', registry.commands.lastCrossSlot.address],
     ['data_bytes', facts.dataBytes],
     ['data_bytes_max', facts.dataBytesMax],
   ];

@@ -4,15 +4,21 @@
  */
 import { freeMemory } from '../../shared/free-memory.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { ReplyEncoder } from '../../wire/resp/encoder.ts';
+import { replyBytes, ReplyEncoder } from '../../wire/resp/encoder.ts';
 import type { RespVersion } from '../../wire/resp/encoder.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 type Protocol = RespVersion | null;
 
+/** Limits for finished replies that wait behind an open command. A command such as BLPOP can stay open forever. */
+export const WAITING_REPLIES_MAX = 1024;
+const WAITING_BYTES_MAX = 256 * 1024;
+
 export interface ReplySlot {
   reply: Reply | null;
   readonly protocol: Protocol;
+  /** The size of a reply that was appended behind an open command; otherwise 0. */
+  waitingBytes: number;
   next: ReplySlot | null;
 }
 
@@ -21,10 +27,17 @@ export class ReplyQueue {
   /** The commands whose reply is not encoded yet, as a linked list. */
   #first: ReplySlot | null = null;
   #last: ReplySlot | null = null;
+  #waitingReplies = 0;
+  #waitingBytes = 0;
 
   /** Whether a command has no reply yet. */
   get isWaiting(): boolean {
     return this.#first !== null;
+  }
+
+  /** Whether no further command should start, because its reply would have to wait, too (rule S17). */
+  get isFull(): boolean {
+    return this.#waitingReplies >= WAITING_REPLIES_MAX || this.#waitingBytes >= WAITING_BYTES_MAX;
   }
 
   get encodedBytes(): number {
@@ -33,7 +46,7 @@ export class ReplyQueue {
 
   /** Reserves the next place in the order; `fill` fills it. */
   reserve(protocol: Protocol): ReplySlot {
-    const slot: ReplySlot = { reply: null, protocol, next: null };
+    const slot: ReplySlot = { reply: null, protocol, waitingBytes: 0, next: null };
     if (this.#last) this.#last.next = slot;
     else this.#first = slot;
     this.#last = slot;
@@ -41,8 +54,15 @@ export class ReplyQueue {
   }
 
   append(reply: Reply, protocol: Protocol): void {
-    if (this.isWaiting) this.reserve(protocol).reply = reply;
-    else this.#encode(reply, protocol);
+    if (!this.isWaiting) {
+      this.#encode(reply, protocol);
+      return;
+    }
+    const slot = this.reserve(protocol);
+    slot.reply = reply;
+    slot.waitingBytes = replyBytes(reply);
+    this.#waitingReplies += 1;
+    this.#waitingBytes += slot.waitingBytes;
   }
 
   fill(slot: ReplySlot, reply: Reply): void {
@@ -50,6 +70,8 @@ export class ReplyQueue {
     for (let first = this.#first; first?.reply; first = this.#first) {
       this.#encode(first.reply, first.protocol);
       this.#first = first.next;
+      if (first.waitingBytes > 0) this.#waitingReplies -= 1;
+      this.#waitingBytes -= first.waitingBytes;
       // The slot may stay in memory, and must not keep a long value or later slots there.
       first.reply = first.next = null;
     }
@@ -63,6 +85,11 @@ export class ReplyQueue {
 
   take(): Buffer {
     return this.#encoder.take();
+  }
+
+  /** Frees the output that was not taken yet. */
+  discard(): void {
+    freeMemory(this.take());
   }
 
   #encode(reply: Reply, protocol: Protocol): void {

@@ -1,18 +1,18 @@
-/** The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. */
+/** The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too. */
 import { assert, present } from '../../shared/assert.ts';
 import { PATTERN_BYTES_MAX } from '../../keyspace/limits.ts';
-import { arrayReply, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { callBytes } from '../channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../channels/channel-call.ts';
-import type { Subscriber, SubscriptionKind } from '../channels/subscriptions.ts';
-import type { ClientState } from './client-state.ts';
+import type { SubscriptionKind } from '../channels/subscriptions.ts';
+import type { ClientRegistry, ClientState } from './client-state.ts';
 import type { CommandService } from './command-service.ts';
 import { NOT_OPEN, outcomeReply } from './outcome-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
 import { helpReply, unknownSubcommand, wrongArity } from './local-command.ts';
 import type { SessionEnvironment } from './local-command.ts';
-import type { SharedCalls } from './shared-calls.ts';
 
 interface SubscriptionCommand {
   readonly kind: SubscriptionKind;
@@ -31,19 +31,21 @@ export const subscriptionCommands: ReadonlyMap<string, SubscriptionCommand> = ne
 export class SessionChannels {
   readonly #client: ClientState;
   readonly #service: CommandService;
-  readonly #listings: SharedCalls<ChannelResult | null>;
+  readonly #registry: ClientRegistry;
+  readonly #push: (reply: Reply) => void;
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
   #isClosed = false;
 
   /** @param push sends a message to the client */
-  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: Subscriber['push']) {
+  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: (reply: Reply) => void) {
     this.#client = client;
     this.#service = service;
-    this.#listings = registry.channelListings;
+    this.#registry = registry;
+    this.#push = push;
     this.#calls = calls;
     this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
-      push,
+      push: (items) => push({ type: 'push', items }),
       isClusterClient: service.cluster !== null,
     });
   }
@@ -52,8 +54,14 @@ export class SessionChannels {
     return this.#subscriptions.count > 0;
   }
 
+  monitor(): void {
+    this.#calls.answer(OK);
+    this.#registry.monitors.set(this.#client, (text) => this.#push({ type: 'simple', text }));
+  }
+
   endAll(): void {
     this.#subscriptions.endAll();
+    this.#registry.monitors.delete(this.#client);
   }
 
   close(): void {
@@ -106,14 +114,15 @@ export class SessionChannels {
     const key = listingKeyOf(call);
     // Every member sends all its names, which the window can't tell from a reply such as that of NUMPAT.
     const phase = key === null ? 'message' : 'alone';
-    this.#calls.inOrder(phase, 0, 0, () => {
-      const done = this.#calls.begin(phase, 0, 0, outcomeReply);
+    const bytes = callBytes(call);
+    this.#calls.inOrder(phase, bytes, 0, () => {
+      const done = this.#calls.begin(phase, bytes, 0, outcomeReply);
       const send = (answer: (result: ChannelResult | null) => void): void => {
         if (!this.#service.callChannels(call, answer)) answer(null);
       };
       const answer = (result: ChannelResult | null): void => done({ type: 'replied', reply: result ? reply(result) : NOT_OPEN });
       if (key === null) send(answer);
-      else this.#listings.call(key, send, answer, () => this.#isClosed);
+      else this.#registry.channelListings.call(key, send, answer, () => this.#isClosed);
     });
   }
 }

@@ -35,6 +35,8 @@ export interface OrderedCalls {
   inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void;
   /** Returns the callback to pass to the service; `reply` converts the outcome to a reply. */
   begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
+  /** Parses no further command until the returned function is called. */
+  pause(): () => void;
   /** Counts a queued command that was executed. */
   ranQueued(name: string, words: readonly Buffer[], reply: Reply): void;
 }
@@ -212,7 +214,12 @@ export class SessionTransactions {
       return this.#merge(transaction, outcome.reply.items);
     });
     const operation = { type: 'transaction', watches, commands: transaction.commands } as const;
-    this.#environment.registry.commands.note(operation);
-    this.#service.write(operation, done);
+    this.#environment.registry.commands.note(operation, this.#client);
+    // Queued commands such as SELECT or SUBSCRIBE only run when the outcome arrives, and later commands depend on them.
+    const proceed = transaction.hasLocal ? this.#calls.pause() : null;
+    this.#service.write(operation, (outcome) => {
+      done(outcome);
+      proceed?.();
+    });
   }
 }

@@ -10,6 +10,7 @@ import { VALUE_TOO_LONG } from '../../keyspace/errors.ts';
 import { assert, assertNever } from '../../shared/assert.ts';
 import { OK, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { replyBytes } from '../../wire/resp/encoder.ts';
 import type { RespVersion } from '../../wire/resp/encoder.ts';
 import { RespParser } from '../../wire/resp/parser.ts';
 import { SessionAccess } from '../users/session-access.ts';
@@ -57,8 +58,8 @@ export class ClientSession {
   readonly #access: SessionAccess;
   /** A parsed command that must wait for open ones. */
   #held: Held | null = null;
-  /** Whether a command is waiting until other replies have been read, or other wide writes have started. */
-  #waitsForRoom = false;
+  /** A command waits for room for its reply or for other wide writes, or a transaction is about to change the session. */
+  #isPaused = false;
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
   #inputFinished = false;
@@ -80,14 +81,15 @@ export class ClientSession {
       answer: (reply) => this.#answerControl(reply),
       inOrder: (...call) => this.#inOrder(...call),
       begin: (...call) => this.#begin(...call),
+      pause: () => this.#pauseBefore(() => undefined),
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
     this.#transactions = new SessionTransactions(client, environment, calls);
-    this.#channels = new SessionChannels(client, environment, calls, (items) => this.#push({ type: 'push', items }));
+    this.#channels = new SessionChannels(client, environment, calls, (reply) => this.#push(reply));
     this.#waits = new SessionWaits(client, environment.service, calls);
     this.#reads = new SessionReads(client, environment);
     this.#access = new SessionAccess(this.#context, {
-      isHolding: () => this.#held !== null || this.#waitsForRoom,
+      isHolding: () => this.#held !== null || this.#isPaused,
       abortTransaction: () => this.#transactions.abort(),
       disconnect: () => this.#cutOff('access-revoked'),
     });
@@ -103,7 +105,7 @@ export class ClientSession {
 
   /** False if reading should pause because earlier input is unprocessed. */
   get wantsInput(): boolean {
-    const isWaiting = this.#held !== null || this.#waitsForRoom || this.#reads.isBehind;
+    const isWaiting = this.#held !== null || this.#isPaused || this.#reads.isBehind || this.#replies.isFull;
     return !this.#ending && !(isWaiting && this.#parser.heldBytes >= HELD_BYTES_MAX);
   }
 
@@ -166,7 +168,7 @@ export class ClientSession {
   #push(reply: Reply): void {
     if (this.#disconnected || (reply.type !== 'push' && this.client.replies === 'off')) return;
     if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
-    else {
+    else if (this.#environment.registry.unread.makeRoomForMessage(this.client, replyBytes(reply))) {
       this.#replies.push(reply, this.client.protocol);
       this.#signal();
     }
@@ -177,7 +179,7 @@ export class ClientSession {
   }
 
   #advance(): void {
-    while (!this.#ending && !this.#waitsForRoom && !this.#reads.isBehind) {
+    while (!this.#ending && !this.#isPaused && !this.#reads.isBehind && !this.#replies.isFull) {
       if (this.#held !== null) {
         const { phase, bytes, copiedBytes, begin } = this.#held;
         if (!this.#window.admits(phase, bytes)) return;
@@ -211,9 +213,9 @@ export class ClientSession {
 
   /** Parses no further command until the returned function is called. */
   #pauseBefore(begin: () => void): () => void {
-    this.#waitsForRoom = true;
+    this.#isPaused = true;
     return () => {
-      this.#waitsForRoom = false;
+      this.#isPaused = false;
       if (this.#disconnected) return;
       begin();
       this.resume();
@@ -267,6 +269,7 @@ export class ClientSession {
 
   #cutOff(reason: DisconnectReason): void {
     this.disconnect();
+    this.#replies.discard();
     this.#carrier.disconnect(reason);
   }
 
@@ -419,7 +422,7 @@ export class ClientSession {
         return;
       case 'monitor':
         if (this.#transactions.isOpen) this.#transactions.queueLocal(() => NO_MONITOR, words);
-        else this.#monitor();
+        else this.#channels.monitor();
         return;
       case 'quit':
         this.#answerRun(OK);
@@ -430,20 +433,13 @@ export class ClientSession {
     }
   }
 
-  #monitor(): void {
-    this.#answerRun(OK);
-    this.#environment.registry.monitors.set(this.client, (text) => this.#push({ type: 'simple', text }));
-  }
-
   /** Resets the connection to its initial state. */
   #reset(): void {
     this.#transactions.leave();
     this.#channels.endAll();
-    const { client } = this;
-    this.#environment.registry.monitors.delete(client);
-    resetClient(client, this.#environment.passwords() === null);
+    resetClient(this.client, this.#environment.passwords() === null);
     this.#isSilent = false;
-    this.#parser.authenticated = client.authenticated;
+    this.#parser.authenticated = this.client.authenticated;
     this.#answerRun(RESET_DONE);
   }
 }

@@ -42,6 +42,7 @@ export class Transaction {
   #dataBytes = 0;
   #readKeys = 0;
   #aborted = false;
+  #hasLocal = false;
 
   constructor(database = 0) {
     this.database = database;
@@ -50,6 +51,11 @@ export class Transaction {
   /** A command was rejected while queuing, so EXEC must not run the others. */
   get aborted(): boolean {
     return this.#aborted;
+  }
+
+  /** Whether it has commands that the session runs itself, such as SELECT. */
+  get hasLocal(): boolean {
+    return this.#hasLocal;
   }
 
   /** Size of the queue in memory. */
@@ -102,6 +108,7 @@ export class Transaction {
 
   /** False when there is no room; the command was not taken. */
   queueLocal(run: () => Reply, words: CommandArguments): boolean {
+    this.#hasLocal = true;
     const name = nameOf(words);
     const database = name === 'select' ? parseDatabase(words[1]) : null;
     if (typeof database === 'number') this.database = database;

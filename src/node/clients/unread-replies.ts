@@ -12,6 +12,8 @@ import type { ClientState } from './client-state.ts';
 export const LONG_REPLY_BYTES = 1024 * 1024;
 /** A command that copies many values starts only while the total is below this share of the limit: its garbage needs memory, too. */
 const COPIES_FRACTION = 1 / 8;
+/** If messages exceed the limit, subscribers are disconnected down to this share of it, so that the next messages fit. */
+const AFTER_MESSAGES_FRACTION = 7 / 8;
 /** How often the server calls `check`. */
 export const UNREAD_CHECK_MS = 100;
 /** How long replies wait while clients read nothing, before the clients with the most unread bytes are disconnected. */
@@ -88,11 +90,18 @@ export class UnreadReplies {
   }
 
   /** Makes room for a reply that can't wait. False if its own client was disconnected, because it would have the most unread bytes. */
-  makeRoom(client: ClientState, bytes: number): boolean {
+  makeRoom(client: ClientState, bytes: number, totalAfter = this.#bytesMax): boolean {
     const total = this.#total();
     this.#totalMax += bytes;
     if (total === 0 || total + bytes <= this.#bytesMax) return true;
-    return !this.#disconnectMostUnread(this.#bytesMax, client, bytes).includes(client);
+    return !this.#disconnectMostUnread(totalAfter, client, bytes).includes(client);
+  }
+
+  /** The same for a message. One PUBLISH can reach thousands of clients, so this rarely counts them all. */
+  makeRoomForMessage(client: ClientState, bytes: number): boolean {
+    if (this.#totalMax + bytes > this.#bytesMax) return this.makeRoom(client, bytes, this.#bytesMax * AFTER_MESSAGES_FRACTION);
+    this.#totalMax += bytes;
+    return true;
   }
 
   /** Call when a client has read its replies. */

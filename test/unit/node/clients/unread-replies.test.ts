@@ -153,3 +153,21 @@ test('time during which this process was stuck does not count against clients', 
   registry.unread.check();
   expect(reader.disconnected).toBeNull();
 });
+
+test('one message to many subscribers stays within the limit, and the slowest reader is disconnected first', () => {
+  const { registry, clients } = clientsWithRoomFor(16 * MIB);
+  const subscribers = [...clients, ...Array.from({ length: 37 }, () => new Conversation({ registry }))];
+  for (const subscriber of subscribers) subscriber.say('SUBSCRIBE news').heard();
+  const [slow] = clients;
+  slow.unreadBytes = 10 * MIB;
+  registry.unread.check();
+  const publish = (to: readonly Conversation[]): void => {
+    for (const { service } of to) service.subscriptions.publish(Buffer.from('news'), Buffer.alloc(MIB));
+  };
+  publish(subscribers.slice(0, 10));
+  expect(subscribers.filter(({ disconnected }) => disconnected)).toEqual([slow]);
+  publish(subscribers.slice(10));
+  const keptBytes = subscribers.reduce((sum, { session }) => sum + session.takeOutput().length, 0);
+  expect(keptBytes).toBeGreaterThan(12 * MIB);
+  expect(keptBytes).toBeLessThanOrEqual(16 * MIB);
+});
