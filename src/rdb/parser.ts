@@ -75,7 +75,8 @@ export class RdbParser {
   #signature(): null {
     const text = this.#input.raw(9).toString('latin1');
     const [, server, version] = /^(REDIS|VALKEY)(\d+)$/.exec(text) ?? [];
-    if (server === undefined) throw new MalformedBytesError('this is not an RDB file: it must begin with REDIS or VALKEY');
+    if (server === undefined)
+      throw new MalformedBytesError('this is not an RDB file: it must begin with REDIS or VALKEY; unpack it if it is compressed');
     this.#isValkey = server === 'VALKEY';
     this.#version = Number(version);
     this.#step = () => this.#entry();

@@ -58,6 +58,8 @@ export interface ImportResult {
   readonly expired: number;
   readonly commands: number;
   readonly compared: number;
+  /** Keys that could not be compared, because applications kept changing them. */
+  readonly changing: number;
   readonly lostReplies: number;
   readonly problems: Problems;
   /** An error after the copy was complete. */
@@ -97,7 +99,7 @@ class ImportRun {
   readonly #problems: Problems;
   readonly #copied: CopyTotals = { bytes: 0, keys: 0, skipped: 0, expired: 0 };
   readonly #followed = { commands: 0 };
-  readonly #compared = { compared: 0 };
+  readonly #compared = { compared: 0, changing: 0 };
   /** The first one also writes what follows after the snapshot. */
   readonly #writers: readonly [TargetWriter, ...TargetWriter[]];
   readonly #open: { close: () => void }[] = [];
@@ -164,6 +166,7 @@ class ImportRun {
     const existing = await this.#existing();
     // The switchover depends on the offset, so fail before the copy if it can't be read.
     await offsetOf(control);
+    if (this.#plan.selection.isEverything) await this.#warnIfTooLarge(control);
     await checkRestorable(this.#target);
     const ttlPause = new TtlPause(taken, systemRandom, () => {
       const notice = `Keys don't expire in the target until the import ends. If it is killed, run ${RESTORE_COMMAND}.`;
@@ -298,30 +301,57 @@ class ImportRun {
     const copied = await copySnapshot(read, parts);
     if (copied === null)
       throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
-    this.#warnAboutPatterns();
+    this.#warnAboutSelection();
     return copied;
   }
 
-  #warnAboutPatterns(): void {
-    for (const pattern of this.#plan.selection.unmatchedPatterns) {
-      this.#environment.progress.say(`warning: --key ${JSON.stringify(pattern)} matches no key`);
-    }
+  #warnAboutSelection(): void {
+    for (const option of this.#plan.selection.unmatched) this.#environment.progress.say(`warning: ${option} matches no key`);
   }
 
   /** With `once`, until everything written before this moment is in the target. Otherwise until the user stops the import. */
   async #untilUpToDate(control: SteadyConnection, replica: Replica): Promise<void> {
     const { clock, progress, signal } = this.#environment;
     let lagBytes = 0;
-    progress.show(() => `following: ${this.#followed.commands} commands, ${bytesText(lagBytes)} behind; Ctrl-C finishes`);
+    progress.show(() => {
+      const problems = this.#problems.count === 0 ? '' : `, ${this.#problems.count} problems`;
+      return `following: ${this.#followed.commands} commands${problems}, ${bytesText(lagBytes)} behind; Ctrl-C finishes`;
+    });
     if (!this.#plan.once) {
-      progress.say(`All ${this.#copied.keys} keys are copied. New writes follow until you press Ctrl-C.`);
-      while (await pause(clock, LAG_POLL_MS, signal)) lagBytes = Math.max(0, (await offsetOf(control)) - replica.applied);
+      this.#showNewProblems();
+      const { count } = this.#problems;
+      const copied =
+        count === 0
+          ? `All ${this.#copied.keys} keys are copied.`
+          : `The copy is incomplete: check the ${count} problems before you switch over.`;
+      progress.say(`${copied} New writes follow until you press Ctrl-C.`);
+      while (await pause(clock, LAG_POLL_MS, signal)) {
+        this.#showNewProblems();
+        lagBytes = Math.max(0, (await offsetOf(control)) - replica.applied);
+      }
     }
     const offset = await offsetOf(control);
     if (!this.#plan.once) progress.say(`${bytesText(Math.max(0, offset - replica.applied))} behind; finishing`);
     while (replica.applied < offset) {
       if (!(await pause(clock, CATCH_UP_POLL_MS, this.#closing.signal))) return;
     }
+  }
+
+  /** Users must know what is missing before they stop their applications. */
+  #showNewProblems(): void {
+    const lines = this.#problems.takeNewLines();
+    if (lines.length > 0) this.#environment.progress.say(['warning: not imported:', ...lines].join('\n'));
+  }
+
+  /** The two servers count differently, so this is only a warning. */
+  async #warnIfTooLarge(source: SteadyConnection): Promise<void> {
+    const field = async (server: SteadyConnection, name: string): Promise<number> =>
+      Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(await infoOf(server, 'memory'))?.[1] ?? 0);
+    const [bytes, bytesMax] = await Promise.all([field(source, 'used_memory_dataset'), field(this.#target, 'maxmemory')]);
+    if (bytesMax === 0 || bytes <= bytesMax) return;
+    this.#environment.progress.say(
+      `warning: ${source.label} has ${bytesText(bytes)} of data, and ${this.#target.label} has room for ${bytesText(bytesMax)}`,
+    );
   }
 
   async #compare(source: Endpoint, onlyThere: boolean): Promise<void> {
@@ -336,7 +366,7 @@ class ImportRun {
       // The target may be unreachable afterwards.
       await this.#deleteMarkers();
       await compare();
-      if (this.#plan.compareOnly) this.#warnAboutPatterns();
+      if (this.#plan.compareOnly) this.#warnAboutSelection();
     } catch (error) {
       if (!this.#isCopied) throw error;
       const text = `the copy is complete, but the comparison failed (${errorMessage(error)}); run again with --verify-only`;
@@ -352,6 +382,7 @@ class ImportRun {
       signal: new AbortController().signal,
       problems: this.#problems,
       totals: this.#compared,
+      expectsWrites: this.#plan.once,
       resumedTtl: (ttlMs) => this.#ttlPause?.resumedTtl(ttlMs, clock.wallMs()) ?? ttlMs,
       share: Math.min(1, this.#plan.compare / Math.max(1, keys)),
     };

@@ -3,6 +3,7 @@
  * TTL may still be on its way. So the import adds a large offset to every deadline, applies the source's DEL as any replica does, and
  * subtracts the offset at the end. The deadlines stay in the target, so they need no memory here and survive a killed import.
  */
+import { IMPORT_KEY_PREFIX } from '../../shared/import-keys.ts';
 import type { Words } from '../../rdb/restore.ts';
 import type { Random } from '../../shared/random.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
@@ -11,7 +12,7 @@ import type { SteadyConnection } from './steady-connection.ts';
 import { databasesOf } from './verify.ts';
 
 /** A set of the ranges that may have paused deadlines. It has no TTL, so that it outlasts a killed import. */
-export const PAUSED_KEY = 'quorate-import:paused-ttls';
+export const PAUSED_KEY = `${IMPORT_KEY_PREFIX}paused-ttls`;
 /** Each import moves deadlines into its own range, so that it restores only its own. The first one starts in the year 144,683. */
 const RANGES = 1_000;
 const FIRST_RANGE_MS = 2 ** 52;

@@ -18,6 +18,7 @@ export class Problems {
   readonly #kept: Problem[] = [];
   readonly #seen = new Set<string>();
   #count = 0;
+  #taken = 0;
 
   /** @param file created immediately, so that a wrong path is reported before the import starts */
   constructor(file: string | null) {
@@ -42,15 +43,24 @@ export class Problems {
     if (this.#file !== null) appendFileSync(this.#file, `${JSON.stringify(asJson(problem))}\n`);
   }
 
+  /** The lines of the problems since the last call; at most SHOWN_MAX in all calls. */
+  takeNewLines(): readonly string[] {
+    const lines = this.#kept.slice(this.#taken, SHOWN_MAX).map(lineOf);
+    this.#taken += lines.length;
+    return lines;
+  }
+
   /** One line for each problem; at most SHOWN_MAX. */
   lines(): readonly string[] {
-    const shown = this.#kept.slice(0, SHOWN_MAX).map(({ database, key, reason }) => {
-      return `  ${key === null ? `database ${database}` : shortKey(key, database)}: ${reason}`;
-    });
+    const shown = this.#kept.slice(0, SHOWN_MAX).map(lineOf);
     const more = this.#count - shown.length;
     if (more === 0) return shown;
     return [...shown, `  … and ${more} more${this.#file === null ? '; --report FILE saves all of them' : ` in ${this.#file}`}`];
   }
+}
+
+function lineOf({ database, key, reason }: Problem): string {
+  return `  ${key === null ? `database ${database}` : shortKey(key, database)}: ${reason}`;
 }
 
 function asJson({ database, key, reason }: Problem): Readonly<Record<string, unknown>> {

@@ -8,17 +8,22 @@ export class Selection {
   readonly #databases: ReadonlySet<number> | null;
   readonly #patterns: readonly Glob[] | null;
   readonly #unmatched: Map<string, Glob>;
+  readonly #unseenDatabases: Set<number>;
 
   /** Null selects everything. */
   constructor(databases: readonly number[] | null, patterns: readonly string[] | null) {
     this.#databases = databases === null ? null : new Set(databases);
+    this.#unseenDatabases = new Set(databases);
     this.#unmatched = new Map(patterns?.map((pattern) => [pattern, new Glob(Buffer.from(pattern).toString('latin1'))]));
     this.#patterns = patterns === null ? null : [...this.#unmatched.values()];
   }
 
-  /** The patterns that have matched none of the keys passed to `hasKey`. */
-  get unmatchedPatterns(): readonly string[] {
-    return [...this.#unmatched.keys()];
+  /** The options that have matched nothing that was passed to `hasDatabase` or `hasKey`, as the user wrote them. */
+  get unmatched(): readonly string[] {
+    return [
+      ...[...this.#unseenDatabases].map((database) => `--database ${database}`),
+      ...[...this.#unmatched.keys()].map((pattern) => `--key ${JSON.stringify(pattern)}`),
+    ];
   }
 
   get isEverything(): boolean {
@@ -30,6 +35,7 @@ export class Selection {
   }
 
   hasDatabase(database: number): boolean {
+    this.#unseenDatabases.delete(database);
     return this.#databases === null || this.#databases.has(database);
   }
 

@@ -3,6 +3,7 @@
  * marker key. If the connection is lost before the reply, the marker shows whether the transaction was executed.
  */
 import type { Clock } from '../../shared/clock.ts';
+import { IMPORT_KEY_PREFIX } from '../../shared/import-keys.ts';
 import { pause } from '../../shared/timing.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
 import { emptyReplyReason } from '../../rdb/restore.ts';
@@ -27,11 +28,12 @@ const TRIES_MAX = 60;
 const RETRY_MS = 1_000;
 /** If the import is killed, the marker expires after this time. */
 const MARKER_MS = 24 * 60 * 60 * 1000;
-export const MARKER_PREFIX = 'quorate-import:';
-const MARKER_RULES = `~${MARKER_PREFIX}* +@transaction +get +set +del +sadd +srem`;
+const MARKER_RULES = `~${IMPORT_KEY_PREFIX}* +@transaction +get +set +del +sadd +srem`;
 
 /** Errors that would affect all further commands. */
-const FATAL = /^(OOM|MISCONF|NOAUTH) /;
+const FATAL = /^(MISCONF|NOAUTH) /;
+const FULL_ADVICE =
+  'The target is full and has only a part of the data. Give it more memory, run FLUSHALL there, and start again.';
 
 export interface TargetCommand {
   readonly words: Words;
@@ -66,7 +68,7 @@ export class TargetWriter {
 
   constructor(parts: TargetParts) {
     this.#parts = parts;
-    this.#marker = MARKER_PREFIX + parts.id;
+    this.#marker = IMPORT_KEY_PREFIX + parts.id;
   }
 
   /** Commands that were executed, but whose replies were lost. Some of them may have failed. */
@@ -259,6 +261,7 @@ export class TargetWriter {
   }
 
   #rejected(words: Words, key: Buffer | null, message: string): void {
+    if (message.startsWith('OOM ')) throw this.#failure(`${message} ${FULL_ADVICE}`);
     if (FATAL.test(message)) throw this.#failure(message);
     this.#report(key, `${String(words[0])}: ${message}`);
   }

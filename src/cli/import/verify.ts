@@ -1,5 +1,6 @@
 /** Compares the source with the target, key by key. */
 import type { Clock } from '../../shared/clock.ts';
+import { IMPORT_KEY_PREFIX } from '../../shared/import-keys.ts';
 import { pause } from '../../shared/timing.ts';
 import type { Random } from '../../shared/random.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
@@ -10,7 +11,6 @@ import type { Ask } from './key-content.ts';
 import type { Problems } from './problems.ts';
 import type { Selection } from './selection.ts';
 import type { SteadyConnection } from './steady-connection.ts';
-import { MARKER_PREFIX } from './target.ts';
 
 /** Keys that are read at the same time. */
 const KEYS_AT_ONCE = 250;
@@ -27,7 +27,9 @@ export interface VerifyParts {
   readonly problems: Problems;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly totals: { compared: number };
+  readonly totals: { compared: number; changing: number };
+  /** Applications are still running, so a key that keeps changing is only counted. Otherwise it is a problem. */
+  readonly expectsWrites: boolean;
   /** The fraction of keys to compare, from 0 to 1. */
   readonly share: number;
   readonly random: Random;
@@ -164,7 +166,9 @@ async function forEachKey(
     cursor = textOf(next);
     const keys = (page === undefined ? [] : itemsIn(page))
       .flatMap((item) => (item.type === 'bulk' ? [item.bytes] : []))
-      .filter((key) => selection.hasKey(key) && !key.toString('latin1').startsWith(MARKER_PREFIX) && random.fraction() < share);
+      .filter(
+        (key) => selection.hasKey(key) && !key.toString('latin1').startsWith(IMPORT_KEY_PREFIX) && random.fraction() < share,
+      );
     for (let at = 0; at < keys.length; at += KEYS_AT_ONCE) {
       await Promise.all(keys.slice(at, at + KEYS_AT_ONCE).map(visit));
     }
@@ -172,20 +176,32 @@ async function forEachKey(
 }
 
 async function compareKey(
-  { target, problems, totals, clock, signal, resumedTtl }: VerifyParts,
+  { target, problems, totals, clock, signal, resumedTtl, expectsWrites }: VerifyParts,
   database: number,
   key: Buffer,
   summarize: () => Promise<Summary>,
 ): Promise<void> {
+  let before: Summary | null = null;
   for (let tries = 1; ; tries += 1) {
     const [there, here] = await Promise.all([summaryOf(askOn(target), key), summarize()]);
     const difference = differenceOf(here, resumed(there, resumedTtl));
     if (difference === null) break;
+    const isChanging = before !== null && wasWritten(before, here);
+    before = here;
     if (tries < TRIES_MAX && (await pause(clock, RETRY_MS, signal))) continue;
-    problems.add({ database, key, reason: difference });
+    if (isChanging && expectsWrites) {
+      totals.changing += 1;
+      return;
+    }
+    problems.add({ database, key, reason: isChanging ? 'keeps changing in the source; stop what writes to it' : difference });
     break;
   }
   totals.compared += 1;
+}
+
+/** Whether two reads of a key show a write in between. Without one, a TTL can only decrease. */
+function wasWritten(before: Summary, after: Summary): boolean {
+  return before.type !== after.type || before.digest !== after.digest || (after.ttlMs ?? Infinity) > (before.ttlMs ?? Infinity);
 }
 
 /** @throws Error if the server refuses, because an empty text would look like a server without keys or writes */

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { runQuorate } from '../../support/command-line.ts';
-import { startQuorate, startRedis } from './import-servers.ts';
+import { runAll, startImport, startProxy, startQuorate, startRedis } from './import-servers.ts';
 
 const UNUSED = 'redis://127.0.0.1:1';
 
@@ -50,4 +50,53 @@ test('each --key pattern that matches no key gets a warning', async () => {
   const patterns = ['user:*', 'u*', 'users:*'];
   const { code, err } = await runQuorate(['import', source.address, '--to', target.address, '--once', '--key', ...patterns]);
   expect([code, patterns.filter((pattern) => err.includes(`"${pattern}"`))]).toEqual([0, ['users:*']]);
+});
+
+test('a --database without keys gets a warning', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await source.run('SET user:1 ann');
+  const { err } = await runQuorate(['import', source.address, '--to', target.address, '--once', '--database', '0', '7']);
+  expect(err.match(/--database \d+/g)).toEqual(['--database 7']);
+});
+
+test('a live import names what is missing before the user switches over', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await runAll(source, 'SET small 1', 'SETBIT visitors 100000000 1');
+  const finish = await startImport([source.address, '--to', target.address], { target, key: 'small' });
+  const { err } = await finish();
+  expect(err).toMatch(/not imported:\n {2}"visitors".*The copy is incomplete/s);
+  expect(err).not.toContain('keys are copied');
+});
+
+test('an import into a target that is too small warns first, and then says what to do', async () => {
+  const [source, target] = await Promise.all([startRedis(), startRedis('--maxmemory', '2mb')]);
+  await runAll(source, ...Array.from({ length: 20 }, (_, at) => `SETRANGE key:${at} 1000000 x`));
+  const { code, err } = await runQuorate(['import', source.address, '--to', target.address, '--once']);
+  expect([code, err]).toEqual([1, expect.stringMatching(/has room for 2\.0 MiB.*The target is full/s)]);
+});
+
+test('a key that keeps changing fails the comparison, except in a trial run', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(source);
+  await runAll(source, 'SET hits 1', 'SET still 1');
+  // The target gets each write, too, so it must differ in another way.
+  proxy.onRequest = async (request) => {
+    if (!request.includes('PTTL')) return;
+    await source.run('INCR hits');
+    await target.run('INCRBY hits 1000');
+  };
+  const words = ['import', proxy.address, '--to', target.address];
+  const trial = await runQuorate([...words, '--once', '--verify']);
+  expect(trial).toMatchObject({ code: 0, out: expect.stringContaining("Compared 1 keys.\nCouldn't compare 1 keys") });
+  const last = await runQuorate([...words, '--verify-only']);
+  expect(last).toMatchObject({ code: 1, out: expect.stringContaining('"hits": keeps changing in the source') });
+});
+
+test('an import does not count as an application whose keys span several slots', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await source.run('MSET a 1 b 2 c 3');
+  await runQuorate(['import', source.address, '--to', target.address, '--once']);
+  expect(await target.run('INFO quorate')).toContain('cross_slot_commands:0\r\n');
+  await target.run('MGET a b');
+  expect(await target.run('INFO quorate')).toMatch(/commands:1\r\n.*command:mget\r\n.*client:127\.0\.0\.1:\d+/);
 });
