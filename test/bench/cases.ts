@@ -40,10 +40,13 @@ const types: readonly (readonly [command: string, preparation?: string])[] = [
   ['HGETALL hash:{key}', 'HSET hash:{key} field {value}'],
   ['LPUSH list:{key} {number}'],
   ['LRANGE range:{key} 0 9', `LPUSH range:{key}${' {number}'.repeat(10)}`],
+  ['BLMOVE queue:{key} queue:{key} LEFT RIGHT 0', 'LPUSH queue:{key} {number} {number}'],
   ['SADD set:{key} {number}'],
   ['ZADD scores {number} {key}'],
   ['ZRANGE scores 0 9', 'ZADD scores {number} {key}'],
   ['XADD stream:{key} MAXLEN ~ 100 * field {number}'],
+  ['XRANGE events:{key} - + COUNT 10', 'XADD events:{key} * field {value}'],
+  ['BITFIELD bits:{key} INCRBY u16 0 1'],
   // Words are separated by spaces, so the script has none.
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}"],
   ['PUBLISH channel {value}'],
