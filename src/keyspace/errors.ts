@@ -59,7 +59,7 @@ export const FLOAT_DIGITS_EXCEEDED = errorReply(
 export const REPLY_TOO_LONG = errorReply(`ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes; request less data at a time`);
 export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
 export const SCRIPT_WALK_TOO_LONG = errorReply(
-  'ERR too many keys to scan in a script; return the cursor and continue in another call',
+  'ERR too many keys to scan in a script; use SCAN, return its cursor and continue in another call',
 );
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 

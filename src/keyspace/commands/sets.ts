@@ -1,6 +1,6 @@
 /** Commands on sets. */
 import { arrayReply, integerReply, NULL } from '../../shared/reply.ts';
-import { argumentAt, optionAt } from '../arguments.ts';
+import { argumentAt, optionAt, parseInteger } from '../arguments.ts';
 import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
@@ -61,7 +61,22 @@ function parseSismember(isMany: boolean): CommandDefinition['parse'] {
 }
 
 function parseSmembers(_command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => elementsReply(view, collectionAt(view, keyAt(keys, 0), SetValue).from(), 'set'));
+  return read((view) => elementsReply(view, listedMembers(collectionAt(view, keyAt(keys, 0), SetValue)), 'set'));
+}
+
+/** The default of `set-max-intset-entries` in Redis. */
+const SORTED_INTEGERS_MAX = 512;
+
+/** Redis lists a small set of integers in ascending order. It doesn't promise that, but applications rely on it. */
+function listedMembers(set: SetValue): Iterable<Buffer> {
+  if (set.size > SORTED_INTEGERS_MAX) return set.from();
+  const integers: { readonly member: Buffer; readonly value: number | bigint }[] = [];
+  for (const member of set.from()) {
+    const value = parseInteger(member);
+    if (value === null) return set.from();
+    integers.push({ member, value });
+  }
+  return integers.sort((one, other) => (one.value < other.value ? -1 : 1)).map(({ member }) => member);
 }
 
 /** Returns `count` distinct random ranks below `size` (Floyd 1987). */

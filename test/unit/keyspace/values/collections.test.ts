@@ -118,6 +118,14 @@ describe('a list', () => {
 });
 
 describe('a set', () => {
+  test('of integers is listed in ascending order, as in Redis', () => {
+    const driver = new Driver();
+    driver.line('SADD s 5 9007199254740993 -3 10 9007199254740992');
+    expect(driver.line('SMEMBERS s')).toEqual(['-3', '5', '10', '9007199254740992', '9007199254740993']);
+    driver.line('SADD other 5 3 07');
+    expect(driver.line('SMEMBERS other')).toEqual(['5', '3', '07']);
+  });
+
   test('behaves like a set', () => {
     const step = fc.tuple(fc.constantFrom('SADD', 'SADD', 'SREM', 'SPOP'), element);
     fc.assert(
