@@ -382,7 +382,7 @@ class ImportRun {
       signal: new AbortController().signal,
       problems: this.#problems,
       totals: this.#compared,
-      expectsWrites: this.#plan.once,
+      expectsWrites: this.#plan.once && !this.#plan.compareOnly,
       resumedTtl: (ttlMs) => this.#ttlPause?.resumedTtl(ttlMs, clock.wallMs()) ?? ttlMs,
       share: Math.min(1, this.#plan.compare / Math.max(1, keys)),
     };

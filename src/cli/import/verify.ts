@@ -182,11 +182,14 @@ async function compareKey(
   summarize: () => Promise<Summary>,
 ): Promise<void> {
   let before: Summary | null = null;
+  let hadSameType = false;
   for (let tries = 1; ; tries += 1) {
     const [there, here] = await Promise.all([summaryOf(askOn(target), key), summarize()]);
     const difference = differenceOf(here, resumed(there, resumedTtl));
     if (difference === null) break;
-    const isChanging = before !== null && wasWritten(before, here);
+    // Writes don't explain a key that the target never has.
+    hadSameType ||= here.type === there.type;
+    const isChanging = hadSameType && before !== null && wasWritten(before, here);
     before = here;
     if (tries < TRIES_MAX && (await pause(clock, RETRY_MS, signal))) continue;
     if (isChanging && expectsWrites) {

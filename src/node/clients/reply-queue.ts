@@ -10,7 +10,7 @@ import type { RespVersion } from '../../wire/resp/encoder.ts';
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 type Protocol = RespVersion | null;
 
-/** Limits for finished replies that wait behind an open command. A command such as BLPOP can stay open forever. */
+/** Limits for finished replies that wait behind an open command, which can take seconds during a failover. */
 export const WAITING_REPLIES_MAX = 1024;
 const WAITING_BYTES_MAX = 256 * 1024;
 

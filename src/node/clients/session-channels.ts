@@ -55,8 +55,10 @@ export class SessionChannels {
   }
 
   monitor(): void {
-    this.#calls.answer(OK);
-    this.#registry.monitors.set(this.#client, (text) => this.#push({ type: 'simple', text }));
+    this.#calls.inOrder('alone', 0, 0, () => {
+      this.#calls.answer(OK);
+      this.#registry.monitors.set(this.#client, (text) => this.#push({ type: 'simple', text }));
+    });
   }
 
   endAll(): void {

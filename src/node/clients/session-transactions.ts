@@ -25,6 +25,7 @@ import {
   TRANSACTION_FULL,
   WATCH_FULL,
   WATCH_INSIDE_MULTI,
+  WRONG_EXEC,
 } from './session-replies.ts';
 import { Transaction, WatchSet } from './transaction.ts';
 
@@ -37,6 +38,8 @@ export interface OrderedCalls {
   begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
   /** Parses no further command until the returned function is called. */
   pause(): () => void;
+  /** Closes the connection once the open commands are answered. */
+  end(): void;
   /** Counts a queued command that was executed. */
   ranQueued(name: string, words: readonly Buffer[], reply: Reply): void;
 }
@@ -99,6 +102,12 @@ export class SessionTransactions {
   /** `run` is called at EXEC, after the data commands have taken effect. */
   queueLocal(run: () => Reply, words: readonly Buffer[]): void {
     this.#queue((transaction) => transaction.queueLocal(run, words));
+  }
+
+  /** For EXEC with arguments. */
+  refuseExec(): void {
+    this.leave();
+    this.#calls.answer(WRONG_EXEC);
   }
 
   discard(): void {
@@ -218,6 +227,8 @@ export class SessionTransactions {
     // Queued commands such as SELECT or SUBSCRIBE only run when the outcome arrives, and later commands depend on them.
     const proceed = transaction.hasLocal ? this.#calls.pause() : null;
     this.#service.write(operation, (outcome) => {
+      // Neither the session nor its client knows which database or user applies now.
+      if (proceed && outcome.type === 'unknown') this.#calls.end();
       done(outcome);
       proceed?.();
     });

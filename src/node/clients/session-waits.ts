@@ -44,10 +44,20 @@ export class SessionWaits {
     this.#calls = calls;
   }
 
+  /** As in Redis, no later command runs meanwhile. */
+  get isWaiting(): boolean {
+    return this.#client.isBlocked || this.#client.blockedCommand !== null;
+  }
+
+  /** Call when reading pauses. The session then wouldn't notice that the client has left, and would take an element for nobody. */
+  endBlocking(): void {
+    if (this.#client.blockedCommand) this.#hurry();
+  }
+
   /** The client has closed its sending side, or the member is stopping. */
   finishInput(): void {
     this.#isLast = true;
-    if (this.#client.isBlocked || this.#client.blockedCommand) this.#hurry();
+    if (this.isWaiting) this.#hurry();
   }
 
   /** The connection is closed. */
@@ -111,7 +121,10 @@ export class SessionWaits {
     client.blockedCommand = command;
     client.unblock = (reply) => service.stopWaiting(reply);
     // A client that closed its sending side may be gone, and must not get an element.
-    this.#hurry = () => service.stopWaiting('timeout');
+    this.#hurry = () => {
+      this.#hurry = () => undefined;
+      service.stopWaiting('timeout');
+    };
     const finish = (outcome: Outcome): void => {
       client.isBlocked = false;
       client.blockedCommand = null;

@@ -31,7 +31,7 @@ import { prepareFor } from './prepare-for.ts';
 import { ReplyQueue } from './reply-queue.ts';
 import { notRedis } from './session-carrier.ts';
 import type { DisconnectReason, SessionTransport } from './session-carrier.ts';
-import { NO_MONITOR, NO_PUBSUB, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED, WRONG_EXEC } from './session-replies.ts';
+import { NO_MONITOR, NO_PUBSUB, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED } from './session-replies.ts';
 import { refusalWhileSubscribed, SessionChannels } from './session-channels.ts';
 import { SessionReads } from './session-reads.ts';
 import { SessionTransactions } from './session-transactions.ts';
@@ -82,6 +82,7 @@ export class ClientSession {
       inOrder: (...call) => this.#inOrder(...call),
       begin: (...call) => this.#begin(...call),
       pause: () => this.#pauseBefore(() => undefined),
+      end: () => (this.#ending = true),
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
     this.#transactions = new SessionTransactions(client, environment, calls);
@@ -105,8 +106,11 @@ export class ClientSession {
 
   /** False if reading should pause because earlier input is unprocessed. */
   get wantsInput(): boolean {
-    const isWaiting = this.#held !== null || this.#isPaused || this.#reads.isBehind || this.#replies.isFull;
-    return !this.#ending && !(isWaiting && this.#parser.heldBytes >= HELD_BYTES_MAX);
+    return !this.#ending && !(this.#parser.heldBytes >= HELD_BYTES_MAX && (this.#held !== null || this.#isStopped));
+  }
+
+  get #isStopped(): boolean {
+    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull;
   }
 
   /** True if all replies were taken and no more will follow: the connection can be closed. */
@@ -141,6 +145,7 @@ export class ClientSession {
     if (this.#advancing) return;
     this.#advancing = true;
     this.#advance();
+    if (this.#waits.isWaiting && !this.wantsInput) this.#waits.endBlocking();
     this.#reads.resume();
     this.#advancing = false;
     this.#signal();
@@ -179,7 +184,7 @@ export class ClientSession {
   }
 
   #advance(): void {
-    while (!this.#ending && !this.#isPaused && !this.#reads.isBehind && !this.#replies.isFull) {
+    while (!this.#ending && !this.#isStopped) {
       if (this.#held !== null) {
         const { phase, bytes, copiedBytes, begin } = this.#held;
         if (!this.#window.admits(phase, bytes)) return;
@@ -276,7 +281,7 @@ export class ClientSession {
   #executeOwn(command: SessionCommand, words: Words): void {
     const { name, arity, flags } = command.information;
     const ask = command.type === 'local' && command.ask?.(this.#context, words);
-    if (!fitsArity(arity, words.length)) this.#rejectArity(command, name);
+    if (!fitsArity(arity, words.length)) this.#rejectArity(name);
     else if (!this.client.authenticated && !flags.includes('no_auth')) this.#reject(NOT_AUTHENTICATED);
     else if (command.type === 'control') this.#control(command.control, words);
     else if (this.#transactions.isOpen) this.#transactions.queueLocal(() => command.run(this.#context, words), words);
@@ -285,11 +290,9 @@ export class ClientSession {
     else this.#runLocal(command, words);
   }
 
-  #rejectArity(command: SessionCommand, name: string): void {
-    if (command.type === 'control' && command.control === 'exec') {
-      this.#transactions.leave();
-      this.#answer(WRONG_EXEC);
-    } else this.#reject(wrongArity(name));
+  #rejectArity(name: string): void {
+    if (name === 'exec') this.#transactions.refuseExec();
+    else this.#reject(wrongArity(name));
   }
 
   /** Runs a command here, and completes it with other members. */
@@ -322,9 +325,9 @@ export class ClientSession {
   }
 
   #submitInOrder(prepared: Command, bytes: number): void {
-    // While a command is blocked, no later one may start.
     const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
-    const copiedBytes = copiedBytesMax(readKeyCount(prepared));
+    // A blocked command could keep its reservation forever.
+    const copiedBytes = mayWait(prepared) ? 0 : copiedBytesMax(readKeyCount(prepared));
     const { unread, wideWrites } = this.#environment.registry;
     const wideWords = wideWrites.tryStart(prepared) ? 0 : prepared.arguments.length;
     const mustWait = wideWords > 0 || unread.mustWait(copiedBytes);

@@ -90,16 +90,22 @@ export class UnreadReplies {
   }
 
   /** Makes room for a reply that can't wait. False if its own client was disconnected, because it would have the most unread bytes. */
-  makeRoom(client: ClientState, bytes: number, totalAfter = this.#bytesMax): boolean {
+  makeRoom(client: ClientState, bytes: number): boolean {
     const total = this.#total();
     this.#totalMax += bytes;
     if (total === 0 || total + bytes <= this.#bytesMax) return true;
-    return !this.#disconnectMostUnread(totalAfter, client, bytes).includes(client);
+    return !this.#disconnectMostUnread(this.#bytesMax, client, bytes).includes(client);
   }
 
-  /** The same for a message. One PUBLISH can reach thousands of clients, so this rarely counts them all. */
+  /**
+   * The same for a message. One PUBLISH can reach thousands of clients, so this rarely counts them all. Reserved bytes don't count:
+   * they could fill the limit, and disconnecting subscribers wouldn't free them.
+   */
   makeRoomForMessage(client: ClientState, bytes: number): boolean {
-    if (this.#totalMax + bytes > this.#bytesMax) return this.makeRoom(client, bytes, this.#bytesMax * AFTER_MESSAGES_FRACTION);
+    const totalMax = this.#bytesMax + this.#reservedBytes - bytes;
+    const fits = this.#totalMax <= totalMax || this.#total() <= totalMax;
+    const totalAfter = this.#bytesMax * AFTER_MESSAGES_FRACTION + this.#reservedBytes;
+    if (!fits && this.#disconnectMostUnread(totalAfter, client, bytes).includes(client)) return false;
     this.#totalMax += bytes;
     return true;
   }

@@ -57,8 +57,6 @@ export class SessionAccess {
   #review(): void {
     const { client, environment } = this.#context;
     const before = client.user;
-    // After RESET, a blocked command no longer has a user whose rules could allow it.
-    if (!client.authenticated && client.blockedCommand) this.#session.disconnect();
     if (before === null) return;
     const user = environment.registry.users.get(before.name);
     if (!user?.isEnabled || !this.#mayContinue(user)) {

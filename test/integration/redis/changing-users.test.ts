@@ -35,8 +35,10 @@ test.each([
   ['SSUBSCRIBE a', 'app on >p &* +@all -ssubscribe'],
   ['MONITOR', 'app on >p ~a* +@all'],
   ['BLPOP a 0', 'app on >p %R~a +@all'],
-  ['BLPOP a 0; SUBSCRIBE a', 'app on >p ~a +@all'],
+  ['SET a 1; SUBSCRIBE a', 'app on >p ~a +@all'],
 ])('after %s, the connection is closed when the users become: %s', async (sent, users) => {
+  // A write stays open, so the command after it has to wait.
+  local.service.write = () => undefined;
   const lines = sent.split('; ');
   connection.send(`${lines.join('\r\n')}\r\n`);
   await waitFor('the commands arrived', async () => local.server.registry.commandsBegun > lines.length || null);
@@ -49,7 +51,7 @@ test.each([
 
 test('RESET does not let a blocked command outlive its user', async () => {
   connection.send('BLPOP a 0\r\nRESET\r\n');
-  await waitFor('the commands arrived', async () => local.server.registry.commandsBegun === 3 || null);
+  await waitFor('the commands arrived', async () => local.server.registry.commandsBegun === 2 || null);
   declare();
   expect(local.disconnections).toEqual(['access-revoked']);
 });

@@ -92,6 +92,18 @@ test('a key that keeps changing fails the comparison, except in a trial run', as
   expect(last).toMatchObject({ code: 1, out: expect.stringContaining('"hits": keeps changing in the source') });
 });
 
+test('a trial run reports a key that keeps changing if the target never has it', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(source);
+  await source.run('SETBIT visitors 100000000 1');
+  let offset = 100_000_000;
+  proxy.onRequest = async (request) => {
+    if (request.includes('PTTL')) await source.run(`SETBIT visitors ${(offset += 1)} 1`);
+  };
+  const { out } = await runQuorate(['import', proxy.address, '--to', target.address, '--once', '--verify']);
+  expect(out).toContain('"visitors": missing in the target');
+});
+
 test('an import does not count as an application whose keys span several slots', async () => {
   const [source, target] = await Promise.all([startRedis(), startQuorate()]);
   await source.run('MSET a 1 b 2 c 3');

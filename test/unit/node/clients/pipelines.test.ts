@@ -35,11 +35,11 @@ test('transactions with only data commands are submitted together', () => {
 test.each([
   ['many replies', 'PING', 50 * WAITING_REPLIES_MAX, 1],
   ['long replies', `ECHO ${'x'.repeat(32 * KIB)}`, 100, 2],
-])('reading pauses while %s wait behind a blocked command', (_, command, count, linesPerReply) => {
-  const client = new Conversation().say('BLPOP jobs 0');
+])('reading pauses while %s wait behind a write', (_, command, count, linesPerReply) => {
+  const client = new Conversation().say('SET a 1');
   client.session.receive(Buffer.from(`${command}\r\n`.repeat(count)));
   expect(client.session.wantsInput).toBe(false);
-  client.service.end('write BLPOP jobs 0', replied(NULL_ARRAY));
+  client.service.end('write SET a 1');
   let lines = 0;
   for (let heard = client.heard(); heard.length > 0; heard = client.heard()) {
     lines += heard.length;
@@ -52,4 +52,31 @@ test('messages count towards the bytes that a connection may have in flight', ()
   const client = new Conversation({ limits: { pipelineBytesMax: 100 * KIB } }).warmUp();
   for (let sent = 0; sent < 10; sent += 1) client.say(`PUBLISH news ${'x'.repeat(30 * KIB)}`);
   expect(client.service.submitted).toEqual(['publish', 'publish', 'publish']);
+});
+
+test('no command runs while an earlier one is blocked', () => {
+  const client = new Conversation().say('BLPOP jobs 0', 'SELECT 1');
+  expect(client.session.client).toMatchObject({ database: 0, lastCommand: 'blpop' });
+  client.service.end('write BLPOP jobs 0', replied(NULL_ARRAY));
+  expect([client.heard(), client.session.client.database]).toEqual([['*-1', '+OK'], 1]);
+});
+
+test('a blocked command stops waiting when reading pauses, because its client could leave unnoticed', () => {
+  const client = new Conversation().say('BLPOP jobs 0', `ECHO ${'x'.repeat(32 * KIB)}`);
+  expect(client.service.submitted).toEqual(['write BLPOP jobs 0']);
+  for (let sent = 0; sent < 10; sent += 1) client.say(`ECHO ${'x'.repeat(32 * KIB)}`);
+  expect([client.session.wantsInput, client.service.submitted.slice(1)]).toEqual([false, ['stop waiting: timeout']]);
+});
+
+test('the connection ends if it is unknown whether the SELECT of a transaction has taken effect', () => {
+  const client = new Conversation().warmUp().say('MULTI', 'SELECT 1', 'SET a 1', 'EXEC', 'SET b 2');
+  client.service.end('transaction [] SET a 1', { type: 'unknown', message: 'the leader has changed' });
+  expect(client.heard().at(-1)).toMatch(/^-UNKNOWNOUTCOME/);
+  expect([client.session.isOver, client.service.submitted]).toEqual([true, ['transaction [] SET a 1']]);
+});
+
+test('the output of MONITOR does not overtake earlier replies', () => {
+  const client = new Conversation().say('SET a 1', 'MONITOR');
+  client.service.end('write SET a 1');
+  expect(client.heard()).toEqual(['+OK', '+OK']);
 });

@@ -171,3 +171,20 @@ test('one message to many subscribers stays within the limit, and the slowest re
   expect(keptBytes).toBeGreaterThan(12 * MIB);
   expect(keptBytes).toBeLessThanOrEqual(16 * MIB);
 });
+
+test('a client that waits for many streams takes no room from others', () => {
+  const [waiting, reader] = clientsWithRoomFor(5 * MIB).clients;
+  const streams = Array.from({ length: 6000 }, (_, at) => `s${at}`);
+  waiting.say(`XREAD BLOCK 0 STREAMS ${streams.join(' ')} ${streams.map(() => '$').join(' ')}`);
+  reader.say('MGET a b');
+  expect([waiting.service.open.length, reader.service.submitted]).toEqual([1, ['read MGET a b']]);
+});
+
+test('no subscriber is disconnected for room that open reads have reserved', () => {
+  const { registry, clients } = clientsWithRoomFor(5 * MIB);
+  const [subscriber] = clients;
+  subscriber.say('SUBSCRIBE news').heard();
+  registry.unread.reserve(5 * MIB);
+  subscriber.service.subscriptions.publish(Buffer.from('news'), Buffer.from('hello'));
+  expect([subscriber.disconnected, subscriber.heard().at(-1)]).toEqual([null, 'hello']);
+});
