@@ -1,7 +1,8 @@
 /**
  * `make bench-scale`: loads KEYS small keys into one member, and measures how long a backup, a new member and a restart take. A client
  * writes all the time. The report has the member's longest pause, and the client's longest wait, which includes the disk's sync.
- * It also has the longest pause of an idle process: a virtual machine can stop all its processes at once.
+ * A virtual machine can lose a core to its host at any time, so the report also has the member's CPU time in a pause, and how much
+ * time the host took.
  */
 import { execFile, fork, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -18,6 +19,12 @@ import type { LocalMember } from '../test/support/local-cluster.ts';
 import { RespClient } from '../test/support/resp-client.ts';
 import { eventually } from '../test/support/system.ts';
 import { newTlsFiles } from '../test/support/tls.ts';
+
+/** The maximums of each, which can be from different pauses. */
+interface Pause {
+  readonly pauseMs: number;
+  readonly cpuMs: number;
+}
 
 const keys = Number(process.env['KEYS'] || 10_000_000);
 const WAIT_MS = 600_000;
@@ -48,30 +55,35 @@ async function load(start: number, end: number): Promise<void> {
 }
 
 /** The longest time since the last call between two runs of a 1 ms timer in the process. No pause was longer than this. */
-async function longestPauseMs(processId: number): Promise<number> {
+async function longestPause(processId: number): Promise<Pause> {
   const file = join(cluster.folder, String(processId));
   process.kill(processId, 'SIGUSR2');
   await eventually('the process reports its pauses', () => existsSync(file));
-  const pauseMs = Number(readFileSync(file, 'utf8'));
+  const pause = JSON.parse(readFileSync(file, 'utf8')) as Pause;
   rmSync(file);
-  return pauseMs;
+  return pause;
+}
+
+/** The time of all cores that the host has used for other virtual machines ("steal" in proc_stat(5)). */
+function stolenMs(): number {
+  return 10 * Number(readFileSync('/proc/stat', 'utf8').split(/ +/)[8]);
 }
 
 async function describePauses(member: LocalMember): Promise<string> {
-  const ownMs = await longestPauseMs(cluster.processId(member));
+  const { pauseMs, cpuMs } = await longestPause(cluster.processId(member));
   // What Prometheus would see. Its timer adds up to 10 ms.
   const metricMs = 1000 * (await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds'));
-  return `longest pause ${ownMs.toFixed(0)} ms (metric ${metricMs.toFixed(0)} ms)`;
+  return `longest pause ${pauseMs.toFixed(0)} ms (CPU ${cpuMs.toFixed(0)} ms, metric ${metricMs.toFixed(0)} ms)`;
 }
 
 async function describeAllPauses(): Promise<string> {
-  const idleMs = await longestPauseMs(present(idle.pid, 'the idle process runs'));
+  const { pauseMs: idleMs } = await longestPause(present(idle.pid, 'the idle process runs'));
   return `${await describePauses(first)}, of an idle process ${idleMs.toFixed(0)} ms`;
 }
 
 /** Prints how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
 async function measure(name: string, writer: ChildProcess, act: () => Promise<void>): Promise<void> {
-  const startedAtMs = performance.now();
+  const [startedAtMs, stolenBeforeMs] = [performance.now(), stolenMs()];
   await act();
   const seconds = (performance.now() - startedAtMs) / 1000;
   // Replaced files are freed afterwards.
@@ -82,7 +94,7 @@ async function measure(name: string, writer: ChildProcess, act: () => Promise<vo
   waitsMs.sort((left, right) => left - right);
   const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
   console.log(
-    `${name}: ${seconds.toFixed(1)} s; ${pause}; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
+    `${name}: ${seconds.toFixed(1)} s; ${pause}; the host took ${stolenMs() - stolenBeforeMs} ms; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
   );
 }
 
