@@ -219,7 +219,8 @@ export class CoreHost {
     this.#youngEntries += persist.entries.length;
     if (this.#youngEntries < YOUNG_ENTRIES_MAX) return;
     this.#youngEntries = 0;
-    this.#collectYoung?.();
+    // A leader's commands create enough garbage for frequent collections.
+    if (this.#collectYoung && this.status().role !== 'leader') this.#collectYoung();
   }
 
   #hold(envelopes: HeldMessages['envelopes']): void {

@@ -99,7 +99,7 @@ export const APPLY_BYTES_PER_TURN = 256 * 1024;
 export const APPLY_MS_PER_TURN = 5;
 
 /**
- * Young garbage is collected after this many new entries of the log. They stay in memory, so the collector has to copy them all. On its
+ * A follower collects young garbage after this many new entries. They stay in memory, so the collector has to copy them all. On its
  * own, V8 waits for about 10,000 while a member catches up, and then pauses for 40 ms.
  */
 export const YOUNG_ENTRIES_MAX = 1024;
