@@ -18,9 +18,9 @@ import type {
 import { assert } from '../shared/assert.ts';
 import type { WriteAheadLog } from '../wal/types.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
-import { TICK_MS, YOUNG_ENTRIES_MAX } from './limits.ts';
+import { TICK_MS } from './limits.ts';
 import type { PeerRecords } from './membership/peer-memories.ts';
-import type { NodePorts, PeerAddress, PeerNetwork } from './ports.ts';
+import type { PeerAddress, PeerNetwork } from './ports.ts';
 
 /** The protocol of the log, and the index of the entry since which it applies; 0 if the cluster was created with it. */
 export interface CoreInForce {
@@ -48,9 +48,6 @@ const EARLY_FRAMES_MAX = 64;
 
 export class CoreHost {
   readonly #memories: PeerRecords;
-  readonly #collectYoung: NodePorts['collectYoung'];
-  /** Entries that were added to the log since the last call of `#collectYoung`. */
-  #youngEntries = 0;
   #inForce: CoreInForce;
   /** The cached status of the core; null after a step. */
   #status: CoreStatus | null = null;
@@ -71,10 +68,9 @@ export class CoreHost {
   /** Called once this sequence is on disk. */
   #durable: { readonly sequence: number; readonly resolve: () => void } | null = null;
 
-  constructor(inForce: CoreInForce, memories: PeerRecords, collectYoung: NodePorts['collectYoung']) {
+  constructor(inForce: CoreInForce, memories: PeerRecords) {
     this.#inForce = inForce;
     this.#memories = memories;
-    this.#collectYoung = collectYoung;
   }
 
   start(log: WriteAheadLog, network: PeerNetwork): void {
@@ -216,11 +212,6 @@ export class CoreHost {
     assert(this.#log !== null, 'a replica is started before it persists');
     this.#lastSequence = persist.sequence;
     this.#log.append(persist, this.#memories.takeChanges());
-    this.#youngEntries += persist.entries.length;
-    if (this.#youngEntries < YOUNG_ENTRIES_MAX) return;
-    this.#youngEntries = 0;
-    // A leader's commands create enough garbage for frequent collections.
-    if (this.#collectYoung && this.status().role !== 'leader') this.#collectYoung();
   }
 
   #hold(envelopes: HeldMessages['envelopes']): void {

@@ -98,12 +98,6 @@ export const APPLY_BYTES_PER_TURN = 256 * 1024;
 /** Likewise for the time: a script can take a thousand times as long as a SET of the same size. */
 export const APPLY_MS_PER_TURN = 5;
 
-/**
- * A follower collects young garbage after this many new entries. They stay in memory, so the collector has to copy them all. On its
- * own, V8 waits for about 10,000 while a member catches up, and then pauses for 40 ms.
- */
-export const YOUNG_ENTRIES_MAX = 1024;
-
 /** If applying takes this long, an extra turn is worth its cost, so that the disk and the network don't wait. */
 export const SLOW_APPLY_MS = 0.2;
 

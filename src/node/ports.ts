@@ -18,8 +18,6 @@ export interface NodePorts {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
-  /** Collects young garbage now. Simulations have none of their own. */
-  readonly collectYoung?: () => void;
   /** Opens the network for this member. @throws if it cannot be opened */
   readonly openNetwork: (handler: PeerHandler) => Promise<PeerNetwork>;
 }

@@ -28,7 +28,7 @@ import {
   SLOW_APPLY_MS,
 } from './limits.ts';
 import { PeerRecords } from './membership/peer-memories.ts';
-import type { NodePorts, PeerAddress, PeerNetwork } from './ports.ts';
+import type { PeerAddress, PeerNetwork } from './ports.ts';
 import { phasesOf } from './replica-component.ts';
 import type { AwaitedEntry, ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
@@ -41,7 +41,6 @@ export interface ReplicaParts {
   readonly limits: NodeLimits;
   readonly peerMemory: readonly PeerRecord[];
   readonly events: ReplicaEvents;
-  readonly collectYoung: NodePorts['collectYoung'];
 }
 
 export class Replica {
@@ -80,7 +79,7 @@ export class Replica {
     this.#state = parts.state;
     this.#appliedIndex = parts.appliedIndex;
     this.#memories = new PeerRecords(parts.peerMemory);
-    this.#host = new CoreHost(parts.inForce, this.#memories, parts.collectYoung);
+    this.#host = new CoreHost(parts.inForce, this.#memories);
     this.#status = this.#host.status();
     this.#termAtStart = this.#status.term;
     this.#time.advanceTo(parts.state.timeMs, parts.clock.monotonicMs());

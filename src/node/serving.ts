@@ -101,7 +101,7 @@ export class RunningMember implements PeerHandler {
         routeFrame({ commands, reads, replicas, membership, channels, ...internal }, from, frame);
       },
     };
-    this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents, collectYoung: parts.ports.collectYoung });
+    this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.commands = new CommandHandler(this.replica, numbers, clock, limits, parts.admission);
     this.commitTimes = new CommitTimes(clock);

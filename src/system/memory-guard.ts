@@ -33,11 +33,6 @@ function collectorOf(): Collector {
   return (collector ??= runInNewContext('gc') as Collector);
 }
 
-/** Stops the thread for about as long as it takes to copy the young objects that are still in use. */
-export function collectYoung(): void {
-  collectorOf()({ type: 'minor' });
-}
-
 /** With 8 MiB, V8 still collected the whole heap after every second time. */
 const STREAMED_BYTES_MAX = 2 * 1024 * 1024;
 let streamedBytes = 0;
@@ -50,7 +45,7 @@ export function countStreamed(bytes: number): void {
   streamedBytes += bytes;
   if (streamedBytes < STREAMED_BYTES_MAX) return;
   streamedBytes = 0;
-  collectYoung();
+  collectorOf()({ type: 'minor' });
 }
 
 /** Checks regularly, until the returned function is called. */
