@@ -306,7 +306,8 @@ class ImportRun {
   }
 
   #warnAboutSelection(): void {
-    for (const option of this.#plan.selection.unmatched) this.#environment.progress.say(`warning: ${option} matches no key`);
+    for (const option of this.#plan.selection.unmatchedOptions)
+      this.#environment.progress.say(`warning: ${option} matches no key`);
   }
 
   /** With `once`, until everything written before this moment is in the target. Otherwise until the user stops the import. */
@@ -345,9 +346,8 @@ class ImportRun {
 
   /** The two servers count differently, so this is only a warning. */
   async #warnIfTooLarge(source: SteadyConnection): Promise<void> {
-    const field = async (server: SteadyConnection, name: string): Promise<number> =>
-      Number(new RegExp(`^${name}:(\\d+)`, 'm').exec(await infoOf(server, 'memory'))?.[1] ?? 0);
-    const [bytes, bytesMax] = await Promise.all([field(source, 'used_memory_dataset'), field(this.#target, 'maxmemory')]);
+    const bytes = await infoNumber(source, 'memory', 'used_memory_dataset');
+    const bytesMax = await infoNumber(this.#target, 'memory', 'maxmemory');
     if (bytesMax === 0 || bytes <= bytesMax) return;
     this.#environment.progress.say(
       `warning: ${source.label} has ${bytesText(bytes)} of data, and ${this.#target.label} has room for ${bytesText(bytesMax)}`,
@@ -403,9 +403,13 @@ function fileReader(file: string): CopyRead {
   };
 }
 
-async function offsetOf(source: SteadyConnection): Promise<number> {
-  const text = await infoOf(source, 'replication');
-  return Number(/^master_repl_offset:(\d+)/m.exec(text)?.[1] ?? 0);
+function offsetOf(source: SteadyConnection): Promise<number> {
+  return infoNumber(source, 'replication', 'master_repl_offset');
+}
+
+/** 0 if the server doesn't report this field. */
+async function infoNumber(server: SteadyConnection, section: string, field: string): Promise<number> {
+  return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(await infoOf(server, section))?.[1] ?? 0);
 }
 
 function sum(numbers: Iterable<number>): number {

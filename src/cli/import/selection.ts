@@ -7,22 +7,22 @@ import type { SteadyConnection } from './steady-connection.ts';
 export class Selection {
   readonly #databases: ReadonlySet<number> | null;
   readonly #patterns: readonly Glob[] | null;
-  readonly #unmatched: Map<string, Glob>;
+  readonly #unmatchedPatterns: Map<string, Glob>;
   readonly #unseenDatabases: Set<number>;
 
   /** Null selects everything. */
   constructor(databases: readonly number[] | null, patterns: readonly string[] | null) {
     this.#databases = databases === null ? null : new Set(databases);
     this.#unseenDatabases = new Set(databases);
-    this.#unmatched = new Map(patterns?.map((pattern) => [pattern, new Glob(Buffer.from(pattern).toString('latin1'))]));
-    this.#patterns = patterns === null ? null : [...this.#unmatched.values()];
+    this.#unmatchedPatterns = new Map(patterns?.map((pattern) => [pattern, new Glob(Buffer.from(pattern).toString('latin1'))]));
+    this.#patterns = patterns === null ? null : [...this.#unmatchedPatterns.values()];
   }
 
   /** The options that have matched nothing that was passed to `hasDatabase` or `hasKey`, as the user wrote them. */
-  get unmatched(): readonly string[] {
+  get unmatchedOptions(): readonly string[] {
     return [
       ...[...this.#unseenDatabases].map((database) => `--database ${database}`),
-      ...[...this.#unmatched.keys()].map((pattern) => `--key ${JSON.stringify(pattern)}`),
+      ...[...this.#unmatchedPatterns.keys()].map((pattern) => `--key ${JSON.stringify(pattern)}`),
     ];
   }
 
@@ -41,7 +41,7 @@ export class Selection {
 
   /** The database is checked separately. */
   hasKey(key: Buffer): boolean {
-    for (const [text, pattern] of this.#unmatched) if (pattern.matches(key)) this.#unmatched.delete(text);
+    for (const [text, pattern] of this.#unmatchedPatterns) if (pattern.matches(key)) this.#unmatchedPatterns.delete(text);
     return this.#patterns === null || this.#patterns.some((pattern) => pattern.matches(key));
   }
 }
