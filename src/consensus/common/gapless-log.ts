@@ -5,14 +5,15 @@
  * restores the previous one. Every operation takes constant time, or time proportional to the entries that it handles.
  */
 import { assert, present } from '../../shared/assert.ts';
+import { EntryList } from './entry-list.ts';
 import { configurationOf, entryBytes, memoryBytes } from './log.ts';
 import type { Log } from './log.ts';
-import { comparePositions } from '../core.ts';
+import { comparePositions, ENTRY_MEMORY_BYTES } from '../core.ts';
 import type { Configuration, Entry, LogBase, LogPosition } from '../core.ts';
 
 export class GaplessLog implements Log {
   #base: LogBase;
-  #entries: Entry[] = [];
+  #entries: EntryList;
   #memoryBytes = 0;
   /** The configuration of the base, followed by those of the entries, oldest first. */
   #configurations: Configuration[];
@@ -20,6 +21,7 @@ export class GaplessLog implements Log {
 
   constructor(base: LogBase, entries: readonly Entry[]) {
     this.#base = base;
+    this.#entries = new EntryList(base.index + 1);
     this.#configurations = [base.configuration];
     this.#highestPosition = { term: base.term, index: base.index };
     this.append(entries);
@@ -35,11 +37,11 @@ export class GaplessLog implements Log {
   }
 
   get lastIndex(): number {
-    return this.#base.index + this.#entries.length;
+    return this.#entries.lastIndex;
   }
 
   get lastTerm(): number {
-    return this.#entries.at(-1)?.term ?? this.#base.term;
+    return this.termAt(this.lastIndex) ?? this.#base.term;
   }
 
   get position(): LogPosition {
@@ -77,13 +79,15 @@ export class GaplessLog implements Log {
   /** Null before the base and after the end. */
   termAt(index: number): number | null {
     if (index === this.#base.index) return this.#base.term;
-    return this.#entries[index - this.#base.index - 1]?.term ?? null;
+    return index > this.#base.index && index <= this.lastIndex ? this.#entries.termAt(index) : null;
   }
 
   /** The entries from `from` to `through`. */
   slice(from: number, through: number): Entry[] {
     assert(from > this.#base.index && through <= this.lastIndex, 'only entries in the log can be read');
-    return this.#entries.slice(from - this.#base.index - 1, through - this.#base.index);
+    const taken: Entry[] = [];
+    for (let index = from; index <= through; index += 1) taken.push(this.#entries.at(index));
+    return taken;
   }
 
   /** The entries from `from` on that fit into `bytesMax`. With `atLeastOne`, an entry that is too large is returned alone. */
@@ -91,9 +95,8 @@ export class GaplessLog implements Log {
     assert(from > this.#base.index, 'only entries in the log can be read');
     const taken: Entry[] = [];
     let bytes = 0;
-    for (let position = from - this.#base.index - 1; position < this.#entries.length; position += 1) {
-      if (taken.length === countMax) break;
-      const entry = present(this.#entries[position], 'a log has no gaps');
+    for (let index = from; index <= this.lastIndex && taken.length < countMax; index += 1) {
+      const entry = this.#entries.at(index);
       bytes += entryBytes(entry);
       if (bytes > bytesMax && !(atLeastOne && taken.length === 0)) break;
       taken.push(entry);
@@ -114,8 +117,8 @@ export class GaplessLog implements Log {
 
   truncateFrom(index: number): void {
     assert(index > this.#base.index && index <= this.lastIndex, 'only entries in the log can be truncated');
-    this.#memoryBytes -= total(this.slice(index, this.lastIndex));
-    this.#entries.length = index - this.#base.index - 1;
+    this.#memoryBytes -= this.#memoryBytesOf(index, this.lastIndex);
+    this.#entries.truncateFrom(index);
     while (this.#configurations.length > 1 && this.configuration.index >= index) this.#configurations.pop();
   }
 
@@ -124,25 +127,30 @@ export class GaplessLog implements Log {
     const term = present(this.termAt(through), 'a log is compacted at an entry that it holds');
     const configuration = this.configurationAt(through);
     const rest = this.#configurations.filter((each, position) => position > 0 && each.index > through);
-    this.#memoryBytes -= total(this.slice(this.#base.index + 1, through));
-    this.#entries = this.#entries.slice(through - this.#base.index);
+    this.#memoryBytes -= this.#memoryBytesOf(this.#base.index + 1, through);
+    this.#entries.dropThrough(through);
     this.#configurations = [configuration, ...rest];
     this.#base = { index: through, term, configuration };
   }
 
   /** The index up to which entries must be dropped to use at most `bytesMax`. */
   excessThrough(bytesMax: number): number {
-    let bytes = this.#memoryBytes;
-    let position = 0;
-    for (; bytes > bytesMax; position += 1)
-      bytes -= memoryBytes(present(this.#entries[position], 'entries that use memory exist'));
-    return this.#base.index + position;
+    let index = this.#base.index;
+    for (let bytes = this.#memoryBytes; bytes > bytesMax; bytes -= this.#memoryBytesOf(index, index)) index += 1;
+    return index;
+  }
+
+  /** What `memoryBytes` counted for these entries, without unpacking them. */
+  #memoryBytesOf(from: number, through: number): number {
+    let bytes = 0;
+    for (let index = from; index <= through; index += 1) bytes += this.#entries.payloadBytesAt(index) + ENTRY_MEMORY_BYTES;
+    return bytes;
   }
 
   /** Replaces everything with a snapshot. */
   restore(base: LogBase): void {
     this.#base = base;
-    this.#entries = [];
+    this.#entries = new EntryList(base.index + 1);
     this.#memoryBytes = 0;
     this.#configurations = [base.configuration];
     this.#updateHighest();
@@ -158,8 +166,4 @@ export class GaplessLog implements Log {
     while (candidate >= this.#base.index && (this.termAt(candidate) ?? 0) > term) candidate -= 1;
     return candidate;
   }
-}
-
-function total(entries: readonly Entry[]): number {
-  return entries.reduce((bytes, entry) => bytes + memoryBytes(entry), 0);
 }

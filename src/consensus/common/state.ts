@@ -356,7 +356,8 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   #emit(): void {
     const { applyThrough } = this;
     if (applyThrough === this.#emittedIndex) return;
-    this.#committed.push(...this.log.slice(this.#emittedIndex + 1, applyThrough));
+    // One at a time: after a restart, there can be more entries than the arguments of a call can hold.
+    for (const entry of this.log.slice(this.#emittedIndex + 1, applyThrough)) this.#committed.push(entry);
     this.#emittedIndex = applyThrough;
   }
 
