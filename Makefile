@@ -29,7 +29,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs s3 bullmq-suite etcd-suite: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs s3 bullmq-suite etcd-suite mutants operator-mutants: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -126,7 +126,7 @@ redis-suite: build ## run Redis' own tests against three members; needs tclsh; J
 bullmq-suite: build node redis ## run BullMQ's own tests while leaders are killed: KILL_SECONDS=15, ONLY=flow, SERVER=redis; BULLMQ_SOURCE=FOLDER uses your copy
 	@suite=$$(test/bullmq-suite/prepare.sh); exec node test/bullmq-suite/run.ts dist/quorate.cjs $$suite
 
-mutants: install ## plant known bugs in the store and check that the tests find them (writes a report)
+mutants: install node ## plant known bugs in the store and check that the tests find them (writes a report)
 	REPORT=docs/maintainers/reports/mutants.md node scripts/mutants.mjs
 
 sim: install ## simulate whole clusters under faults: SEEDS=20 FIRST=1; also PROTOCOL=MultiPaxos, TRACE=yes, SHRINK=yes, FOCUS=kill,clog, REPORT=FILE
@@ -145,7 +145,7 @@ corpus: install ## replay simulations that once failed, with and without their f
 	ONLY='$(ONLY)' REPORT='$(if $(ONLY),,docs/maintainers/reports/corpus.md)' node scripts/corpus.mjs
 
 .PHONY: operator-mutants
-operator-mutants: install ## plant known bugs in the operator and check that the tests find them: ONLY=O03,O17 (writes a report)
+operator-mutants: install node ## plant known bugs in the operator and check that the tests find them: ONLY=O03,O17 (writes a report)
 	ONLY='$(ONLY)' POINTS='$(POINTS)' WORKERS='$(WORKERS)' REPORT='$(if $(ONLY),,docs/maintainers/reports/operator-mutants.md)' node scripts/operator-mutants.mjs
 
 .PHONY: operator-crashes

@@ -83,7 +83,7 @@ export class TestTrial {
    * fails again, because a busy machine can cause failures, too.
    */
   async runAll(edits, paths, name) {
-    const key = digest('tests', this.#sources, JSON.stringify(edits), paths.join());
+    const key = digest('tests', process.version, this.#sources, JSON.stringify(edits), paths.join());
     const [before] = await this.#known.recall(key);
     if (before) return before.killer;
     let killer = await this.#run(edits, paths, name);
