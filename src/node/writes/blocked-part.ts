@@ -3,8 +3,9 @@
  * member learns the result by applying the log, so the reply comes from this member's own state. That's why a change of the
  * leader doesn't affect a blocked client. If this member fails, the leader removes its commands (failed-waiters.ts).
  */
-import type { Entry } from '../../consensus/core.ts';
+import type { CoreStatus, Entry } from '../../consensus/core.ts';
 import type { WaiterId } from '../../keyspace/announcement.ts';
+import { waitOf } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { UNBLOCKED } from '../../keyspace/errors.ts';
 import type { StopWaitingOperation } from '../../keyspace/operation.ts';
@@ -30,6 +31,16 @@ interface Blocked {
   isCovered: boolean;
   /** The client has ended the wait. It gets this reply if the command would have to be submitted again. */
   ending: Reply | null;
+  /** In log time. The log counts the timeout from the start again whenever the command is submitted. */
+  readonly deadlineMs: number;
+  submissions: number;
+}
+
+/** Ends a wait. It is repeated until the leader confirms it; cancelling twice has no effect. */
+interface Cancellation {
+  readonly operation: StopWaitingOperation;
+  /** The term in which it was sent; null if that attempt has failed. */
+  term: number | null;
 }
 
 /** Ends the wait. `none`: the client is gone. */
@@ -45,6 +56,10 @@ export class BlockedPart implements ReplicaComponent {
   #isForgetting = false;
   /** Calls to repeat on the next tick, because there was no leader. */
   #retries: (() => void)[] = [];
+  readonly #cancellations = new Set<Cancellation>();
+  /** Whether some cancellations have failed, and whether a tick has passed since then. */
+  #repeat: 'none' | 'later' | 'now' = 'none';
+  #leaderTerm = 0;
 
   constructor(replica: Replica, commands: CommandHandler, random: Random) {
     this.#replica = replica;
@@ -55,7 +70,10 @@ export class BlockedPart implements ReplicaComponent {
   begin(command: Command, done: OutcomeCallback): StopWaiting {
     this.#requests += 1;
     const request = this.#requests;
-    const blocked = { command, done, term: 0, isWaiting: false, hasWaited: false, isCovered: false, ending: null };
+    const { timeoutMs } = waitOf(command);
+    const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#replica.timeMs() + timeoutMs;
+    const progress = { term: 0, submissions: 0, isWaiting: false, hasWaited: false, isCovered: false, ending: null };
+    const blocked = { command, done, deadlineMs, ...progress };
     this.#open.set(request, blocked);
     this.#submit(request, blocked);
     return (reply) => this.#stop(request, reply);
@@ -65,12 +83,29 @@ export class BlockedPart implements ReplicaComponent {
   expire(): void {
     const { state, status } = this.#replica;
     if (this.#retries.length > 0 && status.leader) for (const retry of this.#retries.splice(0)) retry();
+    if (this.#repeat === 'later') this.#repeat = 'now';
+    for (const [request, { submissions, ending, deadlineMs }] of this.#open)
+      if (submissions > 1 && !ending && deadlineMs <= this.#replica.timeMs()) this.#stop(request, 'timeout');
     // Commands of an earlier process of this member wait for clients that are gone.
     if (this.#isForgetting || !status.leader || !state.hasEarlierWaiters(status.id, this.#process)) return;
     this.#isForgetting = true;
     this.#commands.write({ type: 'forget-waiters', member: status.id, currentProcess: this.#process }, () => {
       this.#isForgetting = false;
     });
+  }
+
+  /**
+   * Repeats cancellations that have failed, or that an earlier leader got. They go before this member's other writes, because a push could
+   * otherwise give its element to a client that is known to be gone.
+   */
+  propose({ leader, term }: CoreStatus): void {
+    if (this.#cancellations.size === 0 || !leader) return;
+    const isDue = this.#repeat === 'now' || (this.#repeat === 'later' && this.#commands.hasUnsentWrites);
+    if (term === this.#leaderTerm && !isDue) return;
+    this.#leaderTerm = term;
+    this.#repeat = 'none';
+    const unsent = [...this.#cancellations].filter((cancellation) => cancellation.term !== term);
+    this.#commands.writeFirst(unsent.map((each) => ({ operation: each.operation, done: this.#attempt(each) })));
   }
 
   applied(entry: Entry): void {
@@ -106,12 +141,13 @@ export class BlockedPart implements ReplicaComponent {
   #missed(request: number): void {
     this.#finish(request, { type: 'unknown', message: 'this member has missed the reply to a blocked command' });
     // The command's log entry may be newer than the snapshot. Cancel it, because its client already has a reply.
-    this.#propose(request, 'none');
+    this.#cancel(request, 'none');
   }
 
   /** Called when the member stops. */
   abandon(message: string): void {
     this.#retries = [];
+    this.#cancellations.clear();
     for (const request of [...this.#open.keys()]) this.#finish(request, { type: 'unknown', message });
   }
 
@@ -127,6 +163,7 @@ export class BlockedPart implements ReplicaComponent {
     }
     blocked.isWaiting = false;
     blocked.isCovered = false;
+    blocked.submissions += 1;
     blocked.term = this.#replica.status.term;
     this.#commands.write({ type: 'blocking', waiter: this.#idOf(request), command: blocked.command }, (outcome) => {
       // It may have been served before the leader's answer arrived.
@@ -146,7 +183,7 @@ export class BlockedPart implements ReplicaComponent {
       } else {
         this.#finish(request, outcome);
         // The command may still be committed. Cancel it, because its client already has a reply.
-        if (outcome.type === 'unknown') this.#propose(request, 'none');
+        if (outcome.type === 'unknown') this.#cancel(request, 'none');
       }
     });
   }
@@ -156,14 +193,26 @@ export class BlockedPart implements ReplicaComponent {
     if (!blocked) return;
     blocked.ending = reply === 'error' ? UNBLOCKED : NULL_ARRAY;
     if (reply === 'none') this.#finish(request, { type: 'unknown', message: 'the client is gone' });
-    this.#propose(request, reply);
+    this.#cancel(request, reply);
   }
 
-  #propose(request: number, reply: StopWaitingOperation['reply']): void {
-    this.#commands.write({ type: 'stop-waiting', waiter: this.#idOf(request), reply }, (outcome) => {
-      // Safe to repeat if the outcome is unknown: cancelling twice has no effect.
-      if (outcome.type !== 'replied') this.#retries.push(() => this.#propose(request, reply));
-    });
+  #cancel(request: number, reply: StopWaitingOperation['reply']): void {
+    const cancellation: Cancellation = { operation: { type: 'stop-waiting', waiter: this.#idOf(request), reply }, term: null };
+    this.#cancellations.add(cancellation);
+    this.#commands.write(cancellation.operation, this.#attempt(cancellation));
+  }
+
+  /** Returns the callback for the outcome of this attempt. */
+  #attempt(cancellation: Cancellation): OutcomeCallback {
+    const { term } = this.#replica.status;
+    cancellation.term = term;
+    return ({ type }) => {
+      if (type === 'replied') this.#cancellations.delete(cancellation);
+      else if (cancellation.term === term) {
+        cancellation.term = null;
+        if (this.#repeat === 'none') this.#repeat = 'later';
+      }
+    };
   }
 
   #finish(request: number, outcome: Outcome): void {

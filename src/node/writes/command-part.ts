@@ -94,6 +94,11 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
+  /** Puts these writes before the other unsent ones of this member. Only during a turn, before `propose`. */
+  writeFirst(writes: readonly { readonly operation: OrderedOperation; readonly done: OutcomeCallback }[]): void {
+    this.#arrived = [...writes, ...this.#arrived];
+  }
+
   get hasUnsentWrites(): boolean {
     return this.#arrived.length + this.#writes.length > 0;
   }
