@@ -23,6 +23,10 @@ export interface CommandTotals {
   readonly crossSlot: number;
 }
 
+/** Scripts can make up error codes. Further ones, and those that don't look like a code, count as ERR. */
+const ERROR_CODES_MAX = 128;
+const ERROR_CODE = /^[\w.-]{1,32}(?= |$)/;
+
 export class CommandStatistics {
   #commands = new Map<string, CommandCounts>();
   #errors = new Map<string, number>();
@@ -86,9 +90,12 @@ export class CommandStatistics {
   }
 
   #noteError(message: string): void {
-    const end = message.indexOf(' ');
-    const code = end < 0 ? message : message.slice(0, end);
-    this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
+    const [given = 'ERR'] = ERROR_CODE.exec(message) ?? [];
+    const count = this.#errors.get(given);
+    if (count !== undefined) this.#errors.set(given, count + 1);
+    // A copy, because a part of a string keeps the whole string in memory.
+    else if (this.#errors.size < ERROR_CODES_MAX) this.#errors.set(Buffer.from(given).toString(), 1);
+    else this.#errors.set('ERR', (this.#errors.get('ERR') ?? 0) + 1);
   }
 }
 

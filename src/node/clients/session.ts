@@ -21,7 +21,7 @@ import type { ClientState } from './client-state.ts';
 import { CommandReporter } from './command-reporter.ts';
 import { wrongArity } from './local-command.ts';
 import type { AskOthers, LocalContext, SessionEnvironment } from './local-command.ts';
-import { sessionCommand } from './local-commands.ts';
+import { catalogue, sessionCommand } from './local-commands.ts';
 import type { Control, SessionCommand } from './local-commands.ts';
 import { outcomeReply } from './outcome-reply.ts';
 import { keepCommand } from './packed-command.ts';
@@ -266,7 +266,7 @@ export class ClientSession {
     const command = sessionCommand(name, words);
     let refusal = client.protocol === 2 && this.#channels.isSubscribed ? refusalWhileSubscribed(name) : null;
     if (client.user) refusal ??= this.#access.refusal(client.user, name, words);
-    if (refusal) this.#reject(refusal);
+    if (refusal) this.#reject(refusal, catalogue.has(name) ? name : null);
     else if (command) this.#executeOwn(command, words);
     else if (notRedis.has(name)) this.#cutOff('not-redis');
     else this.#executeData(words);

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { OK } from '../../../../src/shared/reply.ts';
+import { commandNameOf } from '../../../../src/keyspace/command-name.ts';
+import { errorReply, OK } from '../../../../src/shared/reply.ts';
+import { CommandStatistics } from '../../../../src/node/clients/command-statistics.ts';
 import { catalogue } from '../../../../src/node/clients/local-commands.ts';
 import { UNAUTHENTICATED_COMMANDS_MAX } from '../../../../src/node/clients/session-replies.ts';
 import { Conversation } from './scripted-service.ts';
@@ -233,6 +235,28 @@ describe('statistics', () => {
     const errors = client.say('INFO errorstats').heard();
     expect(errors).toContain('errorstat_ERR:count=3');
     expect(errors).toContain('errorstat_LOADING:count=1');
+  });
+
+  test('scripts can make up error codes, but only 128 short ones are kept', () => {
+    const statistics = new CommandStatistics();
+    const fail = (message: string): void => statistics.ran('eval', errorReply(message), 0);
+    for (const message of ['x'.repeat(100), 'a:b\r\nrole:slave oops', 'LOCKED', 'LOCKED again']) fail(message);
+    expect([...statistics.errors]).toEqual([
+      ['ERR', 2],
+      ['LOCKED', 2],
+    ]);
+    for (let job = 0; job < 1000; job += 1) fail(`job${job} is locked`);
+    expect([statistics.errors.size, statistics.errors.get('ERR')]).toEqual([128, 2 + 1000 - 126]);
+  });
+
+  test('the name of an unknown command is neither counted nor shown', () => {
+    const client = new Conversation().say('SUBSCRIBE news', 'NOTHING', 'GET a', 'UNSUBSCRIBE');
+    client.heard();
+    const counts = client.say('INFO commandstats').heard().join('\n');
+    expect(counts).toContain('cmdstat_get:');
+    expect(counts).not.toContain('nothing');
+    // CLIENT LIST shows the last name.
+    expect(['x\r\nid=1', 'x user=admin'].map((name) => commandNameOf(Buffer.from(name)))).toEqual(['', '']);
   });
 
   test('CONFIG RESETSTAT resets them', () => {
