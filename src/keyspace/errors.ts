@@ -38,6 +38,7 @@ export const EXPIRE_OPTIONS_CLASH = errorReply('ERR NX and XX, GT or LT options 
 export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the same time are not compatible');
 
 export const KEY_TOO_LONG = errorReply(`ERR key exceeds the limit of ${KEY_BYTES_MAX} bytes`);
+export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
 export const NAME_TOO_LONG = errorReply(
   `ERR name of a field, member, group or consumer exceeds the limit of ${KEY_BYTES_MAX} bytes`,

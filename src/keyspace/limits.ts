@@ -11,8 +11,11 @@ export const KEY_BYTES_MAX = 64 * KIB;
  */
 export const VALUE_BYTES_MAX = 8 * MIB;
 
-/** Longer names of channels are rejected, because each message compares the name with every pattern that has subscribers. */
-export const CHANNEL_BYTES_MAX = KEY_BYTES_MAX;
+/**
+ * Longer names of channels are rejected, because each message compares the name with every pattern that has subscribers. Also, V8 gives
+ * all strings of one length the same hash if they have 16 Ki characters or more.
+ */
+export const CHANNEL_BYTES_MAX = 8 * KIB;
 
 /** KEYS and SCAN reject longer patterns. */
 export const PATTERN_BYTES_MAX = KIB;

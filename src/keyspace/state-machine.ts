@@ -12,7 +12,7 @@ import { BLOCKED, Command, mayWait, readWaitOf, sentBytesMax, waitOf } from './c
 import type { CommandArguments, KeyspaceView, ScanAction } from './command.ts';
 import { prepareCommand } from './command-table.ts';
 import { NOT_IN_SCRIPT, UNKNOWN_IN_SCRIPT } from './commands/scripts.ts';
-import { OUT_OF_MEMORY, SCRIPT_WALK_TOO_LONG, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
+import { OUT_OF_MEMORY, SCRIPT_WALK_TOO_LONG, TOO_MANY_WAIT, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
 import type { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import {
@@ -42,7 +42,6 @@ const WRITE_IN_READ_ONLY_SCRIPT = errorReply('ERR Write commands are not allowed
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
-const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 
 /** If at least this much space is left, no single command can exceed the limit (rule S17). */
 const ROOM_FOR_ANY_COMMAND = 4 * TRANSACTION_BYTES_MAX;

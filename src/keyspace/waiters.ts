@@ -7,6 +7,7 @@ import type { ValueType } from './collections.ts';
 import { waitOf } from './command.ts';
 import type { Command } from './command.ts';
 import type { Key } from './key.ts';
+import { keyId, WaitingByKey } from './waiting-by-key.ts';
 
 export interface Waiter {
   readonly id: WaiterId;
@@ -19,19 +20,10 @@ function nameOf({ member, process, request }: WaiterId): string {
   return `${member} ${process} ${request}`;
 }
 
-/** Identifies a key among those of all databases. */
-export function keyId({ database, bytes }: Pick<Key, 'database' | 'bytes'>): string {
-  return `${database} ${bytes.toString('latin1')}`;
-}
-
-/** Maximum number of keys that blocked commands can wait for in total. Each one uses about 400 bytes. */
-const KEYS_MAX = 100_000;
-
 export class Waiters {
-  #keys = 0;
   /** In the order in which they began to wait. */
   readonly #all = new Map<string, Waiter>();
-  readonly #byKey = new Map<string, Set<Waiter>>();
+  readonly #byKey = new WaitingByKey<Waiter>();
   /** Keys with waiters that changed since the last call of `serveChanged`, in order. */
   #changed = new Map<string, ValueType | null>();
 
@@ -47,31 +39,20 @@ export class Waiters {
     return this.#all.get(nameOf(id));
   }
 
-  hasRoomFor({ keys }: Command): boolean {
-    return this.#keys + keys.length <= KEYS_MAX;
+  hasRoomFor(command: Command): boolean {
+    return this.#byKey.hasRoomFor(command);
   }
 
   add(waiter: Waiter): void {
     this.#all.set(nameOf(waiter.id), waiter);
-    this.#keys += waiter.command.keys.length;
-    for (const key of waiter.command.keys) {
-      const place = keyId(key);
-      const waiting = this.#byKey.get(place) ?? new Set();
-      this.#byKey.set(place, waiting.add(waiter));
-    }
+    this.#byKey.add(waiter);
   }
 
-  remove({ id, command }: Waiter): void {
+  remove({ id }: Waiter): void {
     const waiter = this.get(id);
     if (!waiter) return;
     this.#all.delete(nameOf(id));
-    this.#keys -= waiter.command.keys.length;
-    for (const key of command.keys) {
-      const place = keyId(key);
-      const waiting = this.#byKey.get(place);
-      waiting?.delete(waiter);
-      if (waiting?.size === 0) this.#byKey.delete(place);
-    }
+    this.#byKey.remove(waiter);
   }
 
   /** Waiters that have timed out, the earliest deadline first. */
@@ -90,7 +71,7 @@ export class Waiters {
   keyChanged(key: Key, type: ValueType | null): void {
     if (this.#all.size === 0) return;
     const place = keyId(key);
-    if (this.#byKey.has(place)) this.#changed.set(place, type);
+    if (this.#byKey.get(place)) this.#changed.set(place, type);
   }
 
   /** The keys of a database that commands wait for. */

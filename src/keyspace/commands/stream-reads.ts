@@ -24,6 +24,7 @@ import type { Consumer, Group } from '../values/consumer-groups.ts';
 import { GroupProgress } from '../values/group-progress.ts';
 import { StreamValue } from '../values/stream.ts';
 import type { StreamEntry } from '../values/stream.ts';
+import { keyId } from '../waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { entriesReply, entryReply, idReply, INVALID_ID } from './stream-ids.ts';
 
@@ -199,7 +200,7 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
       const id = ids[at] ?? LAST_ID;
       if (id === NEW) {
         // A stream that is named twice has no new entries the second time.
-        const name = textOf(key.bytes);
+        const name = keyId(key);
         if (readKeys.has(name)) continue;
         readKeys.add(name);
       }

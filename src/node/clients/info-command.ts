@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { totalmem } from 'node:os';
 import type { Command } from '../../keyspace/command.ts';
-import { keyId } from '../../keyspace/waiters.ts';
+import { keyId } from '../../keyspace/waiting-by-key.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { SubscriptionKind } from '../channels/subscriptions.ts';
 import type { ClientRegistry } from './client-state.ts';

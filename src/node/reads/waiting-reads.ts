@@ -6,9 +6,9 @@
 import type { Entry } from '../../consensus/core.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { readWaitOf } from '../../keyspace/command.ts';
-import { UNBLOCKED } from '../../keyspace/errors.ts';
+import { TOO_MANY_WAIT, UNBLOCKED } from '../../keyspace/errors.ts';
 import { Key } from '../../keyspace/key.ts';
-import { keyId } from '../../keyspace/waiters.ts';
+import { keyId, WaitingByKey } from '../../keyspace/waiting-by-key.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -35,7 +35,7 @@ export class WaitingReads implements ReplicaComponent {
   readonly #clock: Clock;
   readonly #open = new Set<WaitingRead>();
   /** Waiting reads by the keys of their streams. */
-  readonly #byKey = new Map<string, Set<WaitingRead>>();
+  readonly #byKey = new WaitingByKey<WaitingRead>();
 
   /** For commands that have begun to wait: the same with `$` replaced. */
   readonly #repeated = new WeakMap<Command, Command>();
@@ -68,7 +68,7 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   applied(entry: Entry): void {
-    if (entry.kind !== 'command' || this.#byKey.size === 0) return;
+    if (entry.kind !== 'command' || this.#byKey.isEmpty) return;
     const { state } = this.#replica;
     for (const announcement of state.announcements) {
       if (announcement.type === 'slots') this.#repeatAll();
@@ -97,8 +97,9 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   #wait(read: WaitingRead): void {
-    if (read.ending) {
-      this.#reply(read, read.ending);
+    const ending = read.ending ?? (this.#byKey.hasRoomFor(read.command) ? null : TOO_MANY_WAIT);
+    if (ending) {
+      this.#reply(read, ending);
       return;
     }
     const { timeoutMs } = readWaitOf(read.command);
@@ -106,10 +107,7 @@ export class WaitingReads implements ReplicaComponent {
     const repeated = this.#replica.state.repeated(read.command);
     this.#repeated.set(read.command, repeated);
     read.command = repeated;
-    for (const key of read.command.keys) {
-      const place = keyId(key);
-      this.#byKey.set(place, (this.#byKey.get(place) ?? new Set()).add(read));
-    }
+    this.#byKey.add(read);
     if (timeoutMs === 0) return;
     read.cancelTimeout = this.#clock.schedule(Math.min(timeoutMs, DELAY_MS_MAX), () => this.#reply(read, NULL_ARRAY));
   }
@@ -129,12 +127,7 @@ export class WaitingReads implements ReplicaComponent {
   #finish(read: WaitingRead, outcome: Outcome): void {
     if (!this.#open.delete(read)) return;
     read.cancelTimeout();
-    for (const key of read.command.keys) {
-      const place = keyId(key);
-      const waiting = this.#byKey.get(place);
-      waiting?.delete(read);
-      if (waiting?.size === 0) this.#byKey.delete(place);
-    }
+    if (read.isWaiting) this.#byKey.remove(read);
     read.done(outcome);
   }
 }

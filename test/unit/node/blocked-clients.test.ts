@@ -1,6 +1,7 @@
 /** Clients that wait for an element or for the entries of a stream: first come, first served, whoever leads. */
 import { describe, expect, test } from '@jest/globals';
 import { RAFT } from '../../../src/consensus/raft/raft.ts';
+import { keyId } from '../../../src/keyspace/waiting-by-key.ts';
 import type { CommandService } from '../../../src/node/clients/command-service.ts';
 import { NodeService } from '../../../src/node/node-service.ts';
 import { present } from '../../../src/shared/assert.ts';
@@ -107,6 +108,72 @@ test('a command that would wait for too many keys fails', async () => {
   for (let client = 0; client < 3; client += 1) group.begin(member!, 'BLPOP', ...keys, '0');
   expect(await group.run(member!, 'BLPOP', ...keys, '0')).toBe('ERR too many keys that blocked commands wait for');
   expect(await group.run(member!, 'BLPOP', 'queue', '0.1')).toBe('null-array');
+});
+
+test.each([
+  ['BLPOP', (keys: string[]) => ['BLPOP', ...keys, '0']],
+  ['XREAD', (keys: string[]) => ['XREAD', 'BLOCK', '0', 'STREAMS', ...keys, ...keys.map(() => '$')]],
+])('%s fails if the commands that wait would have too many bytes', async (_, wordsOf) => {
+  const group = await NodeGroup.create(1);
+  const [member] = group.members;
+  const words = wordsOf(Array.from({ length: 100 }, (_, key) => String(key).padStart(60_000, 'k')));
+  const waiting = [group.connect(member!), group.connect(member!)];
+  for (const service of waiting) service[words[0] === 'XREAD' ? 'read' : 'write'](commandOf(...words), () => undefined);
+  await group.time.advance(1000);
+  expect(await group.run(member!, ...words)).toBe('ERR too many keys that blocked commands wait for');
+  waiting[0]!.close();
+  await group.time.advance(100);
+  const next = group.begin(member!, ...words);
+  await group.time.advance(1000);
+  expect(next()).toBeNull();
+});
+
+test('long keys that differ only at their end have their own waiters', async () => {
+  const group = await NodeGroup.create(1);
+  const [member] = group.members;
+  const keys = ['a', 'b'].map((end) => end.padStart(20_000, 'k'));
+  const outcomes = keys.map((key) => group.begin(member!, 'BLPOP', key, '0'));
+  await group.time.advance(100);
+  await group.run(member!, 'RPUSH', keys[1]!, 'element');
+  expect(outcomes.map((outcome) => textOf(outcome()))).toEqual(['none', `${keys[1]} element`]);
+  // V8 would give them the same hash.
+  expect(keys.map((key) => keyId({ database: 0, bytes: Buffer.from(key) }).length < 16_384)).toEqual([true, true]);
+});
+
+describe.each(PROTOCOL_NAMES)('with %s, a client disconnects while the leader is silent', (protocol) => {
+  test.each([0, 100, 200, 300, 400])('after %i ms; a later push through its member stays in the list', async (delayMs) => {
+    const group = await NodeGroup.create(3, {}, undefined, protocol);
+    await group.time.advance(200);
+    const silent = present(group.leader(), 'a leader');
+    const followers = group.followers();
+    const workers = followers.map((member) => group.connect(member));
+    workers.forEach((worker, at) => worker.write(commandOf('BLPOP', `queue${at}`, '0'), () => undefined));
+    await group.time.advance(1000);
+    group.passes = ({ from, to }) => from !== silent.name && to !== silent.name;
+    await group.time.advance(delayMs);
+    for (const worker of workers) worker.close();
+    while (group.leader() === null || group.leader() === silent) await group.time.advance(1);
+    await group.time.advance(5);
+    const pushes = followers.map((member, at) => group.begin(member, 'RPUSH', `queue${at}`, 'job'));
+    await group.time.advance(1000);
+    expect(pushes.map((outcome) => textOf(outcome()))).toEqual(['1', '1']);
+    expect(await group.run(followers[0]!, 'EXISTS', 'queue0', 'queue1')).toBe('2');
+  });
+});
+
+test('a command that has to wait anew keeps its timeout', async () => {
+  const group = await NodeGroup.create(3);
+  const follower = group.followers()[0]!;
+  const outcome = group.begin(follower, 'BLPOP', 'queue', '5');
+  await group.time.advance(2000);
+  // For this long, the leader takes the member for failed.
+  group.passes = ({ from }) => from !== follower.name;
+  await group.time.advance(750);
+  group.passes = () => true;
+  await group.time.advance(2000);
+  expect(outcome()).toBeNull();
+  await group.time.advance(500);
+  expect(textOf(outcome())).toBe('null-array');
 });
 
 test('a client that disconnects gets no element, and a timeout ends the wait', async () => {

@@ -73,11 +73,11 @@ test.each(['PUBSUB NUMPAT', 'PUBSUB CHANNELS'])('of %s from many connections, on
   expect(clients.flatMap(({ service }) => service.submitted)).toHaveLength(1);
 });
 
-test.each(['SUBSCRIBE %', 'SSUBSCRIBE %', 'PUBLISH % hello'])('%s rejects a name over 64 KiB', (line) => {
+test.each(['SUBSCRIBE %', 'SSUBSCRIBE %', 'PUBLISH % hello'])('%s rejects a name over 8 KiB', (line) => {
   const client = new Conversation();
-  const words = line.replace('%', 'c'.repeat(65_537)).split(' ');
+  const words = line.replace('%', 'c'.repeat(8193)).split(' ');
   client.say(`*${words.length}`, ...words.flatMap((word) => [`$${word.length}`, word]));
-  expect(client.heard()).toEqual(['-ERR name of a channel exceeds the limit of 65536 bytes']);
+  expect(client.heard()).toEqual(['-ERR name of a channel exceeds the limit of 8192 bytes']);
 });
 
 test('a transaction that finishes after its connection has closed subscribes to nothing', () => {
