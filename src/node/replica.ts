@@ -63,6 +63,10 @@ export class Replica {
   /** Entries that are committed but not applied yet; after a start, the whole log since the snapshot. */
   #committed: Entry[] = [];
   #unappliedBytes = 0;
+  /** Entries that have arrived since everything was last applied. */
+  #receivedBytes = 0;
+  readonly #backlogBytesMax: number;
+  #isCatchingUp = false;
   /** The time that this process has spent applying entries. */
   applyingMs = 0;
   /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
@@ -76,6 +80,7 @@ export class Replica {
   constructor(parts: ReplicaParts) {
     this.#clock = parts.clock;
     this.#events = parts.events;
+    this.#backlogBytesMax = parts.limits.logMemoryBytesMax;
     this.#state = parts.state;
     this.#appliedIndex = parts.appliedIndex;
     this.#memories = new PeerRecords(parts.peerMemory);
@@ -196,9 +201,21 @@ export class Replica {
       this.#events.otherProtocol(from, frame.since, frame.bytes.length === 0);
       return;
     }
+    if (this.protocol.codec.lane(message) === 'bulk' && !this.#hasRoomFor(frame.bytes.length)) return;
     this.#frames.push({ from: this.#memberOf(from), message });
     this.#frameBytes += frame.bytes.length;
     this.wake();
+  }
+
+  /**
+   * A follower may write entries faster than it applies them. Once too many wait, it ignores further ones until it has applied them all
+   * (rule S17). The leader then sees that it is behind. The log that a member replays after its start doesn't cause this by itself.
+   */
+  #hasRoomFor(bytes: number): boolean {
+    if (this.#committed.length === 0) [this.#receivedBytes, this.#isCatchingUp] = [0, false];
+    this.#isCatchingUp ||= Math.min(this.#receivedBytes, this.#unappliedBytes) > this.#backlogBytesMax;
+    this.#receivedBytes += bytes;
+    return !this.#isCatchingUp;
   }
 
   onUnreachable(id: MemberId): void {
@@ -353,8 +370,10 @@ export class Replica {
     const lentBytesMax = this.#state.sharedBytes + LENT_BYTES_PER_TURN;
     for (const entry of this.#committed) {
       // What follows the last entry of a protocol has no effect.
-      if (this.#protocolEnd !== null || passedMs >= APPLY_MS_PER_TURN) break;
-      if (bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax) break;
+      if (this.#protocolEnd !== null) break;
+      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax;
+      // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
+      if (isSpent && this.#committed[count - 1]?.term !== 0) break;
       this.#apply(entry);
       bytes += entry.payload.length;
       count += 1;

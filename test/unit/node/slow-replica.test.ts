@@ -1,0 +1,70 @@
+/** A follower that needs a whole turn for each entry that it applies. */
+import { expect, test } from '@jest/globals';
+import type { Entry, Persist } from '../../../src/consensus/core.ts';
+import { MULTI_PAXOS } from '../../../src/consensus/multi-paxos/multi-paxos.ts';
+import { StateMachine } from '../../../src/keyspace/state-machine.ts';
+import { APPLY_MS_PER_TURN, defaultLimits } from '../../../src/node/limits.ts';
+import type { PeerNetwork } from '../../../src/node/ports.ts';
+import { Replica } from '../../../src/node/replica.ts';
+import type { ReplicaEvents } from '../../../src/node/replica-component.ts';
+import type { Clock } from '../../../src/shared/clock.ts';
+import { SeededRandom } from '../../../src/shared/random.ts';
+import type { WriteAheadLog } from '../../../src/wal/types.ts';
+import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
+
+const ENTRY_BYTES = 1000;
+const ignore = (): void => undefined;
+
+function slowFollower() {
+  const turns: (() => void)[] = [];
+  let nowMs = 0;
+  const clock = {
+    monotonicMs: () => (nowMs += APPLY_MS_PER_TURN),
+    wallMs: () => 0,
+    schedule: (_: number, turn: () => void) => turns.push(turn),
+  };
+  const base = { index: 0, term: 0, configuration: configurationOf([1, 2, 3]) };
+  const durable = { hardState: { term: 2, vote: null }, base, entries: [] };
+  const core = MULTI_PAXOS.createCore({ ...OPTIONS, id: idOf(1), name: 'm-1' }, durable, new SeededRandom(1));
+  const replica = new Replica({
+    inForce: { protocol: MULTI_PAXOS, since: 0, core },
+    state: new StateMachine(),
+    appliedIndex: 0,
+    clock: clock as unknown as Clock,
+    limits: { ...defaultLimits(null), logMemoryBytesMax: 100 * ENTRY_BYTES },
+    peerMemory: [],
+    events: { roleChanged: ignore, configurationChanged: ignore } as unknown as ReplicaEvents,
+  });
+  const log = { append: ({ sequence }: Persist) => replica.onPersisted(sequence) };
+  replica.start(log as unknown as WriteAheadLog, { send: ignore } as unknown as PeerNetwork);
+  /** Sends chosen entries with these terms after the last one that the follower has, and runs one turn. */
+  const turn = (terms: readonly number[]): void => {
+    const { lastIndex } = replica.status;
+    const payload = Buffer.alloc(ENTRY_BYTES);
+    const entries = terms.map((term, at): Entry => ({ index: lastIndex + at + 1, term, ballot: 2, kind: 'noop', payload }));
+    const bytes = MULTI_PAXOS.codec.encode({ type: 'accept', term: 2, commit: lastIndex + terms.length, entries });
+    if (terms.length > 0) replica.onFrame(member(2), { type: 'protocol', since: 0, bytes }, 0);
+    turns.shift()?.();
+  };
+  return { replica, turn };
+}
+
+test('S17: it takes no further entries while too many wait to be applied', () => {
+  const { replica, turn } = slowFollower();
+  let backlogMax = 0;
+  for (let count = 0; count < 500; count += 1) {
+    turn(Array<number>(10).fill(1));
+    backlogMax = Math.max(backlogMax, replica.status.lastIndex - replica.appliedIndex);
+  }
+  expect(backlogMax).toBeLessThanOrEqual(110);
+  expect(replica.appliedIndex).toBe(500);
+});
+
+test('a turn never ends at a filled gap, where a snapshot would lack a term', () => {
+  const { replica, turn } = slowFollower();
+  const applied = [[1, 0, 0, 1, 1], [], []].map((terms) => {
+    turn(terms);
+    return replica.appliedIndex;
+  });
+  expect(applied).toEqual([1, 4, 5]);
+});
