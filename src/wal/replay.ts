@@ -109,12 +109,8 @@ export class Replay {
   }
 
   #entriesAfter(after: number): Entry[] {
-    const entries: Entry[] = [];
-    for (let index = after + 1; index <= this.#lastIndex; index += 1) {
-      const entry = this.#entries.get(index);
-      if (entry) entries.push(entry);
-    }
-    return entries;
+    // Not index by index: a gap in the log of a new member can be as long as the history of the cluster.
+    return [...this.#entries.values()].filter(({ index }) => index > after).sort((left, right) => left.index - right.index);
   }
 
   /**

@@ -411,12 +411,7 @@ export const MUTANTS: readonly Mutant[] = [
     'return promise !== undefined && promise.lastSlot !== null && promise.slots.through >= promise.lastSlot;',
     'return promise !== undefined;',
   ),
-  one(
-    'M76',
-    accepting,
-    'const index = Math.min(commit, state.confirmedIndex);',
-    'const index = Math.min(commit, state.log.contiguousIndex);',
-  ),
+  one('M76', accepting, 'Math.min(commit, state.confirmedIndex)', 'Math.min(commit, state.log.contiguousIndex)'),
   one(
     'M77',
     proposing,
@@ -485,4 +480,6 @@ export const MUTANTS: readonly Mutant[] = [
     'if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;',
     '',
   ),
+  one('M95', proposing, "log.get(slot)?.kind === 'configuration';", 'log.get(slot) === null;'),
+  one('M96', 'src/consensus/multi-paxos/state.ts', 'this.log.termAt(last) === 0) last -= 1;', 'last < 0) last -= 1;'),
 ];

@@ -40,7 +40,7 @@ function confirm(state: PaxosState, leader: Member, from: number, through: numbe
 
 /** Only covers slots that hold this leader's proposals. A value from an older ballot may differ from the chosen one. */
 function learn(state: PaxosState, commit: number): void {
-  const index = Math.min(commit, state.confirmedIndex);
+  const index = state.committableThrough(Math.min(commit, state.confirmedIndex));
   if (index > state.commitIndex) state.commitThrough(index);
 }
 

@@ -5,7 +5,8 @@
  *
  * It needs promises from a majority of the latest configuration among the reported values. That configuration can change while promises
  * arrive. Each change adds or removes one member, and only after the previous change was chosen. So a majority of one configuration
- * always overlaps with a majority of the next, and sees every value that the other one chose (docs/how-it-works/safety.md, S1).
+ * always overlaps with a majority of the next, and sees every value that the other one chose. It also sees all earlier values, because
+ * the majority that chooses a configuration has them (docs/how-it-works/safety.md, S1).
  */
 import { assert } from '../../shared/assert.ts';
 import type { MemberId } from '../../shared/ids.ts';
@@ -189,10 +190,8 @@ export function onPromise(state: PaxosState, from: Member, message: PromiseMessa
   // A long promise needs time to arrive.
   state.electionElapsed = 0;
   for (const value of message.values) campaign.found.set(value.index, newerOf(campaign.found.get(value.index), value));
-  const { configuration } = campaign;
-  campaign.configuration = configurationFound(state, campaign);
-  if (configuration.index !== campaign.configuration.index) askForPromises(state, campaign);
-  leadIfPromised(state, campaign);
+  // This takes time for all values found so far, so it isn't done for each part.
+  if (isComplete(promise)) leadIfPromised(state, campaign);
 }
 
 /** Our own promise counts once it is on disk. Before that, a crash could let us promise the same round to another member (rule S10). */
@@ -213,6 +212,9 @@ function configurationFound(state: PaxosState, campaign: Campaign): Configuratio
 }
 
 function leadIfPromised(state: PaxosState, campaign: Campaign): void {
+  const { configuration } = campaign;
+  campaign.configuration = configurationFound(state, campaign);
+  if (configuration.index !== campaign.configuration.index) askForPromises(state, campaign);
   if (!isQuorum(campaign.configuration, (id) => isComplete(campaign.promises.get(id)))) return;
   const values = valuesToPropose(state, campaign);
   state.store(values);

@@ -59,20 +59,27 @@ export function onSnapshotSent(leadership: PaxosLeadership, to: Member['id'], in
   peer.isPaused = !delivered;
 }
 
-/** Counts copies for each slot. All open values were proposed in this ballot, so a majority is enough. */
+/**
+ * Counts copies for each slot. All open values were proposed in this ballot, so a majority is enough.
+ *
+ * For a configuration, a member counts only if it also has all earlier slots. Otherwise, after a second change, a majority could consist
+ * of members that all lack a chosen value (rule S1).
+ */
 export function advanceCommit(state: PaxosState, leadership: PaxosLeadership): void {
-  const { commitIndex, lastIndex, options, disk } = state;
+  const { commitIndex, lastIndex, options, disk, log } = state;
   if (commitIndex === lastIndex) return;
   const voters = voterIds(state.configuration);
   const isChosen = (slot: number): boolean => {
+    const needsEarlierSlots = log.get(slot)?.kind === 'configuration';
+    const has = (peer: PaxosPeer | undefined): boolean =>
+      peer !== undefined && (needsEarlierSlots ? peer.matchIndex >= slot : peer.confirmed.has(slot));
     // Our own copy counts only once it is on disk, like all others (rule S10).
-    const copies = voters.filter((id) =>
-      id === options.id ? disk.isDurable(slot) : leadership.peers.get(id)?.confirmed.has(slot),
-    );
+    const copies = voters.filter((id) => (id === options.id ? disk.isDurable(slot) : has(leadership.peers.get(id))));
     return copies.length >= quorumSize(voters.length);
   };
   let index = commitIndex;
   while (index < lastIndex && isChosen(index + 1)) index += 1;
+  index = state.committableThrough(index);
   if (index > commitIndex) state.commitAsLeader(leadership, index);
 }
 

@@ -91,10 +91,13 @@ export class Slots implements Log {
 
   /** The values from `from` on, in order. Skips gaps. */
   *after(from: number): Generator<Entry> {
-    for (let index = from; index <= this.#topIndex; index += 1) {
-      const entry = this.get(index);
-      if (entry) yield entry;
-    }
+    const contiguousIndex = this.#contiguousIndex;
+    for (let index = Math.max(from, this.#base.index + 1); index <= contiguousIndex; index += 1)
+      yield present(this.get(index), 'there is no gap up to the contiguous index');
+    if (contiguousIndex === this.#topIndex) return;
+    // Not slot by slot: on a new member, the gap is as long as the history of the cluster.
+    const later = [...this.#entries.values()].filter(({ index }) => index >= from && index > contiguousIndex);
+    yield* later.sort((left, right) => left.index - right.index);
   }
 
   /** Drops the values up to `through`, which becomes the base. */
@@ -103,14 +106,13 @@ export class Slots implements Log {
     this.#dropThrough({ index: through, term, configuration: this.configurationAt(through) });
   }
 
-  /** The index up to which values must be dropped to use at most `bytesMax`. */
+  /** The index up to which values must be dropped to use at most `bytesMax`. Values after a gap can't be dropped. */
   excessThrough(bytesMax: number): number {
     let bytes = this.#memoryBytes;
     let index = this.#base.index;
-    while (bytes > bytesMax && index < this.#topIndex) {
+    while (bytes > bytesMax && index < this.#contiguousIndex) {
       index += 1;
-      const entry = this.get(index);
-      if (entry) bytes -= memoryBytes(entry);
+      bytes -= memoryBytes(present(this.get(index), 'there is no gap up to the contiguous index'));
     }
     return index;
   }
@@ -124,11 +126,10 @@ export class Slots implements Log {
   }
 
   #dropThrough(base: LogBase): void {
-    for (let index = this.#base.index + 1; index <= Math.min(base.index, this.#topIndex); index += 1) {
-      const entry = this.get(index);
-      if (!entry) continue;
+    for (const entry of this.after(0)) {
+      if (entry.index > base.index) break;
       this.#forget(entry);
-      this.#entries.delete(index);
+      this.#entries.delete(entry.index);
     }
     this.#base = base;
   }

@@ -32,7 +32,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
     super(options, durable, random);
     this.log = new Slots(durable.base, durable.entries);
     // A damaged log may lack entries up to its commit index.
-    this.commitIndex = Math.max(durable.base.index, Math.min(durable.commitIndex ?? 0, this.log.contiguousIndex));
+    this.commitIndex = this.committableThrough(Math.min(durable.commitIndex ?? 0, this.log.contiguousIndex));
     this.confirmedIndex = this.commitIndex;
     this.lastIndex = this.commitIndex;
     this.#lastTerm = this.log.termAt(this.commitIndex) ?? 0;
@@ -97,6 +97,16 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
       if (ballotOf(next) !== this.term) return;
       this.confirmedIndex = next.index;
     }
+  }
+
+  /**
+   * The highest commit index for values that are chosen up to `index`. It never ends at a filled gap: the term at the commit index tells a
+   * new ballot which older values to leave out (adoption.ts), and a gap has none. A value always follows, so this only delays no-ops.
+   */
+  committableThrough(index: number): number {
+    let last = Math.max(index, this.commitIndex);
+    while (last > this.commitIndex && this.log.termAt(last) === 0) last -= 1;
+    return last;
   }
 
   override commitThrough(index: number): void {

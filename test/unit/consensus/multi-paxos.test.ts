@@ -9,6 +9,7 @@ import { MULTI_PAXOS } from '../../../src/consensus/multi-paxos/multi-paxos.ts';
 import { SlotSet } from '../../../src/consensus/multi-paxos/slot-set.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { MalformedBytesError } from '../../../src/shared/bytes.ts';
+import { Replay } from '../../../src/wal/replay.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 
 function value(index: number, term: number, ballot = term): Entry {
@@ -155,6 +156,24 @@ test('an unreachable member gets no values until it answers, then all that are m
   expect(sentToTwo({ type: 'propose', request: 1, payload: Buffer.from('x') })).toEqual([]);
   const message: PaxosMessage = { type: 'heartbeat-answer', term: 1, round: 0, confirmed: 0 };
   expect(sentToTwo({ type: 'receive', from: member(2), message }).map(({ index }) => index)).toEqual([1, 2]);
+});
+
+test('a new member takes values and a snapshot without visiting every slot before them', () => {
+  // Visiting them would take days.
+  const index = 2 ** 45;
+  const { core, step, receive } = memberOne();
+  const large = { ...value(index + 2, 1), payload: Buffer.alloc(OPTIONS.logBytesMax) };
+  receive(2, { type: 'accept', term: 1, commit: index + 2, entries: [value(index, 1), value(index + 1, 1), large] });
+  step({ type: 'tick' });
+  const base = { index, term: 1, configuration: configurationOf([1, 2, 3]) };
+  step({ type: 'snapshot-received', from: member(2), leaderTerm: 1, base });
+  receive(2, { type: 'chosen', term: 1, commit: index + 2 });
+  expect(core.status()).toMatchObject({ firstIndex: index + 1, commitIndex: index + 2 });
+
+  const replay = new Replay(0, { isGapless: false });
+  replay.apply({ type: 'entries', entries: [value(index, 1)] });
+  replay.apply({ type: 'entries', entries: [value(7, 1)] });
+  expect(shown(replay.entries)).toEqual(['7@1/1', `${index}@1/1`]);
 });
 
 describe('S11: a member whose disk lost values', () => {
