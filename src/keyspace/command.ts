@@ -31,6 +31,16 @@ export interface KeyspaceView {
   draw(count: number): number;
   /** False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG and change nothing. */
   spendReplyBytes(bytes: number): boolean;
+  /**
+   * Call this before scanning or copying elements that are neither in the command's arguments nor in its reply. Other work counts as one
+   * element for each microsecond or so. False if the log entry scans too many; the command must then reply ELEMENTS_EXCEEDED and change
+   * nothing.
+   */
+  spendElements(count: number): boolean;
+  /** For a search that may end early: call `spendElements(0)` before it, and this afterwards. */
+  countElements(count: number): void;
+  /** Adds the steps of a script that has ended. False if the operation must not start another one. */
+  countScriptSteps(steps: number): boolean;
 }
 
 /** The keyspace as seen by a command that scans all keys, such as SCAN. */
@@ -72,11 +82,8 @@ export interface KeyspaceWriter extends KeyspaceView {
    * entry adds too many. The command must then reply GENERATED_BYTES_EXCEEDED and change nothing.
    */
   spendGeneratedBytes(bytes: number): boolean;
-  /**
-   * Call this before scanning or copying elements that are not in the command's arguments. False if the log entry scans too many.
-   * The command must then reply ELEMENTS_EXCEEDED and change nothing.
-   */
-  spendElements(count: number): boolean;
+  /** Call this before announcing a message. False if the log entry has too many; the command must then reply ANNOUNCED_BYTES_EXCEEDED. */
+  spendAnnouncedBytes(bytes: number): boolean;
   /** False if the log entry has processed too many digits for INCRBYFLOAT. The command must then change nothing. */
   spendFloatDigits(digits: number): boolean;
   announce(announcement: Announcement): void;
@@ -123,6 +130,8 @@ export interface Wait {
   readonly type: ValueType;
   /** 0 to wait indefinitely. */
   readonly timeoutMs: number;
+  /** The keys that it waits for, if that isn't all of them. */
+  readonly keys?: readonly Key[];
   /**
    * The reply in a transaction or script, where commands never block. After a timeout, the reply is always NULL_ARRAY, as in
    * Redis.
@@ -294,6 +303,11 @@ export function sentBytesMax({ arguments: words, keys }: Command): number {
 
 export function mayWait({ action }: Command): boolean {
   return (action.type === 'write' || (action.type === 'read' && !action.wholeKeyspace)) && action.wait !== null;
+}
+
+/** The keys whose changes can end the wait of a blocked command. */
+export function awaitedKeys({ action, keys }: Command): readonly Key[] {
+  return (action.type === 'write' ? action.wait?.keys : undefined) ?? keys;
 }
 
 /** How a blocked write waits. */

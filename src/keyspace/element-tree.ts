@@ -112,15 +112,14 @@ export class ElementTree {
     for (const place of this.#tree.placesAt(rank, isBackwards)) yield elementAt(place, valueBytesMax);
   }
 
-  /** The ranks of the first `countMax` elements with this value, from one end. Unlike `from`, it copies no element. */
-  ranksOf(value: Buffer, countMax: number, isBackwards: boolean): number[] {
-    const ranks: number[] = [];
-    let rank = isBackwards ? this.size - 1 : 0;
-    for (const { page, at } of this.#tree.placesAt(rank, isBackwards)) {
-      if (hasValue(page, at, value) && ranks.push(rank) === countMax) break;
-      rank += isBackwards ? -1 : 1;
+  /** The ranks of this value among the first `lengthMax` elements from one end. Unlike `from`, it copies no element. */
+  *ranksOf(value: Buffer, isBackwards: boolean, lengthMax: number): Generator<number, void, undefined> {
+    let seen = 0;
+    for (const { page, at } of this.#tree.placesAt(isBackwards ? this.size - 1 : 0, isBackwards)) {
+      if (seen === lengthMax) return;
+      if (hasValue(page, at, value)) yield isBackwards ? this.size - 1 - seen : seen;
+      seen += 1;
     }
-    return ranks;
   }
 
   /** Empties the tree, and drops each page once its elements were returned, so that a snapshot doesn't keep old pages alive. */

@@ -2,15 +2,17 @@
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import {
-  CHANNEL_BYTES_MAX,
+  ANNOUNCED_BYTES_PER_ENTRY_MAX,
   ARGUMENT_BYTES_OVERHEAD,
+  CHANNEL_BYTES_MAX,
   ELEMENTS_PER_ENTRY_MAX,
   FLOAT_DIGITS_PER_ENTRY_MAX,
+  GENERATED_BYTES_PER_ENTRY_MAX,
   KEY_BYTES_MAX,
-  TRANSACTION_BYTES_MAX,
   PATTERN_BYTES_MAX,
   REPLY_BYTES_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
+  SCRIPT_STEPS_PER_OPERATION_MAX,
+  TRANSACTION_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from './limits.ts';
 import type { CommandArguments } from './command.ts';
@@ -48,6 +50,16 @@ export const COMMAND_TOO_LONG = errorReply(
   `ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
 );
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
+export const TRANSACTION_OUT_OF_MEMORY = errorReply(
+  "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
+);
+export const ANNOUNCED_BYTES_EXCEEDED = errorReply(
+  `ERR commands sent together publish more than ${ANNOUNCED_BYTES_PER_ENTRY_MAX} bytes; publish outside of scripts and transactions`,
+);
+export const SCRIPT_STEPS_EXCEEDED = errorReply(
+  `ERR the scripts of this transaction exceed the limit of ${SCRIPT_STEPS_PER_OPERATION_MAX} steps; send fewer at a time`,
+);
+export const READING_SCRIPT_TOO_LONG = errorReply('ERR too many keys or elements to read in a script; continue in another call');
 export const GENERATED_BYTES_EXCEEDED = errorReply(
   `OOM no room for the result, or commands sent together would add more than ${GENERATED_BYTES_PER_ENTRY_MAX} bytes`,
 );

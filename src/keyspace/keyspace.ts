@@ -61,7 +61,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   #revision = 0;
   #dataBytes = 0;
   #draws = 0;
-  #dataBytesMax = Infinity;
   readonly #reply = new ReplyBudget();
   /** True if the keyspace may contain a key that has expired and wasn't removed yet. */
   #mayContainExpired = false;
@@ -172,8 +171,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.#entry = {};
     this.#revision += 1;
     this.advanceTime(timeMs);
-    this.resetForEntry();
-    this.#dataBytesMax = dataBytesMax;
+    this.resetForEntry(dataBytesMax);
     this.#announcements = [];
   }
 
@@ -187,7 +185,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
-    this.#reply.reset();
+    this.#reply.renew();
     return present(this.runForScript, 'a state machine runs commands for scripts')(words, database, isReadOnly);
   }
 
@@ -303,7 +301,13 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
     const type = value instanceof Collection ? value.type : 'string';
     this.#waiters.keyChanged(key, type);
-    if (type === 'stream') this.announce({ type: 'stream', database: key.database, key: Buffer.from(key.bytes) });
+    // Without its key, readers check all streams, which is better than many copies of a long key.
+    if (type === 'stream')
+      this.announce({
+        type: 'stream',
+        database: key.database,
+        key: this.spendAnnouncedBytes(key.bytes.length) ? Buffer.from(key.bytes) : null,
+      });
     if (!before) this.notify('n', 'new', key);
   }
 
@@ -369,17 +373,14 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     for (const key of this.#waiters.keysIn(number)) this.#waiters.keyChanged(key, null);
   }
 
-  hasRoom(bytes: number): boolean {
-    return this.dataBytes + bytes <= this.#dataBytesMax;
-  }
-
   announce(announcement: Announcement): void {
     this.#announcements.push(announcement);
   }
 
   notify(eventClass: EventClass, event: string, key: Key): void {
     if (!this.notifiedEvents.includes(eventClass) || this.shard?.serves(slotAt(key.position)) === false) return;
-    this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
+    if (this.spendAnnouncedBytes(key.bytes.length))
+      this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
   }
 
   /** Removes up to `countMax` expired keys from each database, the earliest deadline first. */
@@ -394,7 +395,9 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   #expire(key: Key): void {
+    const { hasChanged } = this;
     this.remove(key);
+    this.hasChanged = hasChanged;
     this.expiredKeys += 1;
     this.notify('x', 'expired', key);
   }
@@ -408,6 +411,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   /** Called for every change of a key. The state hash, which members compare (rule S15), covers every change. */
   #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
     if (this.shard) this.slotWrites.add(slotAt(position));
+    this.hasChanged = true;
     const hash = this.#hash;
     hash.add(position);
     hash.add((value.length * DATABASES + database) * 8 + kind);

@@ -54,6 +54,15 @@ export const TOMBSTONES_PER_GENERATION_MAX = 32_768;
  */
 export const GENERATED_BYTES_PER_ENTRY_MAX = 64 * MIB;
 
+/** Messages and keyspace notifications of one entry, which stay in memory until it is applied. Further notifications are dropped. */
+export const ANNOUNCED_BYTES_PER_ENTRY_MAX = 32 * MIB;
+
+/**
+ * A script or transaction that has changed a key may exceed the limit for data by this share. Otherwise, one that moves a job between two
+ * keys would lose it when the memory is full.
+ */
+export const HEADROOM_SHARE = 1 / 16;
+
 /**
  * Digits that all INCRBYFLOAT commands of one entry may read and write. Beyond this limit, they return an error. `1e300` is five
  * characters in a request but 301 digits in the reply, and takes longer than any other command of its size. Ordinary numbers
@@ -100,6 +109,12 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 
 /** Instructions of Lua's virtual machine that a script may run: a fraction of a second. It then ends with an error. */
 export const SCRIPT_STEPS_MAX = 20_000_000;
+
+/** After this many steps, the further scripts of a transaction don't start. */
+export const SCRIPT_STEPS_PER_OPERATION_MAX = 5 * SCRIPT_STEPS_MAX;
+
+/** After this many steps of scans (see KEY_STEPS), further calls of a script that only reads fail: about 8 million elements. */
+export const READING_SCRIPT_WALK_STEPS_MAX = 128 * MIB;
 
 /** Memory that a script may use. It then ends with an error. */
 export const SCRIPT_MEMORY_BYTES_MAX = 32 * MIB;

@@ -5,7 +5,7 @@ import type { Entry } from './entry.ts';
 import { drawFrom, hashOf } from './key.ts';
 import type { Key } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
-import { COPIED_PART_BYTES_MAX } from './limits.ts';
+import { COPIED_PART_BYTES_MAX, KEY_STEPS } from './limits.ts';
 import { ReplyBudget } from './reply-budget.ts';
 import type { Scripts } from './scripts.ts';
 import { LargeValue, valueBytes } from './value.ts';
@@ -62,7 +62,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
-    this.#reply.reset();
+    this.#reply.renew();
     return this.#runForScript(words, database, isReadOnly);
   }
 
@@ -94,6 +94,21 @@ export class ReadView implements WholeKeyspaceView {
 
   spendReplyBytes(bytes: number): boolean {
     return this.#reply.spend(bytes);
+  }
+
+  /** A read isn't replicated, so one command may take as long as it needs. */
+  spendElements(count: number): boolean {
+    this.countElements(count);
+    return true;
+  }
+
+  countElements(count: number): void {
+    this.#walk.step(count * KEY_STEPS);
+  }
+
+  /** A read runs at most one script. */
+  countScriptSteps(): boolean {
+    return true;
   }
 
   entriesFrom(position: number): Iterable<Entry> {

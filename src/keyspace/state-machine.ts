@@ -12,14 +12,24 @@ import { BLOCKED, Command, mayWait, readWaitOf, sentBytesMax, waitOf } from './c
 import type { CommandArguments, KeyspaceView, ScanAction } from './command.ts';
 import { prepareCommand } from './command-table.ts';
 import { NOT_IN_SCRIPT, UNKNOWN_IN_SCRIPT } from './commands/scripts.ts';
-import { OUT_OF_MEMORY, SCRIPT_WALK_TOO_LONG, TOO_MANY_WAIT, UNBLOCKED, WALK_TOO_LONG, WRONG_TYPE } from './errors.ts';
+import {
+  OUT_OF_MEMORY,
+  READING_SCRIPT_TOO_LONG,
+  SCRIPT_WALK_TOO_LONG,
+  TOO_MANY_WAIT,
+  TRANSACTION_OUT_OF_MEMORY,
+  UNBLOCKED,
+  WALK_TOO_LONG,
+  WRONG_TYPE,
+} from './errors.ts';
 import type { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import {
-  TRANSACTION_BYTES_MAX,
   EXPIRIES_PER_ENTRY_MAX,
   EXPIRIES_PER_TICK_MAX,
   KEY_STEPS,
+  READING_SCRIPT_WALK_STEPS_MAX,
+  TRANSACTION_BYTES_MAX,
   WALK_STEPS_PER_ENTRY_MAX,
 } from './limits.ts';
 import { ReadView } from './moment-view.ts';
@@ -279,6 +289,7 @@ export class StateMachine extends StateFacts {
   #viewOf(database: number, nowMs: number, walk: ScanBudget, counts: ReadCounts, replyBytesMax?: number): ReadView {
     const runForScript: KeyspaceView['callFromScript'] = (words, selected, isReadOnly) =>
       this.#callFromScript(words, selected, isReadOnly, ({ action, keys, definition }) => {
+        if (walk.steps > READING_SCRIPT_WALK_STEPS_MAX) return READING_SCRIPT_TOO_LONG;
         if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
         if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
         return action.run(selected === database ? view : this.#viewOf(selected, nowMs, walk, counts));
@@ -290,6 +301,12 @@ export class StateMachine extends StateFacts {
   /** The limit is part of the entry, so every member decides the same (rule S17). */
   #hasRoomFor(command: Command): boolean {
     return this.#keyspace.hasRoom(ROOM_FOR_ANY_COMMAND) || this.#keyspace.hasRoom(sentBytesMax(command));
+  }
+
+  #hasRoomForAll(commands: readonly Command[]): boolean {
+    if (this.#keyspace.hasRoom(ROOM_FOR_ANY_COMMAND)) return true;
+    const growing = commands.filter(({ action }) => action.type === 'write' && action.grows);
+    return growing.length === 0 || this.#keyspace.hasRoom(growing.reduce((bytes, command) => bytes + sentBytesMax(command), 0));
   }
 
   /** Uses a separate view, so that what the command reads doesn't count towards the limits of the commands after it. */
@@ -306,12 +323,13 @@ export class StateMachine extends StateFacts {
   }
 
   /**
-   * Runs all commands without interruption, or none if a watched key has changed. As in Redis, an error doesn't undo the other
+   * Runs all commands without interruption, or none if a watched key has changed or the memory is full. As in Redis, an error doesn't undo the other
    * commands.
    */
   #runTransaction({ watches, commands }: TransactionOperation): Reply {
     this.#keyspace.removeExpiredAmong(watches.map(({ key }) => key));
     if (watches.some(({ key, modRevision }) => this.#keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
+    if (!this.#hasRoomForAll(commands)) return TRANSACTION_OUT_OF_MEMORY;
     return arrayReply(commands.map((command) => this.#runCommand(command)));
   }
 

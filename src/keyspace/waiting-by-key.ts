@@ -1,5 +1,6 @@
 /** Finds the commands that wait for a key, and limits how much they can occupy (rule S17). */
 import { createHash } from 'node:crypto';
+import { awaitedKeys } from './command.ts';
 import type { Command } from './command.ts';
 import type { Key } from './key.ts';
 
@@ -41,14 +42,15 @@ export class WaitingByKey<Waiting extends { readonly command: Command }> {
   add(waiting: Waiting): void {
     this.#keys += waiting.command.keys.length;
     this.#bytes += bytesOf(waiting.command);
-    for (const id of waiting.command.keys.map(keyId)) this.#byKey.set(id, (this.#byKey.get(id) ?? new Set()).add(waiting));
+    for (const id of awaitedKeys(waiting.command).map(keyId))
+      this.#byKey.set(id, (this.#byKey.get(id) ?? new Set()).add(waiting));
   }
 
   /** It must have been added, with the same command. */
   remove(waiting: Waiting): void {
     this.#keys -= waiting.command.keys.length;
     this.#bytes -= bytesOf(waiting.command);
-    for (const id of waiting.command.keys.map(keyId)) {
+    for (const id of awaitedKeys(waiting.command).map(keyId)) {
       const others = this.#byKey.get(id);
       others?.delete(waiting);
       if (others?.size === 0) this.#byKey.delete(id);

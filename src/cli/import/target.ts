@@ -253,6 +253,7 @@ export class TargetWriter {
       return false;
     });
     if (others.length < commands.length) return { type: 'rejected', others };
+    if (result.message.includes(' OOM ')) throw this.#failure(`${result.message} ${FULL_ADVICE}`);
     const [first] = replies.flatMap((reply) => (reply.type === 'error' ? [reply.message] : []));
     const hint = first?.startsWith('NOPERM') ? `; to record its progress, the import needs the rules ${MARKER_RULES}` : '';
     const shards = first?.startsWith('CROSSSLOT') ? '; import into a cluster with one shard, and add shards afterwards' : '';

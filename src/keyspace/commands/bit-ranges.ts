@@ -6,7 +6,7 @@ import { GROW, ONE_KEY, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../command.ts';
-import { SYNTAX_ERROR, GENERATED_BYTES_EXCEEDED, WRONG_TYPE } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { valueBytes, valueOf } from '../value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
@@ -50,6 +50,9 @@ function parseBitRange(command: CommandArguments, at: number): FindBits | Reply 
   };
 }
 
+/** Scanning this many bits takes about as long as copying an element. */
+const BITS_PER_ELEMENT = 1024;
+
 function parseBitcount(command: CommandArguments, keys: readonly Key[]): Action {
   if (command.length === 3) return invalid(SYNTAX_ERROR);
   const find = parseBitRange(command, 2);
@@ -57,6 +60,7 @@ function parseBitcount(command: CommandArguments, keys: readonly Key[]): Action 
   return read((view) => {
     const bytes = bytesAt(view, keyAt(keys, 0));
     const { start, end } = find(bytes.length);
+    if (!view.spendElements(Math.floor((end - start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
     let count = 0;
     let at = start;
     for (; at < end && at % 8 !== 0; at += 1) count += bitAt(bytes, at);
@@ -85,11 +89,15 @@ function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
     const bytes = bytesAt(view, key);
     const { start, end } = find(bytes.length);
     const skipped = wanted === 1 ? 0 : 255;
-    for (let at = start; at < end;) {
+    if (!view.spendElements(0)) return ELEMENTS_EXCEEDED;
+    let at = start;
+    while (at < end) {
       if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;
-      else if (bitAt(bytes, at) === wanted) return integerReply(at);
+      else if (bitAt(bytes, at) === wanted) break;
       else at += 1;
     }
+    view.countElements(Math.floor((at - start) / BITS_PER_ELEMENT));
+    if (at < end) return integerReply(at);
     // Without an end, Redis treats the string as if it were followed by zeros.
     return integerReply(wanted === 0 && !hasEnd && start < end ? bytes.length * 8 : -1);
   });

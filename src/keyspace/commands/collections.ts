@@ -7,7 +7,7 @@ import type { Collection } from '../collection.ts';
 import { invalid, read } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import type { Entry } from '../entry.ts';
-import { GENERATED_BYTES_EXCEEDED, INVALID_CURSOR, NOT_AN_INTEGER, REPLY_TOO_LONG } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, INVALID_CURSOR, NOT_AN_INTEGER, REPLY_TOO_LONG } from '../errors.ts';
 import type { Key } from '../key.ts';
 import type { EventClass } from '../notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
@@ -92,6 +92,7 @@ export function parseCollectionScan(
   const options = parseScanOptions(command, 3, false);
   if (!('count' in options)) return invalid(options);
   return read((view) => {
+    if (!view.spendElements(0)) return ELEMENTS_EXCEEDED;
     const glob = globOf(options.pattern);
     const found: Reply[] = [];
     const { isPacked, elements: scanned } = elementsFrom(view, cursor);
@@ -113,6 +114,7 @@ export function parseCollectionScan(
       }
       looked += 1;
       last = position;
+      view.countElements(1);
       if (glob && !glob.matches(name)) continue;
       if (!view.spendReplyBytes(name.length + (rest?.length ?? 0))) return REPLY_TOO_LONG;
       found.push(bulkReply(name));
@@ -167,9 +169,30 @@ export function parseFloat64(bytes: Buffer): number | null {
   return Number.isFinite(value) && (value !== 0 || /^[^1-9e]*(e|$)/.test(text)) ? value : null;
 }
 
-/** Replaces a key with the result of a command, and replies with its size. An empty result removes the key. */
-export function store(writer: KeyspaceWriter, key: Key, result: Collection, eventClass: EventClass, event: string): Reply {
-  if (!writer.spendGeneratedBytes(result.length)) return GENERATED_BYTES_EXCEEDED;
+export type Combination = 'union' | 'intersection' | 'difference';
+
+/** The number of elements to examine for a combination of sets or sorted sets. */
+export function stepsOf(kind: Combination, sets: readonly { readonly size: number }[]): number {
+  const sizes = sets.map(({ size }) => size);
+  if (kind === 'union') return sizes.reduce((sum, size) => sum + size, 0);
+  return (kind === 'difference' ? (sizes[0] ?? 0) : sizes.reduce((least, size) => Math.min(least, size), Infinity)) * sets.length;
+}
+
+/**
+ * Replaces a key with the result of a command, and replies with its size. An empty result removes the key.
+ *
+ * @param spentBytes the part of the result for which the command has already called `spendGeneratedBytes`
+ */
+export function store(
+  writer: KeyspaceWriter,
+  key: Key,
+  result: Collection,
+  eventClass: EventClass,
+  event: string,
+  spentBytes = 0,
+): Reply {
+  if (!writer.hasRoom(result.length) || !writer.spendGeneratedBytes(Math.max(0, result.length - spentBytes)))
+    return GENERATED_BYTES_EXCEEDED;
   if (result.size > 0) {
     writer.put(key, result, null);
     writer.notify(eventClass, event, key);

@@ -150,8 +150,8 @@ interface Found extends Scored {
   readonly metres: number;
 }
 
-/** Returns null if the centre isn't a member. `spend` may refuse to look at this many members. */
-function find(set: SortedSetValue, search: Search, spend: (count: number) => boolean): readonly Found[] | Reply {
+/** The members that were found, or the error to reply. */
+function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly Found[] | Reply {
   const { centre, extent, any, count } = search;
   const score = Buffer.isBuffer(centre) ? set.score(centre) : null;
   if (score === undefined || !centre || !extent) return NO_MEMBER;
@@ -159,7 +159,7 @@ function find(set: SortedSetValue, search: Search, spend: (count: number) => boo
   const found: Found[] = [];
   for (const { start, end } of rangesAround(shape)) {
     const [first, last] = [set.rankAfter(start), set.rankAfter(end)];
-    if (!spend(last - first)) return ELEMENTS_EXCEEDED;
+    if (!view.spendElements(last - first)) return ELEMENTS_EXCEEDED;
     for (const scored of take(set.from(first), last - first)) {
       const position = positionAt(scored.score);
       const metres = distanceWithin(shape, position);
@@ -204,7 +204,7 @@ function parseGeo(form: Form): CommandDefinition['parse'] {
       const entry = writer.find(source);
       if (entry && entry.type !== 'zset') return WRONG_TYPE;
       const set = collectionAt(writer, source, SortedSetValue);
-      const found = set.size === 0 ? [] : find(set, search, (count) => writer.spendElements(count));
+      const found = set.size === 0 ? [] : find(writer, set, search);
       if ('type' in found) return found;
       const result = new SortedSetValue();
       for (const { member, score, metres } of found) result.set(member, search.storesDistance ? metres / search.unit : score);
@@ -217,7 +217,7 @@ function searchReply(view: KeyspaceView, source: Key, search: Search): Reply {
   const entry = view.find(source);
   if (!entry) return arrayReply([]);
   if (entry.type !== 'zset') return WRONG_TYPE;
-  const found = find(collectionAt(view, source, SortedSetValue), search, () => true);
+  const found = find(view, collectionAt(view, source, SortedSetValue), search);
   return 'type' in found ? found : foundReply(view, found, search);
 }
 

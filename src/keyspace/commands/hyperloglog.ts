@@ -5,7 +5,7 @@ import { ALL_KEYS, FAST_GROW, GROW, ONE_KEY, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../command.ts';
-import { GENERATED_BYTES_EXCEEDED } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED } from '../errors.ts';
 import {
   addElement,
   DENSE_BYTES,
@@ -55,8 +55,12 @@ function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
+/** Merging a sketch takes about as long as copying this many elements. */
+const ELEMENTS_PER_SKETCH = 128;
+
 /** The registers of all keys together, or the error to reply. */
 function merged(view: KeyspaceView, keys: readonly Key[]): { readonly registers: Registers; readonly isDense: boolean } | Reply {
+  if (!view.spendElements(keys.length * ELEMENTS_PER_SKETCH)) return ELEMENTS_EXCEEDED;
   const registers = noRegisters();
   let hasDense = false;
   for (const key of keys) {

@@ -5,7 +5,7 @@ import { argumentAt, clampToSafe, INT64_MAX, INT64_MIN, integerAt, optionAt } fr
 import { countedKeys, FAST_GROW, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import {
   ELEMENTS_EXCEEDED,
   INDEX_OUT_OF_RANGE,
@@ -22,6 +22,7 @@ import { ListValue } from '../values/list.ts';
 import type { End } from '../values/list.ts';
 import { choiceAt, collectionAt, countAt, editable, elementReply, elementsReply, indexAt, rangeOf, take } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
+import { ELEMENTS_PER_ENTRY_MAX } from '../limits.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -41,7 +42,7 @@ function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
 /** Removes up to `count` elements. Returns REPLY_TOO_LONG, without removing any, if they don't fit into the reply. */
 function pop(writer: KeyspaceWriter, key: Key, end: End, count: number): Reply {
   const { value: list, deadlineMs } = editable(writer, key, ListValue);
-  if (!writer.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
+  if (count > 1 && !writer.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
   const reply = elementsReply(writer, take(list.from(end === 'left' ? 0 : list.size - 1, end === 'right'), count));
   if (reply.type === 'array' && reply.items.length > 0) {
     const left = list.size - reply.items.length;
@@ -126,19 +127,51 @@ function parseLtrim(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
+/** Comparing elements in place is this much faster than copying them. */
+const COMPARISONS_PER_ELEMENT = 16;
+
+interface ListSearch {
+  readonly end: End;
+  /** The number of matches to leave out, and to return. */
+  readonly skipped?: number;
+  readonly count: number;
+  readonly lengthMax?: number;
+}
+
+/** The indexes of an element, in the order of the search; null if that exceeds the limit for elements. */
+function search(view: KeyspaceView, list: ListValue, element: Buffer, options: ListSearch): readonly number[] | null {
+  const { end, skipped = 0, count, lengthMax = Infinity } = options;
+  if (!view.spendElements(0)) return null;
+  const found: number[] = [];
+  let [matches, compared] = [0, Math.min(list.size, lengthMax)];
+  for (const index of list.indexesOf(element, end, lengthMax)) {
+    matches += 1;
+    if (matches <= skipped || found.push(index) < Math.min(count, ELEMENTS_PER_ENTRY_MAX + 1)) continue;
+    compared = end === 'left' ? index + 1 : list.size - index;
+    break;
+  }
+  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT));
+  return found.length > ELEMENTS_PER_ENTRY_MAX ? null : found;
+}
+
 function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   const count = indexAt(command, 2);
   if (typeof count !== 'number') return invalid(count);
   return write((writer) => {
     const { value: list, deadlineMs } = editable(writer, key, ListValue);
-    if (!writer.spendElements(list.size)) return ELEMENTS_EXCEEDED;
-    const removed = list.removeEqual(argumentAt(command, 3), Math.abs(count) || Infinity, count < 0 ? 'right' : 'left');
-    if (removed > 0) {
+    const found = search(writer, list, argumentAt(command, 3), {
+      end: count < 0 ? 'right' : 'left',
+      count: Math.abs(count) || Infinity,
+    });
+    if (!found || (found.length > 1 && !writer.spendElements(found.length))) return ELEMENTS_EXCEEDED;
+    // From the highest index down, so that the others stay valid.
+    for (const index of count < 0 ? found : found.toReversed()) list.delete(index);
+    if (found.length > 0) {
       writer.notify('l', 'lrem', key);
       writer.putOrRemove(key, list, deadlineMs);
     }
-    return integerReply(removed);
+    return integerReply(found.length);
   });
 }
 
@@ -149,13 +182,10 @@ function parseLinsert(command: CommandArguments, keys: readonly Key[]): Action {
   return growingWrite((writer) => {
     const { value: list, entry, deadlineMs } = editable(writer, key, ListValue);
     if (!entry) return integerReply(0);
-    if (!writer.spendElements(list.size)) return ELEMENTS_EXCEEDED;
-    let index = 0;
-    for (const element of list.from()) {
-      if (element.equals(argumentAt(command, 3))) break;
-      index += 1;
-    }
-    if (index === list.size) return integerReply(-1);
+    const found = search(writer, list, argumentAt(command, 3), { end: 'left', count: 1 });
+    if (!found) return ELEMENTS_EXCEEDED;
+    const [index] = found;
+    if (index === undefined) return integerReply(-1);
     list.insert(side === 'BEFORE' ? index : index + 1, argumentAt(command, 4));
     writer.put(key, list, deadlineMs);
     writer.notify('l', 'linsert', key);
@@ -194,18 +224,10 @@ function parseLpos(command: CommandArguments, keys: readonly Key[]): Action {
   const wanted = argumentAt(command, 2);
   return read((view) => {
     const list = collectionAt(view, keyAt(keys, 0), ListValue);
-    const isBackwards = rank < 0;
-    const found: Reply[] = [];
-    let [at, matches] = [0, 0];
-    for (const element of take(list.from(isBackwards ? list.size - 1 : 0, isBackwards), lengthMax)) {
-      if (element.equals(wanted)) {
-        matches += 1;
-        if (matches >= Math.abs(rank)) found.push(integerReply(isBackwards ? list.size - 1 - at : at));
-        if (found.length === count) break;
-      }
-      at += 1;
-    }
-    return isCounted ? arrayReply(found) : (found[0] ?? NULL);
+    const found = search(view, list, wanted, { end: rank < 0 ? 'right' : 'left', skipped: Math.abs(rank) - 1, count, lengthMax });
+    if (!found) return ELEMENTS_EXCEEDED;
+    const indexes = found.map((index) => integerReply(index));
+    return isCounted ? arrayReply(indexes) : (indexes[0] ?? NULL);
   });
 }
 
@@ -254,7 +276,7 @@ function movement(command: CommandArguments, keys: readonly Key[], fromEnd: End,
   if (timeoutAt === null) return growingWrite((writer) => run(writer) ?? NULL);
   const timeoutMs = parseTimeout(argumentAt(command, timeoutAt));
   if (typeof timeoutMs !== 'number') return invalid(timeoutMs);
-  return blocking({ type: 'list', timeoutMs, nothing: NULL }, true, (writer) => run(writer) ?? BLOCKED);
+  return blocking({ type: 'list', timeoutMs, keys: keys.slice(0, 1), nothing: NULL }, true, (writer) => run(writer) ?? BLOCKED);
 }
 
 /** BLPOP and BRPOP. */

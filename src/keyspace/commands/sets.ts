@@ -17,8 +17,10 @@ import {
   elementsReply,
   indexAt,
   parseCollectionScan,
+  stepsOf,
   store,
 } from './collections.ts';
+import type { Combination } from './collections.ts';
 
 function parseSadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
@@ -97,7 +99,7 @@ function parseSpop(command: CommandArguments, keys: readonly Key[]): Action {
   return write((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
     const popped = Math.min(count, set.size);
-    if (!writer.spendElements(popped)) return ELEMENTS_EXCEEDED;
+    if (popped > 1 && !writer.spendElements(popped)) return ELEMENTS_EXCEEDED;
     const isAll = popped === set.size;
     const members = isAll ? [...set.from()] : drawRanks(writer, set.size, popped).map((rank) => set.at(rank));
     const reply = elementsReply(writer, members, 'set');
@@ -164,8 +166,6 @@ function parseSmove(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-type Combination = 'union' | 'intersection' | 'difference';
-
 /** The members of a combination, each once, in the order in which they were found. */
 function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffer, void, undefined> {
   const [first, ...others] = sets;
@@ -181,19 +181,12 @@ function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffe
   }
 }
 
-/** The number of elements to examine. */
-function stepsOf(kind: Combination, sets: readonly SetValue[]): number {
-  const sizes = sets.map(({ size }) => size);
-  if (kind === 'union') return sizes.reduce((sum, size) => sum + size, 0);
-  return (kind === 'difference' ? (sizes[0] ?? 0) : sizes.reduce((least, size) => Math.min(least, size), Infinity)) * sets.length;
-}
-
 /** SUNION, SINTER and SDIFF. */
 function parseCombination(kind: Combination): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
       const sets = keys.map((key) => collectionAt(view, key, SetValue));
-      return elementsReply(view, combine(kind, sets), 'set');
+      return view.spendElements(stepsOf(kind, sets)) ? elementsReply(view, combine(kind, sets), 'set') : ELEMENTS_EXCEEDED;
     });
 }
 
@@ -226,6 +219,7 @@ function parseSintercard(command: CommandArguments, keys: readonly Key[]): Actio
   }
   return read((view) => {
     const sets = keys.map((key) => collectionAt(view, key, SetValue));
+    if (!view.spendElements(stepsOf('intersection', sets))) return ELEMENTS_EXCEEDED;
     let count = 0;
     for (const _member of combine('intersection', sets)) {
       count += 1;

@@ -6,7 +6,7 @@ import { argumentAt } from '../arguments.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { Key } from '../key.ts';
 import { HashValue } from '../values/hash.ts';
 import { ListValue } from '../values/list.ts';
@@ -83,11 +83,29 @@ export function sortPatternOption(command: CommandArguments): 'BY' | 'GET' | nul
   return options.get.length > 0 ? 'GET' : null;
 }
 
-/** Null if the key has another type. */
-function elementsAt(view: KeyspaceView, key: Key): readonly Buffer[] | null {
+/** Copying or hashing this many bytes counts as one element. */
+const BYTES_PER_ELEMENT = 256;
+
+/** The elements of the key, or the error to reply. */
+function elementsAt(view: KeyspaceView, key: Key, { by, get }: Options): readonly Buffer[] | Reply {
   const value = view.find(key)?.value ?? new ListValue();
-  if (value instanceof ListValue || value instanceof SetValue) return [...value.from()];
-  return value instanceof SortedSetValue ? [...value.from()].map(({ member }) => member) : null;
+  if (!(value instanceof ListValue || value instanceof SetValue || value instanceof SortedSetValue)) return WRONG_TYPE;
+  // Each pattern is combined with each element.
+  const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
+  const bytes = value.length * (1 + get.length) + value.size * patternBytes;
+  if (!view.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+  return value instanceof SortedSetValue ? [...value.from()].map(({ member }) => member) : [...value.from()];
+}
+
+/** One at a time, because there can be far more than the limits allow. */
+function* valuesOf(
+  view: KeyspaceView,
+  elements: readonly Buffer[],
+  { get }: Options,
+  database: number,
+): Generator<Buffer | undefined> {
+  if (get.length === 0) yield* elements;
+  else for (const element of elements) for (const pattern of get) yield lookUp(view, pattern, element, database);
 }
 
 /** The sorted elements, or the error to reply. */
@@ -99,7 +117,9 @@ function sorted(view: KeyspaceView, elements: readonly Buffer[], options: Option
     const text = by ? (lookUp(view, by, element, database) ?? (isAlphabetic ? Buffer.alloc(0) : Buffer.from('0'))) : element;
     const number = isAlphabetic ? 0 : parseFloat64(text);
     if (number === null) return NOT_NUMBERS;
-    weighted.push({ element, text, number });
+    // The values of other keys stay in memory like a reply.
+    if (by && isAlphabetic && !view.spendReplyBytes(text.length)) return REPLY_TOO_LONG;
+    weighted.push({ element, text: isAlphabetic ? text : element, number });
   }
   const direction = isDescending ? -1 : 1;
   weighted.sort((left, right) => {
@@ -115,18 +135,16 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
   return (command, keys, database): Action => {
     const options = parseOptions(command, canStore);
     if ('type' in options) return invalid(options);
-    const run = (view: KeyspaceView): readonly (Buffer | undefined)[] | Reply => {
+    const run = (view: KeyspaceView): Generator<Buffer | undefined> | Reply => {
       const key = keyAt(keys, 0);
-      const elements = elementsAt(view, key);
-      if (!elements) return WRONG_TYPE;
+      const elements = elementsAt(view, key, options);
+      if ('type' in elements) return elements;
       // Sets have no order. Redis also sorts them like this in scripts and with STORE.
       const isSet = view.find(key)?.value instanceof SetValue;
       const ordered = isSet && keepsOrder(options) ? elements.toSorted((left, right) => Buffer.compare(left, right)) : elements;
       const result = sorted(view, ordered, options, database);
       if ('type' in result) return result;
-      const chosen = result.slice(options.offset, options.offset + options.count);
-      if (options.get.length === 0) return chosen;
-      return chosen.flatMap((element) => options.get.map((pattern) => lookUp(view, pattern, element, database)));
+      return valuesOf(view, result.slice(options.offset, options.offset + options.count), options, database);
     };
     const { storeTo } = options;
     if (!storeTo) {
@@ -146,13 +164,17 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
       'what follows STORE is a key',
     );
     return growingWrite((writer) => {
-      const size = elementsAt(writer, keyAt(keys, 0))?.length ?? 0;
-      if (!writer.spendElements(size * (2 + options.get.length))) return ELEMENTS_EXCEEDED;
       const result = run(writer);
       if ('type' in result) return result;
       const list = new ListValue();
-      for (const element of result) list.push('right', element ?? Buffer.alloc(0));
-      return store(writer, target, list, 'l', 'sortstore');
+      let spentBytes = 0;
+      for (const found of result) {
+        const element = found ?? Buffer.alloc(0);
+        if (!writer.spendGeneratedBytes(element.length)) return GENERATED_BYTES_EXCEEDED;
+        spentBytes += element.length;
+        list.push('right', element);
+      }
+      return store(writer, target, list, 'l', 'sortstore', spentBytes);
     });
   };
 }

@@ -11,10 +11,10 @@ import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
-import { choiceAt, countAt, indexAt, parseFloat64, store } from './collections.ts';
+import { choiceAt, countAt, indexAt, parseFloat64, stepsOf, store } from './collections.ts';
+import type { Combination } from './collections.ts';
 import { scoredReply } from './scores.ts';
 
-type Combination = 'union' | 'intersection' | 'difference';
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
 
 const NOT_A_WEIGHT = errorReply('ERR weight value is not a float');
@@ -143,7 +143,9 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
     if ('type' in options) return invalid(options);
     return read((view) => {
       const sources = sourcesAt(view, keys);
-      return sources ? scoredReply(view, combine(kind, sources, options).from(), options.withScores) : WRONG_TYPE;
+      if (!sources) return WRONG_TYPE;
+      if (!view.spendElements(stepsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
     });
   };
 }
@@ -157,8 +159,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       const sources = sourcesAt(writer, keys.slice(1));
       if (!sources) return WRONG_TYPE;
-      const steps = sources.reduce((sum, { size }) => sum + size, 0);
-      if (!writer.spendElements(steps)) return ELEMENTS_EXCEEDED;
+      if (!writer.spendElements(stepsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
     });
   };
@@ -178,6 +179,7 @@ function parseZintercard(command: CommandArguments, keys: readonly Key[]): Actio
   return read((view) => {
     const sources = sourcesAt(view, keys);
     if (!sources) return WRONG_TYPE;
+    if (!view.spendElements(stepsOf('intersection', sources))) return ELEMENTS_EXCEEDED;
     let count = 0;
     for (const _member of common(sources)) {
       count += 1;

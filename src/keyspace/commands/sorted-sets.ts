@@ -173,7 +173,8 @@ function popFirst(
     const entry = writer.find(key);
     if (!entry) continue;
     if (entry.type !== 'zset') return WRONG_TYPE;
-    if (!writer.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size))) return ELEMENTS_EXCEEDED;
+    if (count > 1 && !writer.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size)))
+      return ELEMENTS_EXCEEDED;
     const pairs = pop(writer, key, side, count);
     return pairs ? reply(key, pairs) : REPLY_TOO_LONG;
   }

@@ -95,24 +95,13 @@ export class ListValue extends Collection {
     }
   }
 
-  /** Removes elements equal to `element`: up to `countMax` of them, beginning at this end. Returns their number. */
-  removeEqual(element: Buffer, countMax: number, end: End): number {
+  /** The indexes of this element among the first `lengthMax` ones from this end. Don't change the list during the iteration. */
+  indexesOf(element: Buffer, end: End, lengthMax = Infinity): Iterable<number> {
     const isBackwards = end === 'right';
-    if (this.packed) {
-      // Queues such as BullMQ mostly remove elements that aren't there.
-      if (this.packed.indexOf(element) < 0) return 0;
-      const found: number[] = [];
-      for (const [at, each] of [...this.packed.from()].entries()) if (each.equals(element)) found.push(at);
-      const removed = isBackwards ? found.toReversed().slice(0, countMax) : found.slice(0, countMax).toReversed();
-      let { packed } = this;
-      // From the highest index down, so that the others stay valid.
-      for (const at of removed) packed = packed.splice(at, 1);
-      if (removed.length > 0) this.repack(packed);
-      return removed.length;
-    }
-    const removed = this.#tree.ranksOf(element, countMax, isBackwards);
-    // From the highest index down, so that the others stay valid.
-    for (const at of isBackwards ? removed : removed.toReversed()) this.#tree.deleteAt(at);
-    return removed.length;
+    if (!this.packed) return this.#tree.ranksOf(element, isBackwards, lengthMax);
+    // Queues such as BullMQ mostly look for elements that aren't there.
+    if (this.packed.indexOf(element) < 0) return [];
+    const found = [...this.packed.from()].flatMap((each, at) => (each.equals(element) ? [at] : []));
+    return isBackwards ? found.filter((at) => at >= this.size - lengthMax).toReversed() : found.filter((at) => at < lengthMax);
   }
 }

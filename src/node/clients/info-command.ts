@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { totalmem } from 'node:os';
+import { awaitedKeys } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { keyId } from '../../keyspace/waiting-by-key.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -35,7 +36,7 @@ function serverFields({ registry, service }: SessionEnvironment, facts: NodeFact
 }
 
 function countKeys(commands: readonly Command[]): number {
-  return new Set(commands.flatMap(({ keys }) => keys.map(keyId))).size;
+  return new Set(commands.flatMap((command) => awaitedKeys(command).map(keyId))).size;
 }
 
 function clientsFields({ registry, limits }: SessionEnvironment): readonly Field[] {

@@ -161,6 +161,16 @@ describe.each(PROTOCOL_NAMES)('with %s, a client disconnects while the leader is
   });
 });
 
+test('a blocked BLMOVE does not hold up the clients that wait for its destination', async () => {
+  const group = await NodeGroup.create(1);
+  const [member] = group.members;
+  group.begin(member!, 'BLMOVE', 'source', 'destination', 'LEFT', 'RIGHT', '0');
+  const outcome = group.begin(member!, 'BLPOP', 'destination', '0');
+  await group.time.advance(100);
+  await group.run(member!, 'RPUSH', 'destination', 'job');
+  expect(textOf(outcome())).toBe('destination job');
+});
+
 test('a command that has to wait anew keeps its timeout', async () => {
   const group = await NodeGroup.create(3);
   const follower = group.followers()[0]!;

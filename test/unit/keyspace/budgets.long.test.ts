@@ -1,0 +1,135 @@
+/** A committed entry is applied on every member, and again after a restart. So no command may take unbounded time or memory (rule S15). */
+import { describe, expect, test } from '@jest/globals';
+import { commandOf } from '../../support/commands.ts';
+import { cut, Driver } from './driver.ts';
+
+const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
+
+function filled(): Driver {
+  const driver = new Driver();
+  const names = numbers(10_000);
+  driver.run('RPUSH', 'list', ...names);
+  driver.run('SADD', 'set', ...names);
+  driver.run('ZADD', 'zset', ...names.flatMap((name) => [name, name]));
+  driver.run('GEOADD', 'places', ...names.flatMap((name) => ['10', '10', name]));
+  driver.run('SET', 'text', 'a'.repeat(1000));
+  driver.line('SETBIT bits 8000000 1');
+  driver.line('PFADD sketch a');
+  driver.run('EVAL', "for i = 1, 10000 do redis.call('xadd', 'stream', i, 'f', 'v') end", '0');
+  driver.line('XGROUP CREATE stream group 0');
+  driver.line('XREADGROUP GROUP group me STREAMS stream >');
+  return driver;
+}
+
+const repeated = (line: string): string => `while true do redis.call('${cut(line).join("', '")}') end`;
+
+describe('a script that repeats a slow command ends at the limit for elements', () => {
+  const driver = filled();
+
+  test.each([
+    'LCS text text LEN',
+    'LPOS list missing',
+    'LREM list 0 missing',
+    'LINSERT list BEFORE missing x',
+    'SORT list BY nosort LIMIT 0 1',
+    'SDIFF set set',
+    'SINTERCARD 2 set set',
+    'SSCAN set 0 MATCH missing COUNT 100000',
+    'ZDIFF 2 zset zset',
+    'ZINTERCARD 2 zset zset',
+    'GEOSEARCH places FROMLONLAT 10 10 BYRADIUS 1 km COUNT 1',
+    'BITCOUNT bits',
+    'BITPOS bits 1',
+    'PFCOUNT sketch sketch',
+    'XPENDING stream group IDLE 999999 - + 1',
+  ])('%s', (line) => {
+    expect(driver.run('EVAL', repeated(line), '0')).toMatch(TOO_MANY);
+  });
+
+  test('so does a script that only reads, and a transaction', () => {
+    expect(driver.read(`EVAL_RO "${repeated('LCS text text LEN')}" 0`)).toMatch(/^-ERR too many keys or elements to read/);
+    expect(driver.exec({}, ...Array<string>(40).fill('LCS text text LEN')).at(-1)).toMatch(TOO_MANY);
+  });
+});
+
+test('the scripts of a transaction share a limit for their steps', () => {
+  const replies = new Driver().exec({}, ...Array<string>(6).fill('EVAL "while true do end" 0'));
+  expect(replies[0]).toMatch(/^-ERR the script exceeded its limit/);
+  expect(replies[5]).toMatch(/^-ERR the scripts of this transaction exceed/);
+});
+
+test('a script cannot repeat a reply that is too long', () => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8000000 x');
+  const script = `redis.pcall('mget', ${Array(7).fill("'long'").join()}) return redis.pcall('get', 'long')`;
+  expect(driver.run('EVAL', script, '0')).toMatch(/^-ERR reply exceeds/);
+  expect(driver.run('EVAL', "return #redis.call('get', 'long')", '0')).toBe(':8000001');
+});
+
+test('searching a list only counts the elements up to the match', () => {
+  const driver = new Driver();
+  for (let part = 0; part < 6; part += 1) driver.run('RPUSH', 'queue', ...Array<string>(50_000).fill('x'));
+  const script = "for i = 1, 100 do redis.call('lrem', 'queue', 1, 'x') redis.call('lpos', 'queue', 'x') end return 'done'";
+  expect(driver.run('EVAL', script, '0')).toBe('done');
+});
+
+test('a command that exceeds the limit for elements does not make others fail', () => {
+  const driver = filled();
+  const huge = commandOf('SUNIONSTORE', 'result', ...Array<string>(200).fill('set'));
+  expect(driver.apply(huge, commandOf('LPOP', 'list', '2'))).toEqual([expect.stringMatching(TOO_MANY), ['0', '1']]);
+  const scans = Array.from({ length: 2000 }, () => commandOf('LREM', 'list', '0', 'missing'));
+  expect(driver.apply(...scans, commandOf('LPOP', 'list')).slice(-2)).toEqual([expect.stringMatching(TOO_MANY), '2']);
+});
+
+test('SORT checks its limits before it builds the result', () => {
+  const driver = filled();
+  const patterns = Array<string>(3000).fill('GET #').join(' ');
+  expect(driver.line(`SORT list BY nosort ${patterns}`)).toMatch(TOO_MANY);
+  expect(driver.read(`SORT_RO list BY nosort ${patterns}`)).toMatch(/^-ERR reply exceeds/);
+  driver.line('SETRANGE v1 8000000 x');
+  driver.run('RPUSH', 'ones', ...Array<string>(10_000).fill('1'));
+  // The result would have 80 GB.
+  expect(driver.line('SORT ones BY nosort GET v* STORE result')).toMatch(/^-OOM no room for the result/);
+});
+
+test('the messages and notifications of an entry have a limit', () => {
+  const driver = new Driver();
+  const publish = "local text = string.rep('x', 1000000) for i = 1, 300 do redis.call('publish', 'news', text) end";
+  expect(driver.run('EVAL', publish, '0')).toMatch(/^-ERR commands sent together publish more than/);
+  expect(driver.state.announcements).toHaveLength(33);
+  driver.apply({ type: 'notify-events', flags: 'KA' });
+  driver.run('EVAL', "local key = string.rep('k', 60000) for i = 1, 2000 do redis.call('set', key, i) end", '0');
+  expect(driver.state.announcements.length).toBeLessThan(600);
+});
+
+describe('S17: when the memory is full', () => {
+  function full(): Driver {
+    const driver = new Driver();
+    driver.line('RPUSH wait job1 job2');
+    driver.run('SET', 'filler', 'x'.repeat(100_000));
+    driver.dataBytesMax = driver.state.dataBytes - 100;
+    return driver;
+  }
+
+  test('a script that has changed something can finish, as in Redis', () => {
+    const driver = full();
+    driver.line(`EVAL "redis.call('lpush', 'active', redis.call('rpop', 'wait'))" 0`);
+    expect(driver.line('LRANGE active 0 -1')).toEqual(['job2']);
+    expect(driver.line('SET other x')).toMatch(/^-OOM /);
+    expect(driver.line(`EVAL "redis.call('del', 'missing') redis.call('set', 'other', 'x')" 0`)).toMatch(/^-OOM /);
+  });
+
+  test('but it can exceed the limit only by a sixteenth', () => {
+    const driver = full();
+    const script = "redis.call('rpop', 'wait') for i = 1, 1000 do redis.call('set', i, string.rep('x', 100)) end";
+    expect(driver.run('EVAL', script, '0')).toMatch(/^-OOM /);
+    expect(driver.state.dataBytes).toBeLessThanOrEqual((driver.dataBytesMax * 17) / 16);
+  });
+
+  test('a transaction that adds data changes nothing, and one that only removes data runs', () => {
+    const driver = full();
+    expect(driver.exec({}, 'RPOP wait', 'LPUSH active job2')).toMatch(/^-EXECABORT Transaction discarded because of: OOM /);
+    expect(driver.exec({}, 'RPOP wait', 'LLEN wait')).toEqual(['job2', ':1']);
+  });
+});
