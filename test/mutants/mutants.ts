@@ -24,7 +24,6 @@ const state = 'src/consensus/common/state.ts';
 const membership = 'src/consensus/common/membership.ts';
 const following = 'src/consensus/raft/following.ts';
 const log = 'src/consensus/common/gapless-log.ts';
-const gapless = 'src/consensus/common/gapless-state.ts';
 const ballots = 'src/consensus/multi-paxos/campaign.ts';
 const accepting = 'src/consensus/multi-paxos/accepting.ts';
 const adoption = 'src/consensus/multi-paxos/adoption.ts';
@@ -314,7 +313,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'M59',
     edits: [
-      { file: gapless, find: '    if (this.isHealing) return false;\n', replace: '' },
+      { file: state, find: '    if (this.isHealing) return false;\n', replace: '' },
       {
         file: election,
         find: 'const granted = message.term > state.term && isUpToDate(state, message.position) && !state.isHealing;',

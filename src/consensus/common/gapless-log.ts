@@ -62,11 +62,6 @@ export class GaplessLog implements Log {
     return present(this.#configurations.at(-1), 'a log has a configuration');
   }
 
-  /** The configuration that truncating the latest one would restore; null if the latest is that of the base. */
-  get previousConfiguration(): Configuration | null {
-    return this.#configurations.at(-2) ?? null;
-  }
-
   configurationAt(index: number): Configuration {
     assert(index >= this.#base.index && index <= this.lastIndex, 'a configuration is known from the base to the end of the log');
     for (let position = this.#configurations.length - 1; position > 0; position -= 1) {

@@ -4,7 +4,6 @@
  */
 import { assert } from '../../shared/assert.ts';
 import type { Random } from '../../shared/random.ts';
-import { findMember } from '../configuration.ts';
 import type { DurableState, Entry, LogPosition, Progress } from '../core.ts';
 import type { CoreOptions } from '../options.ts';
 import { GaplessLog } from './gapless-log.ts';
@@ -41,19 +40,6 @@ export abstract class GaplessState<Message = unknown, PeerType extends GaplessPe
    */
   get isHealing(): boolean {
     return this.lostThroughTerm !== null && this.log.lastTerm <= this.lostThroughTerm;
-  }
-
-  /**
-   * Voters may lead. So may a member whose removal is in its log but not known to be committed: without its vote for the
-   * remaining members, the removal might never be committed (thesis §4.2.2). It doesn't count its own vote.
-   */
-  get mayLead(): boolean {
-    if (this.isHealing) return false;
-    if (this.self.role === 'voter') return true;
-    const previous = this.log.previousConfiguration;
-    return (
-      previous !== null && this.configuration.index > this.commitIndex && findMember(previous, this.options.id)?.role === 'voter'
-    );
   }
 
   store(entries: readonly Entry[]): void {

@@ -146,6 +146,17 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     return voters.length === 1 && voters[0] === this.options.id;
   }
 
+  /**
+   * Voters may lead. So may a member whose removal is in its log but not known to be committed: without its vote for the
+   * remaining members, the removal might never be committed (Raft thesis §4.2.2). It doesn't count its own vote.
+   */
+  get mayLead(): boolean {
+    if (this.isHealing) return false;
+    if (this.self.role === 'voter') return true;
+    const { index } = this.configuration;
+    return index > this.commitIndex && findMember(this.log.configurationAt(index - 1), this.options.id)?.role === 'voter';
+  }
+
   /** False for protocols whose leader relies on its followers to wait for electionTicks. */
   protected get hasAdaptiveTimeouts(): boolean {
     return false;

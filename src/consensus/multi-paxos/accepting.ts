@@ -59,6 +59,8 @@ export function onChosen(state: PaxosState, from: Member, { commit }: Chosen): v
 export function onSnapshotReceived(state: PaxosState, event: Extract<Event<never>, { type: 'snapshot-received' }>): void {
   const { from, leaderTerm, base } = event;
   if (leaderTerm > state.term) state.becomeFollower(leaderTerm, from);
+  // It may contain what a later ballot chose. Our followers would take the new commit index for that of our own proposals.
+  if (state.leadership) return;
   if (base.index > state.commitIndex) state.install(base);
-  if (leaderTerm === state.term && !state.leadership) confirm(state, from, 1, 0);
+  if (leaderTerm === state.term) confirm(state, from, 1, 0);
 }

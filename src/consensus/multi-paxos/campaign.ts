@@ -11,7 +11,6 @@
 import { assert } from '../../shared/assert.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import { entryBytes } from '../common/log.ts';
-import { findMember } from '../configuration.ts';
 import type { Configuration, Entry, Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';
 import { adopt, latestConfiguration, newerOf } from './adoption.ts';
@@ -65,17 +64,13 @@ export function tickElection(state: PaxosState): void {
       askForPromises(state, state.campaign);
     return;
   }
-  if (mayLead(state)) {
+  if (state.mayLead) {
     poll(state);
     return;
   }
   // A member that can't lead must still notice that its leader is gone.
   state.becomeFollower(state.term, null);
   state.randomizeElectionTimeout();
-}
-
-function mayLead(state: PaxosState): boolean {
-  return !state.isHealing && findMember(state.configuration, state.options.id)?.role === 'voter';
 }
 
 /**
@@ -88,7 +83,7 @@ export function forgetLeader(state: PaxosState, id: MemberId): void {
   state.exitedLeader = { id, until: state.now + state.options.electionTicks };
   state.electionElapsed = 0;
   state.electionTimeout = state.options.heartbeatTicks * state.turnAfter(id);
-  if (state.electionTimeout === 0 && mayLead(state)) poll(state);
+  if (state.electionTimeout === 0 && state.mayLead) poll(state);
 }
 
 function poll(state: PaxosState): void {
@@ -125,8 +120,7 @@ export function onPollAnswer(state: PaxosState, from: Member, { term, granted }:
 
 /** The leader hands over. This skips the poll, which would fail because the leader is active. */
 export function onTakeOver(state: PaxosState, from: Member, { term }: TakeOver): void {
-  if (term === state.term && state.role === 'follower' && state.leader?.id === from.id && mayLead(state))
-    beginBallot(state, true);
+  if (term === state.term && state.role === 'follower' && state.leader?.id === from.id && state.mayLead) beginBallot(state, true);
 }
 
 function beginBallot(state: PaxosState, transfer: boolean): void {

@@ -9,7 +9,7 @@
 import { assertNever } from '../../shared/assert.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
-import { advanceReads, onCommitAwaited } from '../common/reads.ts';
+import { advanceReads, hasCommittedInTerm, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
 import { tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
@@ -62,6 +62,11 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       receive(state, event.from, event.message);
       return;
     case 'propose':
+      // Until the leader's no-op is chosen, a later ballot may still adopt older values for the slots after it. An old write would then
+      // follow this one.
+      if (state.leadership && !hasCommittedInTerm(state, state.leadership)) state.refuse(event.request, 'busy');
+      else onRequest(state, event);
+      return;
     case 'read':
     case 'change-configuration':
     case 'transfer-leadership':

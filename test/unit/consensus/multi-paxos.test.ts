@@ -148,6 +148,7 @@ test('an unreachable member gets no values until it answers, then all that are m
   const { core, receive, campaign } = memberOne();
   campaign();
   receive(2, { type: 'promise', term: 1, commit: 0, from: 1, through: 0, isLast: true, values: [] });
+  receive(3, { type: 'accepted', term: 1, from: 1, through: 1, confirmed: 1 });
   core.step({ type: 'peer-unreachable', id: idOf(2) });
   const sentToTwo = (event: Event<PaxosMessage>) =>
     core
@@ -156,6 +157,15 @@ test('an unreachable member gets no values until it answers, then all that are m
   expect(sentToTwo({ type: 'propose', request: 1, payload: Buffer.from('x') })).toEqual([]);
   const message: PaxosMessage = { type: 'heartbeat-answer', term: 1, round: 0, confirmed: 0 };
   expect(sentToTwo({ type: 'receive', from: member(2), message }).map(({ index }) => index)).toEqual([1, 2]);
+});
+
+test('a leader installs no snapshot, because a later ballot may have chosen other values than its own', () => {
+  const { core, step, receive, campaign } = memberOne();
+  campaign();
+  receive(2, { type: 'promise', term: 1, commit: 0, from: 1, through: 0, isLast: true, values: [] });
+  const base = { index: 9, term: 3, configuration: configurationOf([1, 2, 3]) };
+  step({ type: 'snapshot-received', from: member(3), leaderTerm: 0, base });
+  expect(core.status()).toMatchObject({ role: 'leader', commitIndex: 0 });
 });
 
 test('a new member takes values and a snapshot without visiting every slot before them', () => {
