@@ -5,6 +5,7 @@
  * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
+import { ENTRY_MEMORY_BYTES } from '../consensus/core.ts';
 import type { Effects, Entry, Event, Member, CoreStatus, DurableState, LogBase, Protocol } from '../consensus/core.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { findMember } from '../consensus/configuration.ts';
@@ -63,10 +64,9 @@ export class Replica {
   /** Entries that are committed but not applied yet; after a start, the whole log since the snapshot. */
   #committed: Entry[] = [];
   #unappliedBytes = 0;
-  /** Entries that have arrived since everything was last applied. */
-  #receivedBytes = 0;
   readonly #backlogBytesMax: number;
-  #isCatchingUp = false;
+  /** The end of the log at the start. */
+  readonly #replayThrough: number;
   /** The time that this process has spent applying entries. */
   applyingMs = 0;
   /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
@@ -80,13 +80,15 @@ export class Replica {
   constructor(parts: ReplicaParts) {
     this.#clock = parts.clock;
     this.#events = parts.events;
-    this.#backlogBytesMax = parts.limits.logMemoryBytesMax;
+    // Less than the log keeps, because a snapshot needs the last applied entry.
+    this.#backlogBytesMax = parts.limits.logMemoryBytesMax / 2;
     this.#state = parts.state;
     this.#appliedIndex = parts.appliedIndex;
     this.#memories = new PeerRecords(parts.peerMemory);
     this.#host = new CoreHost(parts.inForce, this.#memories);
     this.#status = this.#host.status();
     this.#termAtStart = this.#status.term;
+    this.#replayThrough = this.#status.lastIndex;
     this.#time.advanceTo(parts.state.timeMs, parts.clock.monotonicMs());
     this.#findProtocolEnd(parts.appliedIndex, true);
   }
@@ -201,21 +203,19 @@ export class Replica {
       this.#events.otherProtocol(from, frame.since, frame.bytes.length === 0);
       return;
     }
-    if (this.protocol.codec.lane(message) === 'bulk' && !this.#hasRoomFor(frame.bytes.length)) return;
+    if (this.#isBehind && this.protocol.codec.lane(message) === 'bulk') return;
     this.#frames.push({ from: this.#memberOf(from), message });
     this.#frameBytes += frame.bytes.length;
     this.wake();
   }
 
   /**
-   * A follower may write entries faster than it applies them. Once too many wait, it ignores further ones until it has applied them all
-   * (rule S17). The leader then sees that it is behind. The log that a member replays after its start doesn't cause this by itself.
+   * A follower may write entries faster than it applies them. While too many wait, it ignores further ones, and the leader sends them again
+   * (rule S17). The log that it replays after its start is in memory anyway.
    */
-  #hasRoomFor(bytes: number): boolean {
-    if (this.#committed.length === 0) [this.#receivedBytes, this.#isCatchingUp] = [0, false];
-    this.#isCatchingUp ||= Math.min(this.#receivedBytes, this.#unappliedBytes) > this.#backlogBytesMax;
-    this.#receivedBytes += bytes;
-    return !this.#isCatchingUp;
+  get #isBehind(): boolean {
+    const backlogBytes = this.#unappliedBytes + this.#committed.length * ENTRY_MEMORY_BYTES;
+    return backlogBytes > this.#backlogBytesMax && this.#status.role === 'follower' && this.#appliedIndex >= this.#replayThrough;
   }
 
   onUnreachable(id: MemberId): void {

@@ -1,6 +1,7 @@
 /** A follower that needs a whole turn for each entry that it applies. */
 import { expect, test } from '@jest/globals';
 import type { Entry, Persist } from '../../../src/consensus/core.ts';
+import type { PaxosMessage } from '../../../src/consensus/multi-paxos/messages.ts';
 import { MULTI_PAXOS } from '../../../src/consensus/multi-paxos/multi-paxos.ts';
 import { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import { APPLY_MS_PER_TURN, defaultLimits } from '../../../src/node/limits.ts';
@@ -51,12 +52,14 @@ function slowFollower() {
 
 test('S17: it takes no further entries while too many wait to be applied', () => {
   const { replica, turn } = slowFollower();
-  let backlogMax = 0;
+  const backlogs: number[] = [];
   for (let count = 0; count < 500; count += 1) {
     turn(Array<number>(10).fill(1));
-    backlogMax = Math.max(backlogMax, replica.status.lastIndex - replica.appliedIndex);
+    backlogs.push(replica.status.lastIndex - replica.appliedIndex);
   }
-  expect(backlogMax).toBeLessThanOrEqual(110);
+  expect(Math.max(...backlogs)).toBeLessThanOrEqual(50);
+  // It takes new ones as soon as there is room, because a majority may depend on it.
+  expect(Math.min(...backlogs.slice(10))).toBeGreaterThan(30);
   expect(replica.appliedIndex).toBe(500);
 });
 
@@ -67,4 +70,18 @@ test('a turn never ends at a filled gap, where a snapshot would lack a term', ()
     return replica.appliedIndex;
   });
   expect(applied).toEqual([1, 4, 5]);
+});
+
+test('it still takes promises, so that it can finish an election that it has begun', () => {
+  const { replica, turn } = slowFollower();
+  turn(Array<number>(1000).fill(1));
+  const receive = (message: PaxosMessage): void => {
+    replica.onFrame(member(3), { type: 'protocol', since: 0, bytes: MULTI_PAXOS.codec.encode(message) }, 0);
+    turn([]);
+    turn([]);
+  };
+  replica.enqueue({ type: 'leader-exited', id: idOf(2) });
+  receive({ type: 'poll-answer', term: 3, granted: true });
+  receive({ type: 'promise', term: 3, commit: 1000, from: 1001, through: 1000, isLast: true, values: [] });
+  expect(replica.status.role).toBe('leader');
 });
