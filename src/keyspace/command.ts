@@ -37,10 +37,12 @@ export interface KeyspaceView {
    * nothing.
    */
   spendElements(count: number): boolean;
-  /** For a search that may end early: call `spendElements(0)` before it, and this afterwards. */
+  /** For a search that may end early: spend a part before it, and add or subtract the difference afterwards. */
   countElements(count: number): void;
-  /** Adds the steps of a script that has ended. False if the operation must not start another one. */
-  countScriptSteps(steps: number): boolean;
+  /** Returns the reply if the script must not start. */
+  beginScript(): Reply | null;
+  /** Returns the script's reply, or REPLY_TOO_LONG. */
+  endScript(reply: Reply, steps: number): Reply;
 }
 
 /** The keyspace as seen by a command that scans all keys, such as SCAN. */
@@ -60,6 +62,8 @@ export interface KeyspaceWriter extends KeyspaceView {
   readonly isServingWaiter: boolean;
   /** Stores a value. A collection from `find` must go through `changeable` before it is changed. */
   put(key: Key, value: Value, deadlineMs: number | null): void;
+  /** Like `put`, for a change that can't end the wait of any command. */
+  putQuietly(key: Key, value: Value, deadlineMs: number | null): void;
   /** Stores a collection, or removes the key if no element is left. */
   putOrRemove(key: Key, collection: Collection, deadlineMs: number | null): void;
   /** False if the key didn't exist. */

@@ -53,6 +53,9 @@ export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memor
 export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
 );
+export const ENTRY_EXHAUSTED = errorReply(
+  'ERR commands sent together take too long or return too much; nothing was changed, so it is safe to retry',
+);
 export const ANNOUNCED_BYTES_EXCEEDED = errorReply(
   `ERR commands sent together publish more than ${ANNOUNCED_BYTES_PER_ENTRY_MAX} bytes; publish outside of scripts and transactions`,
 );

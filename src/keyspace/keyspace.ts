@@ -16,7 +16,6 @@ import { drawFrom, hashOf, Key, slotAt } from './key.ts';
 import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
-import { ReplyBudget } from './reply-budget.ts';
 import { Scripts } from './scripts.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
@@ -61,7 +60,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   #revision = 0;
   #dataBytes = 0;
   #draws = 0;
-  readonly #reply = new ReplyBudget();
   /** True if the keyspace may contain a key that has expired and wasn't removed yet. */
   #mayContainExpired = false;
   /** Number of expired keys that were removed. A statistic, not part of the state. */
@@ -129,7 +127,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     }
     this.#hash.add(SWAPPED + 8 * (first + DATABASES * second));
     for (const database of [first, second]) {
-      for (const key of this.#waiters.keysIn(database)) this.#waiters.keyChanged(key, this.find(key)?.type ?? null);
+      for (const key of this.#awaitedIn(database)) this.#waiters.keyChanged(key, this.find(key)?.type ?? null);
       this.announce({ type: 'stream', database, key: null });
     }
   }
@@ -185,7 +183,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
-    this.#reply.renew();
+    this.resetForCall();
     return present(this.runForScript, 'a state machine runs commands for scripts')(words, database, isReadOnly);
   }
 
@@ -200,7 +198,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.#revision += 1;
     this.#draws = 0;
     this.resetForOperation();
-    this.#reply.reset();
   }
 
   /** Whether all of these keys that exist have values of this type; always true for null. */
@@ -239,10 +236,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
 
   partOf(value: StringValue, start: number, end: number): Buffer {
     return this.bytesOf(value).subarray(start, end);
-  }
-
-  spendReplyBytes(bytes: number): boolean {
-    return this.#reply.spend(bytes);
   }
 
   bytesCopiedByChange(value: StringValue): number {
@@ -294,11 +287,16 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return this.#held(key)?.revision ?? this.databaseAt(key.database).tombstones.modRevision(key.position);
   }
 
-  put(key: Key, value: Value, deadlineMs: number | null): void {
+  putQuietly(key: Key, value: Value, deadlineMs: number | null): void {
     const before = this.#held(key);
     const stored = this.#store(key, before, value, deadlineMs, this.#revision);
     if (deadlineMs !== null && deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
     this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
+    if (!before) this.notify('n', 'new', key);
+  }
+
+  put(key: Key, value: Value, deadlineMs: number | null): void {
+    this.putQuietly(key, value, deadlineMs);
     const type = value instanceof Collection ? value.type : 'string';
     this.#waiters.keyChanged(key, type);
     // Without its key, readers check all streams, which is better than many copies of a long key.
@@ -308,7 +306,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
         database: key.database,
         key: this.spendAnnouncedBytes(key.bytes.length) ? Buffer.from(key.bytes) : null,
       });
-    if (!before) this.notify('n', 'new', key);
   }
 
   putOrRemove(key: Key, collection: Collection, deadlineMs: number | null): void {
@@ -370,7 +367,12 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.#databases[number] = emptied;
     this.#dataBytes -= dataBytes;
     this.#hash.add(FLUSHED + 8 * number);
-    for (const key of this.#waiters.keysIn(number)) this.#waiters.keyChanged(key, null);
+    for (const key of this.#awaitedIn(number)) this.#waiters.keyChanged(key, null);
+  }
+
+  #awaitedIn(database: number): readonly Key[] {
+    this.countElements(this.#waiters.keyCount);
+    return this.#waiters.keysIn(database);
   }
 
   announce(announcement: Announcement): void {

@@ -58,10 +58,10 @@ export const GENERATED_BYTES_PER_ENTRY_MAX = 64 * MIB;
 export const ANNOUNCED_BYTES_PER_ENTRY_MAX = 32 * MIB;
 
 /**
- * A script or transaction that has changed a key may exceed the limit for data by this share. Otherwise, one that moves a job between two
- * keys would lose it when the memory is full.
+ * A script or transaction that has changed a key may exceed the limit for data by twice this share. Otherwise, one that moves a job
+ * between two keys would lose it when the memory is full. A script only begins to write while one share is left.
  */
-export const HEADROOM_SHARE = 1 / 16;
+export const HEADROOM_SHARE = 1 / 32;
 
 /**
  * Digits that all INCRBYFLOAT commands of one entry may read and write. Beyond this limit, they return an error. `1e300` is five
@@ -75,6 +75,19 @@ export const FLOAT_DIGITS_PER_ENTRY_MAX = 4 * MIB;
  * limit, they fail and change nothing. Otherwise a short command such as SUNIONSTORE could block every member for seconds.
  */
 export const ELEMENTS_PER_ENTRY_MAX = 1024 * 1024;
+
+/** Each command may always use this many, so that ordinary ones don't fail because of other clients. */
+export const FREE_ELEMENTS = 128;
+
+/** Each script and transaction has a limit of its own. Once an entry has used this many elements, they don't start. */
+export const ELEMENTS_BEFORE_REFUSAL = 4 * ELEMENTS_PER_ENTRY_MAX;
+
+/**
+ * An element of a reply needs about 150 bytes on every member that applies the write. So the reply to a write may have one element for
+ * each DATA_BYTES_PER_REPLY_ELEMENT of the limit for data, and at least REPLY_ELEMENTS_MIN.
+ */
+export const DATA_BYTES_PER_REPLY_ELEMENT = 400;
+export const REPLY_ELEMENTS_MIN = 512 * 1024;
 
 /**
  * Keys and values in the reply to one command or transaction. A command that would exceed the limit returns an error and changes
@@ -110,7 +123,7 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 /** Instructions of Lua's virtual machine that a script may run: a fraction of a second. It then ends with an error. */
 export const SCRIPT_STEPS_MAX = 20_000_000;
 
-/** After this many steps, the further scripts of a transaction don't start. */
+/** After this many steps, the further scripts of a transaction or an entry don't start. */
 export const SCRIPT_STEPS_PER_OPERATION_MAX = 5 * SCRIPT_STEPS_MAX;
 
 /** After this many steps of scans (see KEY_STEPS), further calls of a script that only reads fail: about 8 million elements. */

@@ -106,9 +106,12 @@ export class ReadView implements WholeKeyspaceView {
     this.#walk.step(count * KEY_STEPS);
   }
 
-  /** A read runs at most one script. */
-  countScriptSteps(): boolean {
-    return true;
+  beginScript(): null {
+    return null;
+  }
+
+  endScript(reply: Reply): Reply {
+    return reply;
   }
 
   entriesFrom(position: number): Iterable<Entry> {

@@ -5,6 +5,7 @@ import { REPLY_BYTES_MAX, REPLY_BYTES_OVERHEAD } from './limits.ts';
 
 export class ReplyBudget {
   #left: number;
+  #elementsLeft = Infinity;
   #wasExceeded = false;
 
   constructor(bytesMax = REPLY_BYTES_MAX) {
@@ -14,19 +15,23 @@ export class ReplyBudget {
   /** @returns false if a key or value of this length exceeds the limit; it then doesn't count */
   spend(bytes: number): boolean {
     const cost = bytes + REPLY_BYTES_OVERHEAD;
-    const fits = cost <= this.#left;
-    if (fits) this.#left -= cost;
-    else this.#wasExceeded = true;
-    return fits;
+    if (cost > this.#left || this.#elementsLeft < 1) {
+      this.#wasExceeded = true;
+      return false;
+    }
+    this.#left -= cost;
+    this.#elementsLeft -= 1;
+    return true;
   }
 
-  reset(): void {
+  reset(elementsMax: number): void {
+    this.#elementsLeft = elementsMax;
     this.#left = REPLY_BYTES_MAX;
     this.#wasExceeded = false;
   }
 
   /** For the next call of a script. A reply that is too long costs the script no steps, so it must not be able to repeat one. */
-  renew(): void {
-    if (!this.#wasExceeded) this.reset();
+  renew(elementsMax = Infinity): void {
+    if (!this.#wasExceeded) this.reset(elementsMax);
   }
 }

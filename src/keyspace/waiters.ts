@@ -31,6 +31,10 @@ export class Waiters {
     return this.#all.size;
   }
 
+  get keyCount(): number {
+    return this.#byKey.keyCount;
+  }
+
   all(): Iterable<Waiter> {
     return this.#all.values();
   }
@@ -89,11 +93,16 @@ export class Waiters {
     while (this.#changed.size > 0) {
       const changed = this.#changed;
       this.#changed = new Map();
+      // XREADGROUP looks at all its streams, so once is enough.
+      const haveRun = new Set<Waiter>();
       for (const [place, type] of changed) {
         let isEmpty = false;
         for (const waiter of this.#byKey.get(place) ?? []) {
           const waitsFor = waitOf(waiter.command).type;
-          if (waitsFor === 'stream') run(waiter);
+          if (waitsFor === 'stream') {
+            if (!haveRun.has(waiter)) run(waiter);
+            haveRun.add(waiter);
+          }
           // Once one waiter finds nothing, the key is empty, so skip the others.
           else if (waitsFor === type && !isEmpty) isEmpty = !run(waiter);
         }

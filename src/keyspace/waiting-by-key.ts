@@ -26,8 +26,9 @@ export class WaitingByKey<Waiting extends { readonly command: Command }> {
   #keys = 0;
   #bytes = 0;
 
-  get isEmpty(): boolean {
-    return this.#byKey.size === 0;
+  /** A key counts once for each command that names it. */
+  get keyCount(): number {
+    return this.#keys;
   }
 
   /** The oldest first. @param id from `keyId` */

@@ -74,6 +74,9 @@ export interface Scannable {
 const UNCOUNTED_ELEMENTS_MAX = 128;
 const UNCOUNTED_BYTES_MAX = 64;
 
+/** A pattern takes one step for each 32 of its characters and each byte of a name (glob.ts). */
+const MATCH_STEPS_PER_ELEMENT = 256;
+
 function isShort({ name, rest }: Scannable): boolean {
   return name.length <= UNCOUNTED_BYTES_MAX && (rest?.length ?? 0) <= UNCOUNTED_BYTES_MAX;
 }
@@ -92,7 +95,6 @@ export function parseCollectionScan(
   const options = parseScanOptions(command, 3, false);
   if (!('count' in options)) return invalid(options);
   return read((view) => {
-    if (!view.spendElements(0)) return ELEMENTS_EXCEEDED;
     const glob = globOf(options.pattern);
     const found: Reply[] = [];
     const { isPacked, elements: scanned } = elementsFrom(view, cursor);
@@ -114,7 +116,8 @@ export function parseCollectionScan(
       }
       looked += 1;
       last = position;
-      view.countElements(1);
+      const matchSteps = glob ? name.length * Math.ceil((options.pattern?.length ?? 0) / 32) : 0;
+      if (!view.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
       if (glob && !glob.matches(name)) continue;
       if (!view.spendReplyBytes(name.length + (rest?.length ?? 0))) return REPLY_TOO_LONG;
       found.push(bulkReply(name));

@@ -7,7 +7,7 @@ import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments } from '../command.ts';
 import { DATABASES } from '../database.ts';
-import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../errors.ts';
+import { DATABASE_OUT_OF_RANGE, ELEMENTS_EXCEEDED, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../errors.ts';
 import type { Entry } from '../entry.ts';
 import { Key } from '../key.ts';
 
@@ -36,6 +36,7 @@ function parseSwapdb(command: CommandArguments): Action {
   if (typeof second !== 'number') return invalid(errorReply('ERR invalid second DB index'));
   if (Math.min(first, second) < 0 || Math.max(first, second) >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
   return write((writer) => {
+    if (!writer.spendElements(0)) return ELEMENTS_EXCEEDED;
     if (first !== second) writer.swap(first, second);
     return OK;
   });

@@ -6,7 +6,15 @@ import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ } from '../command-row.
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { NOT_A_FLOAT, NOT_AN_INTEGER, OVERFLOW, REPLY_TOO_LONG, SYNTAX_ERROR, wrongNumberOfArguments } from '../errors.ts';
+import {
+  ELEMENTS_EXCEEDED,
+  NOT_A_FLOAT,
+  NOT_AN_INTEGER,
+  OVERFLOW,
+  REPLY_TOO_LONG,
+  SYNTAX_ERROR,
+  wrongNumberOfArguments,
+} from '../errors.ts';
 import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { NUMBER_CHARACTERS_MAX, parseLongDouble } from '../long-double.ts';
@@ -162,6 +170,7 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
     const hash = collectionAt(view, keyAt(keys, 0), HashValue);
     if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
     if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
+    if (count > 0 && count < hash.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
     const drawn =
       count < 0
         ? repeatedly(-count, () => hash.at(view.draw(hash.size)))

@@ -8,12 +8,13 @@ import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../command.ts';
 import {
   DATABASE_OUT_OF_RANGE,
+  ELEMENTS_EXCEEDED,
+  GENERATED_BYTES_EXCEEDED,
   INTEGER_OUT_OF_RANGE,
   NO_SUCH_KEY,
   NOT_AN_INTEGER,
   SAME_OBJECT,
   SYNTAX_ERROR,
-  GENERATED_BYTES_EXCEEDED,
 } from '../errors.ts';
 import { DATABASES } from '../database.ts';
 import { Key } from '../key.ts';
@@ -112,6 +113,7 @@ function flush(command: CommandArguments, databases: readonly number[]): Action 
   const option = optionAt(command, 1);
   if (command.length > 2 || (command.length === 2 && option !== 'ASYNC' && option !== 'SYNC')) return invalid(SYNTAX_ERROR);
   return write((writer) => {
+    if (!writer.spendElements(0)) return ELEMENTS_EXCEEDED;
     for (const database of databases) writer.removeAll(database);
     return OK;
   });

@@ -22,7 +22,7 @@ import { ListValue } from '../values/list.ts';
 import type { End } from '../values/list.ts';
 import { choiceAt, collectionAt, countAt, editable, elementReply, elementsReply, indexAt, rangeOf, take } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
-import { ELEMENTS_PER_ENTRY_MAX } from '../limits.ts';
+import { ELEMENTS_PER_ENTRY_MAX, FREE_ELEMENTS } from '../limits.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -42,7 +42,7 @@ function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
 /** Removes up to `count` elements. Returns REPLY_TOO_LONG, without removing any, if they don't fit into the reply. */
 function pop(writer: KeyspaceWriter, key: Key, end: End, count: number): Reply {
   const { value: list, deadlineMs } = editable(writer, key, ListValue);
-  if (count > 1 && !writer.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
+  if (!writer.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
   const reply = elementsReply(writer, take(list.from(end === 'left' ? 0 : list.size - 1, end === 'right'), count));
   if (reply.type === 'array' && reply.items.length > 0) {
     const left = list.size - reply.items.length;
@@ -141,7 +141,9 @@ interface ListSearch {
 /** The indexes of an element, in the order of the search; null if that exceeds the limit for elements. */
 function search(view: KeyspaceView, list: ListValue, element: Buffer, options: ListSearch): readonly number[] | null {
   const { end, skipped = 0, count, lengthMax = Infinity } = options;
-  if (!view.spendElements(0)) return null;
+  // A long search only starts if the limit isn't reached yet.
+  const advance = Math.min(Math.floor(list.size / COMPARISONS_PER_ELEMENT), FREE_ELEMENTS + 1);
+  if (!view.spendElements(advance)) return null;
   const found: number[] = [];
   let [matches, compared] = [0, Math.min(list.size, lengthMax)];
   for (const index of list.indexesOf(element, end, lengthMax)) {
@@ -150,7 +152,7 @@ function search(view: KeyspaceView, list: ListValue, element: Buffer, options: L
     compared = end === 'left' ? index + 1 : list.size - index;
     break;
   }
-  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT));
+  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT) - advance);
   return found.length > ELEMENTS_PER_ENTRY_MAX ? null : found;
 }
 
@@ -164,7 +166,7 @@ function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
       end: count < 0 ? 'right' : 'left',
       count: Math.abs(count) || Infinity,
     });
-    if (!found || (found.length > 1 && !writer.spendElements(found.length))) return ELEMENTS_EXCEEDED;
+    if (!found || !writer.spendElements(found.length)) return ELEMENTS_EXCEEDED;
     // From the highest index down, so that the others stay valid.
     for (const index of count < 0 ? found : found.toReversed()) list.delete(index);
     if (found.length > 0) {

@@ -10,7 +10,7 @@ import type { Row } from '../command-row.ts';
 import { fitsArity, invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import { DATABASES } from '../database.ts';
-import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SCRIPT_STEPS_EXCEEDED, wrongNumberOfArguments } from '../errors.ts';
+import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, wrongNumberOfArguments } from '../errors.ts';
 import { SCRIPT_LIMITS, scriptEngine, sha1 } from '../scripts.ts';
 import { sortDenied } from '../permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
@@ -125,10 +125,10 @@ export function runScript(
   caller: ScriptCaller | undefined,
   run: (host: ScriptHost, options: { readonly seed: number; readonly stepsMax: number; readonly bytesMax: number }) => RunResult,
 ): Reply {
-  if (!view.countScriptSteps(0)) return SCRIPT_STEPS_EXCEEDED;
+  const refusal = view.beginScript();
+  if (refusal) return refusal;
   const { reply, steps } = run(new Host(view, database, isReadOnly, caller), { ...SCRIPT_LIMITS, seed: view.draw(2 ** 32) });
-  view.countScriptSteps(steps);
-  return reply;
+  return view.endScript(reply, steps);
 }
 
 /** EVAL, EVALSHA and their read-only variants. */

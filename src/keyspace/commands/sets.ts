@@ -99,7 +99,7 @@ function parseSpop(command: CommandArguments, keys: readonly Key[]): Action {
   return write((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
     const popped = Math.min(count, set.size);
-    if (popped > 1 && !writer.spendElements(popped)) return ELEMENTS_EXCEEDED;
+    if (!writer.spendElements(popped)) return ELEMENTS_EXCEEDED;
     const isAll = popped === set.size;
     const members = isAll ? [...set.from()] : drawRanks(writer, set.size, popped).map((rank) => set.at(rank));
     const reply = elementsReply(writer, members, 'set');
@@ -128,6 +128,7 @@ function parseSrandmember(command: CommandArguments, keys: readonly Key[]): Acti
     if (command.length === 2) return elementReply(view, set.size === 0 ? undefined : set.at(view.draw(set.size)));
     if (set.size === 0) return arrayReply([]);
     if (count >= set.size) return elementsReply(view, set.from());
+    if (!view.spendElements(Math.max(0, count))) return ELEMENTS_EXCEEDED;
     if (count >= 0)
       return elementsReply(
         view,

@@ -173,8 +173,7 @@ function popFirst(
     const entry = writer.find(key);
     if (!entry) continue;
     if (entry.type !== 'zset') return WRONG_TYPE;
-    if (count > 1 && !writer.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size)))
-      return ELEMENTS_EXCEEDED;
+    if (!writer.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size))) return ELEMENTS_EXCEEDED;
     const pairs = pop(writer, key, side, count);
     return pairs ? reply(key, pairs) : REPLY_TOO_LONG;
   }
@@ -230,6 +229,7 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
         withScores,
       );
     }
+    if (count < set.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
     const ranks = count >= set.size ? null : drawRanks(view, set.size, count);
     return scoredReply(view, ranks ? ranks.map((rank) => set.at(rank)) : set.from(), withScores);
   });

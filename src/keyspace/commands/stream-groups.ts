@@ -196,10 +196,9 @@ function pendingReply(view: KeyspaceView, { groups }: StreamValue, group: Group,
   const consumer = range.consumer && groups.consumer(group, range.consumer);
   const items: Reply[] = [];
   if (consumer === undefined || range.count <= 0) return arrayReply(items);
-  if (!view.spendElements(0)) return ELEMENTS_EXCEEDED;
   for (const { id, consumer: owner, deliveredMs, deliveries } of groups.pendingFrom(group, range.start, consumer)) {
     if (isAfter(id, range.end)) break;
-    view.countElements(1);
+    if (!view.spendElements(1)) return ELEMENTS_EXCEEDED;
     const idleMs = view.nowMs - deliveredMs;
     if (range.idleMs > 0 && idleMs < range.idleMs) continue;
     const name = groups.consumerName(owner);

@@ -293,7 +293,7 @@ function deliver(
     groups.save(group);
     if (!isAcknowledged) groups.saveConsumer(group, { ...consumer, activeMs: deliveredMs });
   }
-  writer.put(key, stream, deadlineMs);
+  writer.putQuietly(key, stream, deadlineMs);
 }
 
 /** The consumer, which is created if it doesn't exist. */

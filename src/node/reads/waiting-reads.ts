@@ -68,7 +68,7 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   applied(entry: Entry): void {
-    if (entry.kind !== 'command' || this.#byKey.isEmpty) return;
+    if (entry.kind !== 'command' || this.#byKey.keyCount === 0) return;
     const { state } = this.#replica;
     for (const announcement of state.announcements) {
       if (announcement.type === 'slots') this.#repeatAll();

@@ -1,9 +1,16 @@
 /** A committed entry is applied on every member, and again after a restart. So no command may take unbounded time or memory (rule S15). */
 import { describe, expect, test } from '@jest/globals';
+import type { Operation } from '../../../src/keyspace/operation.ts';
 import { commandOf } from '../../support/commands.ts';
 import { cut, Driver } from './driver.ts';
 
 const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
+const EXHAUSTED = /^-ERR commands sent together take too long or return too much/;
+const transactionOf = (...lines: string[]): Operation => ({
+  type: 'transaction',
+  watches: [],
+  commands: lines.map((line) => commandOf(...cut(line))),
+});
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
 
 function filled(): Driver {
@@ -34,6 +41,7 @@ describe('a script that repeats a slow command ends at the limit for elements', 
     'LINSERT list BEFORE missing x',
     'SORT list BY nosort LIMIT 0 1',
     'SDIFF set set',
+    'SRANDMEMBER set 9999',
     'SINTERCARD 2 set set',
     'SSCAN set 0 MATCH missing COUNT 100000',
     'ZDIFF 2 zset zset',
@@ -82,6 +90,47 @@ test('a command that exceeds the limit for elements does not make others fail', 
   expect(driver.apply(...scans, commandOf('LPOP', 'list')).slice(-2)).toEqual([expect.stringMatching(TOO_MANY), '2']);
 });
 
+test('a script or transaction runs completely or not at all, whatever other clients do in the same entry', () => {
+  const driver = filled();
+  const move = transactionOf('XADD out * job 1', 'LREM list 1 0');
+  const scans = Array.from({ length: 2000 }, () => commandOf('LREM', 'list', '0', 'missing'));
+  expect(driver.apply(...scans, move, commandOf('XADD', 'plain', '1-1', 'a', 'b')).slice(-2)).toEqual([
+    [expect.any(String), ':1'],
+    '1-1',
+  ]);
+  const slow = Array.from({ length: 5 }, () => commandOf('EVAL', repeated('LCS text text LEN'), '0'));
+  expect(driver.apply(...slow, move, commandOf('EVAL', 'return 1', '0')).slice(-2)).toEqual(
+    [EXHAUSTED, EXHAUSTED].map((error) => expect.stringMatching(error)),
+  );
+  expect(driver.line('XLEN out')).toBe(':1');
+});
+
+test('the replies of an entry have a limit, because all members keep them until it is applied', () => {
+  const driver = filled();
+  driver.dataBytesMax = 200_000_000;
+  const replies = driver.apply(...Array.from({ length: 60 }, () => transactionOf('LRANGE list 0 -1', 'INCR count')));
+  expect(replies.filter((reply) => typeof reply !== 'string')).toHaveLength(27);
+  expect([replies.at(-1), driver.line('GET count')]).toEqual([expect.stringMatching(EXHAUSTED), '27']);
+  const lines = Array.from({ length: 60 }, () => ['LRANGE list 0 -1', `EVAL "return redis.call('llen', 'list')" 0`]);
+  expect(driver.exec({}, ...lines.flat()).at(-2)).toMatch(/^-ERR reply exceeds/);
+  driver.line('SETRANGE long 8000000 x');
+  const gets = Array.from({ length: 8 }, () => commandOf('EVAL', "return redis.call('get', 'long')", '0'));
+  expect(driver.apply(...gets).at(-1)).toMatch(EXHAUSTED);
+});
+
+test('an empty poll of a consumer does not make the waiting ones run again', () => {
+  const driver = new Driver();
+  const streams = numbers(5000);
+  driver.run('EVAL', "for i = 0, 4999 do redis.call('xgroup', 'create', i, 'group', '$', 'mkstream') end", '0');
+  const command = commandOf('XREADGROUP', 'GROUP', 'group', 'me', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '>'));
+  for (const request of [1, 2])
+    driver.apply({ type: 'blocking', waiter: { member: 'a'.repeat(16), process: 1, request }, command });
+  const before = driver.touch('0');
+  driver.line('SET probe x');
+  // Each run of a waiter takes a revision.
+  expect(driver.touch('probe') - before).toBe(2);
+});
+
 test('SORT checks its limits before it builds the result', () => {
   const driver = filled();
   const patterns = Array<string>(3000).fill('GET #').join(' ');
@@ -107,7 +156,7 @@ describe('S17: when the memory is full', () => {
   function full(): Driver {
     const driver = new Driver();
     driver.line('RPUSH wait job1 job2');
-    driver.run('SET', 'filler', 'x'.repeat(100_000));
+    driver.run('SET', 'filler', 'x'.repeat(100_000), 'EX', '1000');
     driver.dataBytesMax = driver.state.dataBytes - 100;
     return driver;
   }
@@ -125,6 +174,14 @@ describe('S17: when the memory is full', () => {
     const script = "redis.call('rpop', 'wait') for i = 1, 1000 do redis.call('set', i, string.rep('x', 100)) end";
     expect(driver.run('EVAL', script, '0')).toMatch(/^-OOM /);
     expect(driver.state.dataBytes).toBeLessThanOrEqual((driver.dataBytesMax * 17) / 16);
+  });
+
+  test('a script does not begin to write if others have used the room that it needs to finish', () => {
+    const driver = full();
+    for (let run = 0; run < 200; run += 1)
+      driver.line(`EVAL "redis.call('pexpire', 'filler', 99999) redis.call('rpush', 'log', string.rep('x', 100))" 0`);
+    expect(driver.line(`EVAL "redis.call('hset', 'active', redis.call('lpop', 'wait'), 1)" 0`)).toMatch(/^-OOM /);
+    expect(driver.line('LLEN wait')).toBe(':2');
   });
 
   test('a transaction that adds data changes nothing, and one that only removes data runs', () => {
