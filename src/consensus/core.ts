@@ -37,6 +37,11 @@ export interface Entry {
   readonly ballot?: number;
 }
 
+/** Whether this is the term of a no-op that fills a gap. Such an entry has no term of its own. */
+export function isFilledGap(term: number | null | undefined): boolean {
+  return term === 0;
+}
+
 /** Memory that an entry needs in addition to its payload. */
 export const ENTRY_MEMORY_BYTES = 256;
 

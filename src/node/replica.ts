@@ -5,7 +5,7 @@
  * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
-import { ENTRY_MEMORY_BYTES } from '../consensus/core.ts';
+import { ENTRY_MEMORY_BYTES, isFilledGap } from '../consensus/core.ts';
 import type { Effects, Entry, Event, Member, CoreStatus, DurableState, LogBase, Protocol } from '../consensus/core.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { findMember } from '../consensus/configuration.ts';
@@ -373,7 +373,7 @@ export class Replica {
       if (this.#protocolEnd !== null) break;
       const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax;
       // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
-      if (isSpent && this.#committed[count - 1]?.term !== 0) break;
+      if (isSpent && !isFilledGap(this.#committed[count - 1]?.term)) break;
       this.#apply(entry);
       bytes += entry.payload.length;
       count += 1;

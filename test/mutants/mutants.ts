@@ -278,7 +278,7 @@ export const MUTANTS: readonly Mutant[] = [
     'M53',
     'src/node/storage-node.ts',
     "if (!status.configuration.members.every((member) => supports(member.id))) return refuse('feature-level-unsupported');",
-    'void speaks;',
+    'void supports;',
   ),
   one(
     'M54',
@@ -480,5 +480,5 @@ export const MUTANTS: readonly Mutant[] = [
     '',
   ),
   one('M95', proposing, "log.get(slot)?.kind === 'configuration';", 'log.get(slot) === null;'),
-  one('M96', 'src/consensus/multi-paxos/state.ts', 'this.log.termAt(last) === 0) last -= 1;', 'last < 0) last -= 1;'),
+  one('M96', 'src/consensus/multi-paxos/state.ts', 'isFilledGap(this.log.termAt(last))', 'isFilledGap(null)'),
 ];

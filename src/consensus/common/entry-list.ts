@@ -7,9 +7,8 @@ import type { Entry } from '../core.ts';
 
 export const BLOCK_ENTRIES = 128;
 /** Longer payloads aren't copied: a log holds few of them. */
-export const PACKED_BYTES_MAX = 1024;
+export const SHORT_PAYLOAD_BYTES_MAX = 1024;
 
-/** BLOCK_ENTRIES entries. */
 class Block {
   readonly firstIndex: number;
   /** The term of all packed entries. */
@@ -60,7 +59,7 @@ class Block {
   }
 
   #isPacked({ term, kind, payload, ballot }: Entry): boolean {
-    return term === this.#term && kind === 'command' && payload.length <= PACKED_BYTES_MAX && ballot === undefined;
+    return term === this.#term && kind === 'command' && payload.length <= SHORT_PAYLOAD_BYTES_MAX && ballot === undefined;
   }
 
   #start(index: number): number {

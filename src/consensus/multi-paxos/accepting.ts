@@ -17,9 +17,12 @@ function follow(state: PaxosState, leader: Member): void {
 export function onAccept(state: PaxosState, from: Member, { commit, entries }: Accept): void {
   follow(state, from);
   const first = entries[0]?.index ?? 0;
-  // Values after a gap stay in memory until a snapshot fills the gap. If memory is full, ignore new ones; the leader will resend
-  // them.
-  const isFull = first > state.confirmedIndex + 1 && state.log.memoryBytes > state.options.logBytesMax;
+  // Values stay in memory until they are on disk, and those after a gap until a snapshot fills it. If memory is full, ignore new ones;
+  // the leader will resend them.
+  const { log, disk, options } = state;
+  const isFull =
+    disk.pendingBytes > options.uncommittedBytesMax ||
+    (first > state.confirmedIndex + 1 && log.memoryBytes > options.logBytesMax);
   if (!isFull) {
     state.store(
       entries.filter((entry) => {

@@ -11,6 +11,7 @@
 import { assert } from '../../shared/assert.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import { entryBytes } from '../common/log.ts';
+import { findMember } from '../configuration.ts';
 import type { Configuration, Entry, Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';
 import { adopt, latestConfiguration, newerOf } from './adoption.ts';
@@ -103,8 +104,15 @@ function poll(state: PaxosState): void {
 
 /** Rejects a candidate that needs values that are no longer in our memory: our promise would be incomplete. */
 export function onPoll(state: PaxosState, from: Member, { term, commit }: Poll): void {
-  const granted = term > state.term && !state.hasActiveLeader && !state.isHealing && commit >= state.log.base.index;
+  const isWilling = term > state.term && !state.hasActiveLeader && !state.isHealing;
+  const granted = isWilling && commit >= state.log.base.index;
   state.send(from, { type: 'poll-answer', term: granted ? term : state.term, granted });
+  // Only voters are polled, so this learner has missed its promotion. The others may be unable to lead without it, so it tries instead.
+  if (isWilling && !granted && state.role === 'follower' && isLearnerIn(state.configuration, state)) poll(state);
+}
+
+function isLearnerIn(configuration: Configuration, { options }: PaxosState): boolean {
+  return findMember(configuration, options.id)?.role === 'learner';
 }
 
 export function onPollAnswer(state: PaxosState, from: Member, { term, granted }: PollAnswer): void {
@@ -155,6 +163,8 @@ export function onPrepare(state: PaxosState, from: Member, { term, from: first }
   if (!canVote || state.isHealing || first <= state.log.base.index) return;
   state.enterTerm({ term, vote: from.id });
   state.restartElectionTimer();
+  // The request was repeated while the answer waits for our disk. A promise can be as long as the log.
+  if (vote !== null && state.disk.durableHardState.term !== term) return;
   const { commitIndex: commit, log, options } = state;
   let part: Entry[] = [];
   let partFrom = first;
@@ -210,6 +220,8 @@ function leadIfPromised(state: PaxosState, campaign: Campaign): void {
   campaign.configuration = configurationFound(state, campaign);
   if (configuration.index !== campaign.configuration.index) askForPromises(state, campaign);
   if (!isQuorum(campaign.configuration, (id) => isComplete(campaign.promises.get(id)))) return;
+  // The promises didn't report its promotion.
+  if (isLearnerIn(campaign.configuration, state)) return;
   const values = valuesToPropose(state, campaign);
   state.store(values);
   assert(state.lastIndex === state.commitIndex + values.length, 'what a new ballot proposes has no gaps');

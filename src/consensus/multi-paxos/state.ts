@@ -6,6 +6,7 @@ import { assert } from '../../shared/assert.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Leadership } from '../common/peer.ts';
 import { MemberState } from '../common/state.ts';
+import { isFilledGap } from '../core.ts';
 import type { DurableState, Entry, HardState, LogBase, LogPosition, Member, Progress } from '../core.ts';
 import type { CoreOptions } from '../options.ts';
 import type { Campaign } from './campaign.ts';
@@ -105,7 +106,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
    */
   committableThrough(index: number): number {
     let last = Math.max(index, this.commitIndex);
-    while (last > this.commitIndex && this.log.termAt(last) === 0) last -= 1;
+    while (last > this.commitIndex && isFilledGap(this.log.termAt(last))) last -= 1;
     return last;
   }
 

@@ -50,7 +50,8 @@ export interface RequestTarget extends Pick<
   /** Why `leaderTerm` is null, for the error that a client gets. */
   unavailableReason(): string;
   /**
-   * Calls `done` exactly once, never synchronously. If a request is rejected, all later ones of the same term are rejected, too.
+   * Calls `done` exactly once, never synchronously. If a request is rejected, all later ones of the same term are rejected, too,
+   * except if a protocol with gaps loses only its entry.
    *
    * @returns a function that ends the wait of a command that may block; null for other requests
    */

@@ -1,7 +1,7 @@
 /** Logs with many short entries. They arise if a client writes one command at a time, and a snapshot is slow or fails. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { BLOCK_ENTRIES, EntryList, PACKED_BYTES_MAX } from '../../../src/consensus/common/entry-list.ts';
+import { BLOCK_ENTRIES, EntryList, SHORT_PAYLOAD_BYTES_MAX } from '../../../src/consensus/common/entry-list.ts';
 import type { Configuration, Entry, Event } from '../../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../../src/consensus/options.ts';
 import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
@@ -35,7 +35,7 @@ test.each(PROTOCOL_NAMES)('%s restarts with 300,000 committed entries, and appli
 /** Mostly short commands, and some of everything that isn't packed. */
 function entryAt(index: number, term: number): Entry {
   if (index % 41 === 0) return { index, term, kind: 'noop', payload: Buffer.alloc(0) };
-  const bytes = index % 37 === 0 ? PACKED_BYTES_MAX + (index % 2) : index % 23;
+  const bytes = index % 37 === 0 ? SHORT_PAYLOAD_BYTES_MAX + (index % 2) : index % 23;
   return { index, term, kind: 'command', payload: Buffer.alloc(bytes, `${index} in term ${term}`) };
 }
 

@@ -159,6 +159,28 @@ test('an unreachable member gets no values until it answers, then all that are m
   expect(sentToTwo({ type: 'receive', from: member(2), message }).map(({ index }) => index)).toEqual([1, 2]);
 });
 
+describe('while the disk hangs', () => {
+  const receiver = () => {
+    const { core } = memberOne();
+    return (message: PaxosMessage) => core.step({ type: 'receive', from: member(2), message });
+  };
+
+  test('S17: a member accepts only a limited number of bytes', () => {
+    const receive = receiver();
+    const payload = Buffer.alloc(OPTIONS.uncommittedBytesMax / 4);
+    const written = Array.from({ length: 20 }, (_, at) =>
+      receive({ type: 'accept', term: 1, commit: at, entries: [{ ...value(at + 1, 1), payload }] }),
+    ).flatMap(({ persist }) => persist?.entries ?? []);
+    expect(written.length).toBeLessThanOrEqual(5);
+  });
+
+  test('a repeated request does not queue the promise again', () => {
+    const receive = receiver();
+    const answers = [1, 2].map(() => receive({ type: 'prepare', term: 1, from: 1, transfer: false }).messagesAfterPersist.length);
+    expect(answers).toEqual([1, 0]);
+  });
+});
+
 test('a leader installs no snapshot, because a later ballot may have chosen other values than its own', () => {
   const { core, step, receive, campaign } = memberOne();
   campaign();
