@@ -116,7 +116,7 @@ export class RunningMember implements PeerHandler {
     const { replica, commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.replica.register(this.shards);
-    // In this order, so that the blocked commands of failed members are removed before writes are proposed.
+    // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));

@@ -16,6 +16,7 @@ import { isBlockedReply } from '../clients/outcome-reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
+import { Cancellations } from './cancellations.ts';
 import type { CommandHandler } from './command-part.ts';
 
 interface Blocked {
@@ -36,13 +37,6 @@ interface Blocked {
   submissions: number;
 }
 
-/** Ends a wait. It is repeated until the leader confirms it; cancelling twice has no effect. */
-interface Cancellation {
-  readonly operation: StopWaitingOperation;
-  /** The term in which it was sent; null if that attempt has failed. */
-  term: number | null;
-}
-
 /** Ends the wait. `none`: the client is gone. */
 export type StopWaiting = (reply: StopWaitingOperation['reply']) => void;
 
@@ -56,14 +50,12 @@ export class BlockedPart implements ReplicaComponent {
   #isForgetting = false;
   /** Calls to repeat on the next tick, because there was no leader. */
   #retries: (() => void)[] = [];
-  readonly #cancellations = new Set<Cancellation>();
-  /** Whether some cancellations have failed, and whether a tick has passed since then. */
-  #repeat: 'none' | 'later' | 'now' = 'none';
-  #leaderTerm = 0;
+  readonly #cancellations: Cancellations;
 
   constructor(replica: Replica, commands: CommandHandler, random: Random) {
     this.#replica = replica;
     this.#commands = commands;
+    this.#cancellations = new Cancellations(commands);
     this.#process = random.uint32();
   }
 
@@ -83,7 +75,7 @@ export class BlockedPart implements ReplicaComponent {
   expire(): void {
     const { state, status } = this.#replica;
     if (this.#retries.length > 0 && status.leader) for (const retry of this.#retries.splice(0)) retry();
-    if (this.#repeat === 'later') this.#repeat = 'now';
+    this.#cancellations.tick();
     for (const [request, { submissions, ending, deadlineMs }] of this.#open)
       if (submissions > 1 && !ending && deadlineMs <= this.#replica.timeMs()) this.#stop(request, 'timeout');
     // Commands of an earlier process of this member wait for clients that are gone.
@@ -94,18 +86,8 @@ export class BlockedPart implements ReplicaComponent {
     });
   }
 
-  /**
-   * Repeats cancellations that have failed, or that an earlier leader got. They go before this member's other writes, because a push could
-   * otherwise give its element to a client that is known to be gone.
-   */
-  propose({ leader, term }: CoreStatus): void {
-    if (this.#cancellations.size === 0 || !leader) return;
-    const isDue = this.#repeat === 'now' || (this.#repeat === 'later' && this.#commands.hasUnsentWrites);
-    if (term === this.#leaderTerm && !isDue) return;
-    this.#leaderTerm = term;
-    this.#repeat = 'none';
-    const unsent = [...this.#cancellations].filter((cancellation) => cancellation.term !== term);
-    this.#commands.writeFirst(unsent.map((each) => ({ operation: each.operation, done: this.#attempt(each) })));
+  propose(status: CoreStatus): void {
+    this.#cancellations.repeat(status);
   }
 
   applied(entry: Entry): void {
@@ -147,7 +129,7 @@ export class BlockedPart implements ReplicaComponent {
   /** Called when the member stops. */
   abandon(message: string): void {
     this.#retries = [];
-    this.#cancellations.clear();
+    this.#cancellations.abandon();
     for (const request of [...this.#open.keys()]) this.#finish(request, { type: 'unknown', message });
   }
 
@@ -197,22 +179,7 @@ export class BlockedPart implements ReplicaComponent {
   }
 
   #cancel(request: number, reply: StopWaitingOperation['reply']): void {
-    const cancellation: Cancellation = { operation: { type: 'stop-waiting', waiter: this.#idOf(request), reply }, term: null };
-    this.#cancellations.add(cancellation);
-    this.#commands.write(cancellation.operation, this.#attempt(cancellation));
-  }
-
-  /** Returns the callback for the outcome of this attempt. */
-  #attempt(cancellation: Cancellation): OutcomeCallback {
-    const { term } = this.#replica.status;
-    cancellation.term = term;
-    return ({ type }) => {
-      if (type === 'replied') this.#cancellations.delete(cancellation);
-      else if (cancellation.term === term) {
-        cancellation.term = null;
-        if (this.#repeat === 'none') this.#repeat = 'later';
-      }
-    };
+    this.#cancellations.send({ type: 'stop-waiting', waiter: this.#idOf(request), reply }, this.#replica.status.term);
   }
 
   #finish(request: number, outcome: Outcome): void {
