@@ -37,11 +37,12 @@ export interface KeyspaceView {
    * nothing.
    */
   spendElements(count: number): boolean;
-  /** For a search that may end early: spend a part before it, and add or subtract the difference afterwards. */
+  /** For work that is only known afterwards: check this before it, and then call `countElements`. */
+  readonly hasElementsLeft: boolean;
   countElements(count: number): void;
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;
-  /** Returns the script's reply, or REPLY_TOO_LONG. */
+  /** Returns the script's reply, or an error if that is too long. */
   endScript(reply: Reply, steps: number): Reply;
 }
 
@@ -134,6 +135,8 @@ export interface Wait {
   readonly type: ValueType;
   /** 0 to wait indefinitely. */
   readonly timeoutMs: number;
+  /** The consumer group. If one command finds nothing for its group, the later ones can't either. */
+  readonly group?: string;
   /** The keys that it waits for, if that isn't all of them. */
   readonly keys?: readonly Key[];
   /**

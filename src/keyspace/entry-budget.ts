@@ -5,33 +5,54 @@
  * has limits of its own, and doesn't start at all if the entry has done too much.
  */
 import type { Reply } from '../shared/reply.ts';
-import { ENTRY_EXHAUSTED, REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
+import { ENTRY_EXHAUSTED, SCRIPT_REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
 import {
   ANNOUNCED_BYTES_PER_ENTRY_MAX,
   ARGUMENT_BYTES_OVERHEAD,
   DATA_BYTES_PER_REPLY_ELEMENT,
-  ELEMENTS_BEFORE_REFUSAL,
   ELEMENTS_PER_ENTRY_MAX,
   FLOAT_DIGITS_PER_ENTRY_MAX,
   FREE_ELEMENTS,
+  FREE_REPLY_BYTES,
   GENERATED_BYTES_PER_ENTRY_MAX,
   HEADROOM_SHARE,
   REPLY_BYTES_MAX,
   REPLY_ELEMENTS_MIN,
-  SCRIPT_STEPS_PER_OPERATION_MAX,
+  SCRIPT_STEPS_TOTAL_MAX,
 } from './limits.ts';
 import { ReplyBudget } from './reply-budget.ts';
+
+/** What an entry or an operation has used so far. */
+class Work {
+  elements = 0;
+  generatedBytes = 0;
+  announcedBytes = 0;
+  floatDigits = 0;
+  scriptSteps = 0;
+  replyBytes = 0;
+  replyElements = 0;
+
+  clear(): void {
+    this.elements = 0;
+    this.generatedBytes = 0;
+    this.announcedBytes = 0;
+    this.floatDigits = 0;
+    this.scriptSteps = 0;
+    this.replyBytes = 0;
+    this.replyElements = 0;
+  }
+}
 
 /** The base class of the keyspace. KeyspaceWriter describes the methods. */
 export abstract class EntryBudget {
   #dataBytesMax = Infinity;
   #replyElementsMax = Infinity;
-  #entry = noWork();
-  /** The work of the current operation. */
-  #elements = 0;
-  #scriptSteps = 0;
-  /** It is a script or a transaction. */
+  readonly #entry = new Work();
+  readonly #operation = new Work();
+  /** Whether the operation is a script or transaction. */
   #isCompound = false;
+  /** The earlier operations of the entry have returned too much. */
+  #mustReplyBriefly = false;
   readonly #reply = new ReplyBudget();
   /** For the replies that a script gets. */
   readonly #callReply = new ReplyBudget();
@@ -44,13 +65,13 @@ export abstract class EntryBudget {
   protected resetForEntry(dataBytesMax: number): void {
     this.#dataBytesMax = dataBytesMax;
     this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
-    this.#entry = noWork();
+    this.#entry.clear();
   }
 
   protected resetForOperation(): void {
-    this.#elements = 0;
-    this.#scriptSteps = 0;
+    this.#operation.clear();
     this.#isCompound = false;
+    this.#mustReplyBriefly = this.#hasTooManyReplies;
     this.hasChanged = false;
     this.#reply.reset(this.#replyElementsMax);
     this.#callReply.reset(this.#replyElementsMax);
@@ -60,26 +81,41 @@ export abstract class EntryBudget {
     this.#callReply.renew(this.#replyElementsMax);
   }
 
+  /** The work that counts for the limits of the current operation. */
+  get #spent(): Work {
+    return this.#isCompound ? this.#operation : this.#entry;
+  }
+
+  /** All replies stay in memory until the entry is applied. */
+  get #hasTooManyReplies(): boolean {
+    const { replyBytes, replyElements } = this.#entry;
+    return replyBytes >= Math.max(REPLY_BYTES_MAX, this.#dataBytesMax / 4) || replyElements >= this.#replyElementsMax / 2;
+  }
+
   /** Call this before a script or transaction. Returns the reply if it must not start. */
   beginCompound(): Reply | null {
     if (this.#isCompound) return null;
-    const { elements, scriptSteps, replyBytes, replyElements } = this.#entry;
-    if (elements >= ELEMENTS_BEFORE_REFUSAL || scriptSteps >= SCRIPT_STEPS_PER_OPERATION_MAX) return ENTRY_EXHAUSTED;
-    // All replies stay in memory until the entry is applied.
-    if (replyBytes >= Math.max(REPLY_BYTES_MAX, this.#dataBytesMax / 4) || replyElements >= this.#replyElementsMax / 2)
-      return ENTRY_EXHAUSTED;
-    this.#isCompound = true;
-    return null;
+    const entry = this.#entry;
+    // Time allows for a few slow ones, but memory only for a part of another one.
+    const isExhausted =
+      entry.elements >= 4 * ELEMENTS_PER_ENTRY_MAX ||
+      entry.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ||
+      entry.floatDigits >= FLOAT_DIGITS_PER_ENTRY_MAX ||
+      entry.generatedBytes >= GENERATED_BYTES_PER_ENTRY_MAX / 2 ||
+      entry.announcedBytes >= ANNOUNCED_BYTES_PER_ENTRY_MAX / 2 ||
+      this.#hasTooManyReplies;
+    this.#isCompound = !isExhausted;
+    return isExhausted ? ENTRY_EXHAUSTED : null;
   }
 
   beginScript(): Reply | null {
-    return this.#scriptSteps >= SCRIPT_STEPS_PER_OPERATION_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
+    return this.#operation.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
   }
 
   endScript(reply: Reply, steps: number): Reply {
-    this.#scriptSteps += steps;
+    this.#operation.scriptSteps += steps;
     this.#entry.scriptSteps += steps;
-    return this.#spendOn(reply) ? reply : REPLY_TOO_LONG;
+    return this.#spendOn(reply) ? reply : SCRIPT_REPLY_TOO_LONG;
   }
 
   #spendOn(reply: Reply): boolean {
@@ -91,11 +127,13 @@ export abstract class EntryBudget {
 
   spendReplyBytes(bytes: number): boolean {
     if (this.isInScript) return this.#callReply.spend(bytes);
-    if (!this.#reply.spend(bytes)) return false;
-    if (this.#isCompound) {
-      this.#entry.replyBytes += bytes;
-      this.#entry.replyElements += 1;
-    }
+    const operation = this.#operation;
+    const isShort = operation.replyBytes + bytes <= FREE_REPLY_BYTES && operation.replyElements < FREE_ELEMENTS;
+    if ((!isShort && this.#mustReplyBriefly) || !this.#reply.spend(bytes)) return false;
+    operation.replyBytes += bytes;
+    operation.replyElements += 1;
+    this.#entry.replyBytes += bytes;
+    this.#entry.replyElements += 1;
     return true;
   }
 
@@ -109,39 +147,39 @@ export abstract class EntryBudget {
   }
 
   spendGeneratedBytes(bytes: number): boolean {
-    if (this.#entry.generatedBytes + bytes > GENERATED_BYTES_PER_ENTRY_MAX || !this.hasRoom(bytes)) return false;
+    if (this.#spent.generatedBytes + bytes > GENERATED_BYTES_PER_ENTRY_MAX || !this.hasRoom(bytes)) return false;
+    this.#operation.generatedBytes += bytes;
     this.#entry.generatedBytes += bytes;
     return true;
   }
 
   spendAnnouncedBytes(bytes: number): boolean {
-    if (this.#entry.announcedBytes + bytes > ANNOUNCED_BYTES_PER_ENTRY_MAX) return false;
+    if (this.#spent.announcedBytes + bytes > ANNOUNCED_BYTES_PER_ENTRY_MAX) return false;
+    this.#operation.announcedBytes += bytes + ARGUMENT_BYTES_OVERHEAD;
     this.#entry.announcedBytes += bytes + ARGUMENT_BYTES_OVERHEAD;
     return true;
   }
 
   spendElements(count: number): boolean {
-    const spent = this.#isCompound ? this.#elements : this.#entry.elements;
-    if (this.#elements + count > FREE_ELEMENTS && spent + count > ELEMENTS_PER_ENTRY_MAX) return false;
+    const isFree = this.#operation.elements + count <= FREE_ELEMENTS;
+    if (!isFree && this.#spent.elements + count > ELEMENTS_PER_ENTRY_MAX) return false;
     this.countElements(count);
     return true;
   }
 
+  get hasElementsLeft(): boolean {
+    return this.#spent.elements < ELEMENTS_PER_ENTRY_MAX;
+  }
+
   countElements(count: number): void {
-    this.#elements += count;
+    this.#operation.elements += count;
     this.#entry.elements += count;
   }
 
   spendFloatDigits(digits: number): boolean {
-    if (this.#entry.floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
+    if (this.#spent.floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
+    this.#operation.floatDigits += digits;
     this.#entry.floatDigits += digits;
     return true;
   }
-}
-
-function noWork(): Record<
-  'generatedBytes' | 'announcedBytes' | 'floatDigits' | 'elements' | 'scriptSteps' | 'replyBytes' | 'replyElements',
-  number
-> {
-  return { generatedBytes: 0, announcedBytes: 0, floatDigits: 0, elements: 0, scriptSteps: 0, replyBytes: 0, replyElements: 0 };
 }

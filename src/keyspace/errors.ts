@@ -11,7 +11,7 @@ import {
   KEY_BYTES_MAX,
   PATTERN_BYTES_MAX,
   REPLY_BYTES_MAX,
-  SCRIPT_STEPS_PER_OPERATION_MAX,
+  SCRIPT_STEPS_TOTAL_MAX,
   TRANSACTION_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from './limits.ts';
@@ -54,13 +54,13 @@ export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
 );
 export const ENTRY_EXHAUSTED = errorReply(
-  'ERR commands sent together take too long or return too much; nothing was changed, so it is safe to retry',
+  'TRYAGAIN the writes of all clients that were replicated together exceed a limit; nothing was changed, so it is safe to retry',
 );
 export const ANNOUNCED_BYTES_EXCEEDED = errorReply(
   `ERR commands sent together publish more than ${ANNOUNCED_BYTES_PER_ENTRY_MAX} bytes; publish outside of scripts and transactions`,
 );
 export const SCRIPT_STEPS_EXCEEDED = errorReply(
-  `ERR the scripts of this transaction exceed the limit of ${SCRIPT_STEPS_PER_OPERATION_MAX} steps; send fewer at a time`,
+  `ERR the scripts of this transaction exceed the limit of ${SCRIPT_STEPS_TOTAL_MAX} steps; send fewer at a time`,
 );
 export const READING_SCRIPT_TOO_LONG = errorReply('ERR too many keys or elements to read in a script; continue in another call');
 export const GENERATED_BYTES_EXCEEDED = errorReply(
@@ -72,7 +72,10 @@ export const ELEMENTS_EXCEEDED = errorReply(
 export const FLOAT_DIGITS_EXCEEDED = errorReply(
   `ERR INCRBYFLOAT commands sent together exceed the limit of ${FLOAT_DIGITS_PER_ENTRY_MAX} digits; send fewer at a time`,
 );
-export const REPLY_TOO_LONG = errorReply(`ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes; request less data at a time`);
+export const REPLY_TOO_LONG = errorReply(
+  `ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes, or another limit for replies; request less data at a time`,
+);
+export const SCRIPT_REPLY_TOO_LONG = errorReply('ERR the script has run, but its reply is too long; return less data at a time');
 export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
 export const SCRIPT_WALK_TOO_LONG = errorReply(
   'ERR too many keys to scan in a script; use SCAN, return its cursor and continue in another call',

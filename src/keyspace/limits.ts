@@ -1,4 +1,7 @@
-/** All limits of the keyspace, and what happens when they are reached. */
+/**
+ * All limits of the keyspace, and what happens when they are reached. The single commands of an entry share the limits per entry. Each
+ * script and transaction has them for itself (entry-budget.ts).
+ */
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
@@ -76,11 +79,9 @@ export const FLOAT_DIGITS_PER_ENTRY_MAX = 4 * MIB;
  */
 export const ELEMENTS_PER_ENTRY_MAX = 1024 * 1024;
 
-/** Each command may always use this many, so that ordinary ones don't fail because of other clients. */
+/** Each command may always use or return this much, so that ordinary ones don't fail because of other clients. */
 export const FREE_ELEMENTS = 128;
-
-/** Each script and transaction has a limit of its own. Once an entry has used this many elements, they don't start. */
-export const ELEMENTS_BEFORE_REFUSAL = 4 * ELEMENTS_PER_ENTRY_MAX;
+export const FREE_REPLY_BYTES = 64 * KIB;
 
 /**
  * An element of a reply needs about 150 bytes on every member that applies the write. So the reply to a write may have one element for
@@ -124,7 +125,7 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 export const SCRIPT_STEPS_MAX = 20_000_000;
 
 /** After this many steps, the further scripts of a transaction or an entry don't start. */
-export const SCRIPT_STEPS_PER_OPERATION_MAX = 5 * SCRIPT_STEPS_MAX;
+export const SCRIPT_STEPS_TOTAL_MAX = 5 * SCRIPT_STEPS_MAX;
 
 /** After this many steps of scans (see KEY_STEPS), further calls of a script that only reads fail: about 8 million elements. */
 export const READING_SCRIPT_WALK_STEPS_MAX = 128 * MIB;

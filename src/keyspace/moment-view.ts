@@ -27,6 +27,7 @@ export class ReadView implements WholeKeyspaceView {
   readonly #walk: ScanBudget;
   readonly #reply: ReplyBudget;
   readonly nowMs: number;
+  readonly hasElementsLeft = true;
   #draws = 0;
   readonly #counts: ReadCounts;
   readonly #runForScript: KeyspaceView['callFromScript'];

@@ -96,15 +96,13 @@ export class Waiters {
       // XREADGROUP looks at all its streams, so once is enough.
       const haveRun = new Set<Waiter>();
       for (const [place, type] of changed) {
-        let isEmpty = false;
+        // Once a waiter finds nothing, the key is empty for its group, so skip the others.
+        const emptyFor = new Set<string | undefined>();
         for (const waiter of this.#byKey.get(place) ?? []) {
-          const waitsFor = waitOf(waiter.command).type;
-          if (waitsFor === 'stream') {
-            if (!haveRun.has(waiter)) run(waiter);
-            haveRun.add(waiter);
-          }
-          // Once one waiter finds nothing, the key is empty, so skip the others.
-          else if (waitsFor === type && !isEmpty) isEmpty = !run(waiter);
+          const { type: waitsFor, group } = waitOf(waiter.command);
+          if (emptyFor.has(group) || (waitsFor === 'stream' ? haveRun.has(waiter) : waitsFor !== type)) continue;
+          haveRun.add(waiter);
+          if (!run(waiter)) emptyFor.add(group);
         }
       }
     }

@@ -67,6 +67,8 @@ export class ScriptEngine {
   readonly #images = new Map<string | Library, Image>();
   #imageBytes = 0;
   #latest: string | Library | null = null;
+  /** The steps of the last call of `loadLibrary`; the same on every member. */
+  loadingSteps = 0;
 
   /**
    * Checks a script for SCRIPT LOAD. `run` does this as well, and `readScript` finds the flags without compiling.
@@ -101,9 +103,11 @@ export class ScriptEngine {
 
   /** Runs the code of a library, which registers its functions. @returns the library, or the error reply of FUNCTION LOAD */
   loadLibrary(source: Buffer, limits: RunLimits, host: ScriptHost = NO_HOST): Result<Library, Reply> {
+    this.loadingSteps = 0;
     const read = readLibrary(source);
     if (!read.ok) return refuse(errorReply(`ERR ${read.reason}`));
     const registered = this.#load(read.value.code, limits, host);
+    this.loadingSteps = this.#machine.steps;
     if (!Buffer.isBuffer(registered)) return refuse(registered);
     const functions = readFunctions(registered);
     if (functions.length === 0) return refuse(errorReply('ERR No functions registered'));

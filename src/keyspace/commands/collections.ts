@@ -174,9 +174,12 @@ export function parseFloat64(bytes: Buffer): number | null {
 
 export type Combination = 'union' | 'intersection' | 'difference';
 
-/** The number of elements to examine for a combination of sets or sorted sets. */
-export function stepsOf(kind: Combination, sets: readonly { readonly size: number }[]): number {
-  const sizes = sets.map(({ size }) => size);
+/** Hashing and comparing this many bytes takes about as long as copying a short element. */
+const BYTES_PER_ELEMENT = 1024;
+
+/** The number of elements to examine for a combination of sets or sorted sets. Long ones count several times. */
+export function elementsOf(kind: Combination, sets: readonly Pick<Collection, 'size' | 'length'>[]): number {
+  const sizes = sets.map(({ size, length }) => Math.max(size, Math.floor(length / BYTES_PER_ELEMENT)));
   if (kind === 'union') return sizes.reduce((sum, size) => sum + size, 0);
   return (kind === 'difference' ? (sizes[0] ?? 0) : sizes.reduce((least, size) => Math.min(least, size), Infinity)) * sets.length;
 }

@@ -2,7 +2,9 @@
 import { dumpLibraries, librariesOfDump } from '../../rdb/functions.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import type { Library } from '../../scripting/engine.ts';
+import { refuse } from '../../shared/result.ts';
+import type { Result } from '../../shared/result.ts';
+import type { Library, RunLimits } from '../../scripting/engine.ts';
 import { argumentAt, optionAt, textOf } from '../arguments.ts';
 import { countedKeys, NO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
@@ -123,8 +125,19 @@ function wrongArguments(command: CommandArguments): Reply {
   return errorReply(`ERR unknown subcommand or wrong number of arguments for '${given}'. Try FUNCTION HELP.`);
 }
 
-function load({ scripts }: KeyspaceWriter, source: Buffer, replaces: boolean): Reply {
-  const loaded = scriptEngine().loadLibrary(Buffer.from(source), SCRIPT_LIMITS);
+/** The code of a library is a script, so its steps count like those of EVAL. */
+function loadLibrary(writer: KeyspaceWriter, source: Buffer, limits: RunLimits): Result<Library, Reply> {
+  const refusal = writer.beginScript();
+  if (refusal) return refuse(refusal);
+  const engine = scriptEngine();
+  const loaded = engine.loadLibrary(Buffer.from(source), limits);
+  writer.endScript(OK, engine.loadingSteps);
+  return loaded;
+}
+
+function load(writer: KeyspaceWriter, source: Buffer, replaces: boolean): Reply {
+  const { scripts } = writer;
+  const loaded = loadLibrary(writer, source, SCRIPT_LIMITS);
   if (!loaded.ok) return loaded.reason;
   const library = loaded.value;
   if (!replaces && scripts.library(library.name)) return errorReply(`ERR Library '${library.name}' already exists`);
@@ -142,7 +155,8 @@ function parseRestore(command: CommandArguments): Action {
   if (command.length > 4) return invalid(wrongArguments(command));
   const policy = command.length === 4 ? optionAt(command, 3) : 'APPEND';
   if (policy !== 'APPEND' && policy !== 'REPLACE' && policy !== 'FLUSH') return invalid(WRONG_POLICY);
-  return growingWrite(({ scripts }) => {
+  return growingWrite((writer) => {
+    const { scripts } = writer;
     const sources = librariesOfDump(argumentAt(command, 2), SCRIPT_BYTES_MAX, RESTORED_LIBRARIES_MAX);
     if (!sources) return WRONG_PAYLOAD;
     if (sources.length > RESTORED_LIBRARIES_MAX) return TOO_MANY_LIBRARIES;
@@ -150,7 +164,7 @@ function parseRestore(command: CommandArguments): Action {
     let bytes = 0;
     const limits = { ...SCRIPT_LIMITS, stepsMax: Math.floor(SCRIPT_LIMITS.stepsMax / sources.length) };
     for (const source of sources) {
-      const loaded = scriptEngine().loadLibrary(Buffer.from(source), limits);
+      const loaded = loadLibrary(writer, source, limits);
       if (!loaded.ok) return loaded.reason;
       bytes += libraryBytes(loaded.value);
       if (bytes > SCRIPT_BYTES_MAX) return NO_ROOM;

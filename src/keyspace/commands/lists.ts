@@ -141,9 +141,7 @@ interface ListSearch {
 /** The indexes of an element, in the order of the search; null if that exceeds the limit for elements. */
 function search(view: KeyspaceView, list: ListValue, element: Buffer, options: ListSearch): readonly number[] | null {
   const { end, skipped = 0, count, lengthMax = Infinity } = options;
-  // A long search only starts if the limit isn't reached yet.
-  const advance = Math.min(Math.floor(list.size / COMPARISONS_PER_ELEMENT), FREE_ELEMENTS + 1);
-  if (!view.spendElements(advance)) return null;
+  if (list.size > FREE_ELEMENTS * COMPARISONS_PER_ELEMENT && !view.hasElementsLeft) return null;
   const found: number[] = [];
   let [matches, compared] = [0, Math.min(list.size, lengthMax)];
   for (const index of list.indexesOf(element, end, lengthMax)) {
@@ -152,7 +150,7 @@ function search(view: KeyspaceView, list: ListValue, element: Buffer, options: L
     compared = end === 'left' ? index + 1 : list.size - index;
     break;
   }
-  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT) - advance);
+  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT));
   return found.length > ELEMENTS_PER_ENTRY_MAX ? null : found;
 }
 

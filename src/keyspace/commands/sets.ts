@@ -17,7 +17,7 @@ import {
   elementsReply,
   indexAt,
   parseCollectionScan,
-  stepsOf,
+  elementsOf,
   store,
 } from './collections.ts';
 import type { Combination } from './collections.ts';
@@ -187,7 +187,7 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
       const sets = keys.map((key) => collectionAt(view, key, SetValue));
-      return view.spendElements(stepsOf(kind, sets)) ? elementsReply(view, combine(kind, sets), 'set') : ELEMENTS_EXCEEDED;
+      return view.spendElements(elementsOf(kind, sets)) ? elementsReply(view, combine(kind, sets), 'set') : ELEMENTS_EXCEEDED;
     });
 }
 
@@ -198,7 +198,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
       const sets = sources.map((key) => collectionAt(writer, key, SetValue));
-      if (!writer.spendElements(stepsOf(kind, sets))) return ELEMENTS_EXCEEDED;
+      if (!writer.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
       const result = new SetValue();
       for (const member of combine(kind, sets)) result.add(member);
       return target ? store(writer, target, result, 's', name) : NULL;
@@ -220,7 +220,7 @@ function parseSintercard(command: CommandArguments, keys: readonly Key[]): Actio
   }
   return read((view) => {
     const sets = keys.map((key) => collectionAt(view, key, SetValue));
-    if (!view.spendElements(stepsOf('intersection', sets))) return ELEMENTS_EXCEEDED;
+    if (!view.spendElements(elementsOf('intersection', sets))) return ELEMENTS_EXCEEDED;
     let count = 0;
     for (const _member of combine('intersection', sets)) {
       count += 1;

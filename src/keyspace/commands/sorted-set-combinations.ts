@@ -11,7 +11,7 @@ import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
-import { choiceAt, countAt, indexAt, parseFloat64, stepsOf, store } from './collections.ts';
+import { choiceAt, countAt, indexAt, parseFloat64, elementsOf, store } from './collections.ts';
 import type { Combination } from './collections.ts';
 import { scoredReply } from './scores.ts';
 
@@ -63,6 +63,8 @@ function parseOptions(command: CommandArguments, countIndex: number, kind: Combi
 
 interface Source {
   readonly size: number;
+  /** In bytes. */
+  readonly length: number;
   members(): Iterable<Scored>;
   score(member: Buffer): number | undefined;
 }
@@ -71,9 +73,14 @@ interface Source {
 function sourceAt(view: KeyspaceView, key: Key): Source | null {
   const value = view.find(key)?.value ?? new SortedSetValue();
   if (value instanceof SortedSetValue)
-    return { size: value.size, members: () => value.from(), score: (member) => value.score(member) };
+    return { size: value.size, length: value.length, members: () => value.from(), score: (member) => value.score(member) };
   if (!(value instanceof SetValue)) return null;
-  return { size: value.size, members: () => scored(value), score: (member) => (value.has(member) ? 1 : undefined) };
+  return {
+    size: value.size,
+    length: value.length,
+    members: () => scored(value),
+    score: (member) => (value.has(member) ? 1 : undefined),
+  };
 }
 
 function* scored(set: SetValue): Generator<Scored, void, undefined> {
@@ -144,7 +151,7 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
     return read((view) => {
       const sources = sourcesAt(view, keys);
       if (!sources) return WRONG_TYPE;
-      if (!view.spendElements(stepsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      if (!view.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
     });
   };
@@ -159,7 +166,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       const sources = sourcesAt(writer, keys.slice(1));
       if (!sources) return WRONG_TYPE;
-      if (!writer.spendElements(stepsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      if (!writer.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
     });
   };
@@ -179,7 +186,7 @@ function parseZintercard(command: CommandArguments, keys: readonly Key[]): Actio
   return read((view) => {
     const sources = sourcesAt(view, keys);
     if (!sources) return WRONG_TYPE;
-    if (!view.spendElements(stepsOf('intersection', sources))) return ELEMENTS_EXCEEDED;
+    if (!view.spendElements(elementsOf('intersection', sources))) return ELEMENTS_EXCEEDED;
     let count = 0;
     for (const _member of common(sources)) {
       count += 1;

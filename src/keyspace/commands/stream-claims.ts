@@ -6,7 +6,7 @@ import { FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, keyAt, write } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../command.ts';
-import { ELEMENTS_EXCEEDED, NAME_TOO_LONG, noSuchGroup, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, NAME_TOO_LONG, noSuchGroup, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { KEY_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, isAfter, parseId } from '../stream-id.ts';
@@ -15,7 +15,7 @@ import type { Consumer, Group, PendingEntry } from '../values/consumer-groups.ts
 import { StreamValue } from '../values/stream.ts';
 import { editable } from './collections.ts';
 import { entryReply, idReply, INVALID_ID, startAt } from './stream-ids.ts';
-import { seenConsumer } from './stream-reads.ts';
+import { hasRoomForConsumer, seenConsumer } from './stream-reads.ts';
 
 interface ClaimOptions {
   readonly ids: readonly StreamId[];
@@ -71,6 +71,7 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
     const group = groups.find(groupName);
     if (!group) return noSuchGroup(key.bytes, groupName);
     if ('type' in options) return options;
+    if (!hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
     const { nowMs } = writer;
     const { ids, idleMsMin, isForced, onlyIds, deliveries } = options;
     const replies = ids.map((id) => claimedReply(writer, stream, id, onlyIds));
@@ -161,6 +162,7 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         claimed.push({ pending, reply });
       }
     }
+    if (claimed.length > 0 && !hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
     for (const id of deleted) groups.removePending(group, id);
     if (claimed.length > 0) {
       const consumer = activeConsumer(writer, key, stream, group, consumerName);

@@ -183,6 +183,7 @@ function pendingSummary(view: KeyspaceView, { groups }: StreamValue, group: Grou
   if (count === 0) return arrayReply([integerReply(0), NULL, NULL, NULL_ARRAY]);
   const consumers: Reply[] = [];
   for (const consumer of groups.consumers(group)) {
+    if (!view.spendElements(1)) return ELEMENTS_EXCEEDED;
     const owned = groups.pendingCountOf(consumer);
     if (owned === 0) continue;
     if (!view.spendReplyBytes(consumer.name.length)) return REPLY_TOO_LONG;

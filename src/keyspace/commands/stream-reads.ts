@@ -219,7 +219,9 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
     return { type: 'keyed', entries: deliveries.map(({ key, reply }) => [bulkReply(key.bytes), reply]) };
   };
   const { timeoutMs } = options;
-  return timeoutMs === null ? write(run) : blocking({ type: 'stream', timeoutMs, nothing: NULL_ARRAY }, false, run);
+  return timeoutMs === null
+    ? write(run)
+    : blocking({ type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), nothing: NULL_ARRAY }, false, run);
 }
 
 /** Null if there are no new entries. */
@@ -270,12 +272,11 @@ function deliver(
   groupName: Buffer,
   { consumer: name, isAcknowledged }: ReadOptions,
 ): void {
-  const { groups: before } = collectionAt(writer, key, StreamValue);
-  const group = before.find(groupName);
+  const before = collectionAt(writer, key, StreamValue);
+  const group = before.groups.find(groupName);
   if (!group) return;
-  // While the memory is full, polls with ever new names must not add to it (rule S17).
   const isIdle = fresh.length + repeated.length === 0;
-  if (isIdle && !before.consumer(group, name) && !writer.hasRoom(entryBytes(name.length, name.length, false))) return;
+  if (isIdle && !hasRoomForConsumer(writer, before, group, name)) return;
   const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
   const { groups } = stream;
   const consumer = seenConsumer(writer, key, stream, group, name);
@@ -294,6 +295,11 @@ function deliver(
     if (!isAcknowledged) groups.saveConsumer(group, { ...consumer, activeMs: deliveredMs });
   }
   writer.putQuietly(key, stream, deadlineMs);
+}
+
+/** While the memory is full, consumers with ever new names must not add to it (rule S17). */
+export function hasRoomForConsumer(writer: KeyspaceWriter, { groups }: StreamValue, group: Group, name: Buffer): boolean {
+  return writer.hasRoom(entryBytes(name.length, name.length, false)) || groups.consumer(group, name) !== undefined;
 }
 
 /** The consumer, which is created if it doesn't exist. */

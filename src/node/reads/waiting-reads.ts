@@ -70,13 +70,18 @@ export class WaitingReads implements ReplicaComponent {
   applied(entry: Entry): void {
     if (entry.kind !== 'command' || this.#byKey.keyCount === 0) return;
     const { state } = this.#replica;
+    // The state is that after the whole entry, so each read runs only once.
+    const changed = new Set<string>();
     for (const announcement of state.announcements) {
-      if (announcement.type === 'slots') this.#repeatAll();
-      if (announcement.type !== 'stream') continue;
+      if (announcement.type === 'slots' || (announcement.type === 'stream' && !announcement.key)) {
+        this.#repeatAll();
+        return;
+      }
+      if (announcement.type !== 'stream' || !announcement.key) continue;
       const { database, key } = announcement;
-      if (!key) this.#repeatAll();
-      else if (state.isStream(new Key(key, database))) this.#repeat(this.#byKey.get(keyId({ database, bytes: key })) ?? []);
+      if (state.isStream(new Key(key, database))) changed.add(keyId({ database, bytes: key }));
     }
+    if (changed.size > 0) this.#repeat(new Set([...changed].flatMap((id) => [...(this.#byKey.get(id) ?? [])])));
   }
 
   /** A snapshot replaced entries that may have changed the streams. */

@@ -5,7 +5,7 @@ import { commandOf } from '../../support/commands.ts';
 import { cut, Driver } from './driver.ts';
 
 const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
-const EXHAUSTED = /^-ERR commands sent together take too long or return too much/;
+const EXHAUSTED = /^-TRYAGAIN .* nothing was changed/;
 const transactionOf = (...lines: string[]): Operation => ({
   type: 'transaction',
   watches: [],
@@ -131,6 +131,49 @@ test('an empty poll of a consumer does not make the waiting ones run again', () 
   expect(driver.touch('probe') - before).toBe(2);
 });
 
+test('single commands share the limit for replies, but short ones always work', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 200_000_000;
+  driver.run('RPUSH', 'ring', 'x'.repeat(8_000_000));
+  driver.line('RPUSH short job');
+  const turns = Array.from({ length: 60 }, () => commandOf('RPOPLPUSH', 'ring', 'ring'));
+  const replies = driver.apply(...turns, commandOf('LPOP', 'short'));
+  expect(replies.filter(({ length }) => length === 8_000_000)).toHaveLength(7);
+  expect(replies.at(-1)).toBe('job');
+});
+
+test.each([
+  ['messages', `EVAL "for i = 1, 40 do redis.call('publish', 'news', string.rep('x', 1000000)) end" 0`, 1],
+  ['copies', 'COPY long other REPLACE', 8],
+])('a script does not stop halfway because of the %s of others', (_, line, count) => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8388607 x');
+  driver.line('RPUSH queue job');
+  const move = "local job = redis.call('lpop', 'queue') redis.call('publish', 'news', job) redis.call('setbit', 'bits', 9, 1)";
+  const others = Array.from({ length: count }, () => commandOf(...cut(line)));
+  expect(driver.apply(...others, commandOf('EVAL', move, '0')).at(-1)).toMatch(EXHAUSTED);
+  expect(driver.line('LLEN queue')).toBe(':1');
+});
+
+test('the code of libraries counts like scripts', () => {
+  const loads = Array.from({ length: 6 }, () => commandOf('FUNCTION', 'LOAD', '#!lua name=endless\nwhile true do end'));
+  expect(new Driver().apply(...loads).at(-1)).toMatch(EXHAUSTED);
+});
+
+test('a new entry of a stream only wakes the consumers of a group until one finds nothing', () => {
+  const driver = new Driver();
+  driver.line('XGROUP CREATE stream group $ MKSTREAM');
+  for (let request = 1; request <= 100; request += 1) {
+    const command = commandOf(...cut(`XREADGROUP GROUP group worker${request} BLOCK 0 STREAMS stream >`));
+    driver.apply({ type: 'blocking', waiter: { member: 'a'.repeat(16), process: 1, request }, command });
+  }
+  const before = driver.touch('stream');
+  driver.line('XADD stream * job 1');
+  driver.line('SET probe x');
+  // Two for each entry, and one for each run of a waiter.
+  expect(driver.touch('probe') - before).toBe(6);
+});
+
 test('SORT checks its limits before it builds the result', () => {
   const driver = filled();
   const patterns = Array<string>(3000).fill('GET #').join(' ');
@@ -182,6 +225,15 @@ describe('S17: when the memory is full', () => {
       driver.line(`EVAL "redis.call('pexpire', 'filler', 99999) redis.call('rpush', 'log', string.rep('x', 100))" 0`);
     expect(driver.line(`EVAL "redis.call('hset', 'active', redis.call('lpop', 'wait'), 1)" 0`)).toMatch(/^-OOM /);
     expect(driver.line('LLEN wait')).toBe(':2');
+  });
+
+  test.each(['XCLAIM stream group % 0 1-0 JUSTID', 'XAUTOCLAIM stream group % 0 0'])('%s adds no consumer', (line) => {
+    const driver = new Driver();
+    for (const each of ['XADD stream 1-0 a b', 'XGROUP CREATE stream group 0', 'XREADGROUP GROUP group known STREAMS stream >'])
+      driver.line(each);
+    driver.dataBytesMax = driver.state.dataBytes;
+    expect(driver.line(line.replace('%', 'new'))).toMatch(/^-OOM /);
+    expect(String(driver.line(line.replace('%', 'known')))).toContain('1-0');
   });
 
   test('a transaction that adds data changes nothing, and one that only removes data runs', () => {

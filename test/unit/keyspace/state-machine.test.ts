@@ -231,7 +231,7 @@ describe('transactions', () => {
     const fitting = Math.floor(REPLY_BYTES_MAX / (VALUE_BYTES_MAX + 16));
     const replies = driver.exec({}, ...Array.from({ length: fitting + 2 }, () => 'GET k'), 'STRLEN k') as string[];
     expect(replies.slice(0, fitting).map(({ length }) => length)).toEqual(new Array(fitting).fill(VALUE_BYTES_MAX));
-    const tooLong = `-ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes; request less data at a time`;
+    const tooLong = `-ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes, or another limit for replies; request less data at a time`;
     expect(replies.slice(fitting)).toEqual([tooLong, tooLong, `:${VALUE_BYTES_MAX}`]);
   });
 
@@ -347,8 +347,12 @@ describe('S17: how much one entry copies', () => {
         commands: [commandOf('GETRANGE', 'k', '0', '0'), commandOf(...cut(change))],
       };
       const replies = driver.apply(...Array.from({ length: 12 }, () => pair));
-      const refused = replies.filter(([, reply]) => String(reply).startsWith('-OOM '));
-      expect(refused).toHaveLength(4);
+      expect(replies.map((reply) => String(reply).startsWith('-TRYAGAIN '))).toEqual(replies.map((_, at) => at >= 5));
+      const commands = Array.from({ length: 12 }, () => pair.commands).flat();
+      const alone = new Driver();
+      alone.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
+      const [inOne = []] = alone.apply({ ...pair, commands });
+      expect([inOne].flat().filter((reply) => String(reply).startsWith('-OOM '))).toHaveLength(4);
       // A member's own reads, which are not in the log, must not affect the result of an entry.
       const reader = new Driver();
       reader.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
