@@ -42,7 +42,8 @@ test('S14: a read that arrives after its write was appended is answered separate
   group.passes = ({ to }) => to !== former.name;
   follow(calls, told, 'SET a old');
   await group.time.advance(10);
-  group.isolate(former);
+  // Its connections stay open. Otherwise it would first append an entry that removes the blocked commands of the others.
+  group.passes = ({ from, to }) => from !== former.name && to !== former.name;
   for (const follower of group.followers()) follower.handler?.onExited(group.idOf(former));
   await group.until('another leads', () => group.leader() !== former);
   expect(await group.run(present(group.leader(), 'a leader'), 'SET', 'a', 'new')).toBe('OK');
@@ -51,7 +52,6 @@ test('S14: a read that arrives after its write was appended is answered separate
   follow(calls, told, 'GET a');
   await group.time.advance(10);
   group.passes = () => true;
-  group.heal();
   await group.until('both are answered', () => told.length === 2);
   expect(told).toEqual(['OK', 'new']);
 });
