@@ -164,7 +164,8 @@ export function onPrepare(state: PaxosState, from: Member, { term, from: first }
   state.enterTerm({ term, vote: from.id });
   state.restartElectionTimer();
   // The request was repeated while the answer waits for our disk. A promise can be as long as the log.
-  if (vote !== null && state.disk.durableHardState.term !== term) return;
+  const durable = state.disk.durableHardState;
+  if (vote !== null && (durable.term !== term || durable.vote !== vote)) return;
   const { commitIndex: commit, log, options } = state;
   let part: Entry[] = [];
   let partFrom = first;

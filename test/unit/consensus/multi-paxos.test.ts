@@ -179,6 +179,15 @@ describe('while the disk hangs', () => {
     const answers = [1, 2].map(() => receive({ type: 'prepare', term: 1, from: 1, transfer: false }).messagesAfterPersist.length);
     expect(answers).toEqual([1, 0]);
   });
+
+  test('nor does it if the round was on disk before the promise', () => {
+    const base = { index: 0, term: 0, configuration: configurationOf([1, 2, 3]) };
+    const durable = { hardState: { term: 2, vote: null }, base, entries: [] };
+    const core = MULTI_PAXOS.createCore({ ...OPTIONS, id: idOf(1), name: 'm-1' }, durable, new SeededRandom(1));
+    const message = { type: 'prepare', term: 2, from: 1, transfer: false } as const;
+    const answers = [1, 2].map(() => core.step({ type: 'receive', from: member(2), message }).messagesAfterPersist.length);
+    expect(answers).toEqual([1, 0]);
+  });
 });
 
 test('a leader installs no snapshot, because a later ballot may have chosen other values than its own', () => {
