@@ -5,7 +5,7 @@
  * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
-import { ENTRY_MEMORY_BYTES, isFilledGap } from '../consensus/core.ts';
+import { isFilledGap } from '../consensus/core.ts';
 import type { Effects, Entry, Event, Member, CoreStatus, DurableState, LogBase, Protocol } from '../consensus/core.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
 import { findMember } from '../consensus/configuration.ts';
@@ -16,6 +16,7 @@ import type { MemberId } from '../shared/ids.ts';
 import type { Reply } from '../shared/reply.ts';
 import type { PeerRecord, WriteAheadLog } from '../wal/types.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
+import { Backlog } from './backlog.ts';
 import { LogTime } from './writes/log-time.ts';
 import type { NodeLimits } from '../api/node-settings.ts';
 import { CoreHost } from './core-host.ts';
@@ -61,12 +62,8 @@ export class Replica {
   #frames: { readonly from: Member; readonly message: unknown }[] = [];
   #frameBytes = 0;
   #noted: Event[] = [];
-  /** Entries that are committed but not applied yet; after a start, the whole log since the snapshot. */
-  #committed: Entry[] = [];
-  #unappliedBytes = 0;
+  readonly #backlog: Backlog;
   readonly #backlogBytesMax: number;
-  /** The end of the log at the start. */
-  readonly #replayThrough: number;
   /** The time that this process has spent applying entries. */
   applyingMs = 0;
   /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
@@ -88,7 +85,7 @@ export class Replica {
     this.#host = new CoreHost(parts.inForce, this.#memories);
     this.#status = this.#host.status();
     this.#termAtStart = this.#status.term;
-    this.#replayThrough = this.#status.lastIndex;
+    this.#backlog = new Backlog(this.#status.lastIndex);
     this.#time.advanceTo(parts.state.timeMs, parts.clock.monotonicMs());
     this.#findProtocolEnd(parts.appliedIndex, true);
   }
@@ -151,7 +148,7 @@ export class Replica {
 
   /** Size of the committed entries that are not applied yet. They may still increase the size of the state. */
   get unappliedBytes(): number {
-    return this.#unappliedBytes;
+    return this.#backlog.payloadBytes;
   }
 
   get network(): PeerNetwork {
@@ -211,11 +208,10 @@ export class Replica {
 
   /**
    * A follower may write entries faster than it applies them. While too many wait, it ignores further ones, and the leader sends them again
-   * (rule S17). The log that it replays after its start is in memory anyway.
+   * (rule S17).
    */
   get #isBehind(): boolean {
-    const backlogBytes = this.#unappliedBytes + this.#committed.length * ENTRY_MEMORY_BYTES;
-    return backlogBytes > this.#backlogBytesMax && this.#status.role === 'follower' && this.#appliedIndex >= this.#replayThrough;
+    return this.#backlog.newMemoryBytes > this.#backlogBytesMax && this.#status.role === 'follower';
   }
 
   onUnreachable(id: MemberId): void {
@@ -287,8 +283,7 @@ export class Replica {
     this.#noted = [];
     this.#frames = this.#host.takeEarly().map(({ from, message }) => ({ from: this.#memberOf(from), message }));
     this.#frameBytes = 0;
-    this.#committed = [];
-    this.#unappliedBytes = 0;
+    this.#backlog.remove();
     this.wake();
   }
 
@@ -305,8 +300,7 @@ export class Replica {
     this.#state = state;
     this.#appliedIndex = base.index;
     // The snapshot contains everything that was waiting.
-    this.#committed = [];
-    this.#unappliedBytes = 0;
+    this.#backlog.remove();
     this.#time.advanceTo(state.timeMs, this.#clock.monotonicMs());
     for (const part of this.#parts) part.installed?.(base);
   }
@@ -343,10 +337,7 @@ export class Replica {
   #perform(effects: Effects | null): void {
     if (effects === null) return;
     for (const answer of effects.answers) for (const answered of this.#phases.answered) answered(answer);
-    for (const entry of effects.committed) {
-      this.#committed.push(entry);
-      this.#unappliedBytes += entry.payload.length;
-    }
+    for (const entry of effects.committed) this.#backlog.add(entry);
     for (const wanted of effects.snapshotsToSend) this.#events.snapshotWanted(wanted);
     if (effects.mustRestart) this.#rollBack();
   }
@@ -358,7 +349,7 @@ export class Replica {
   }
 
   #applyCommitted(): void {
-    if (this.#committed.length === 0) return;
+    if (this.#backlog.entries.length === 0) return;
     // Disk writes and messages leave when the turn ends. If they go first, slow entries are applied while the disk works.
     if (this.#isApplyingSlow && this.isWriting) {
       this.#isApplyingSlow = false;
@@ -368,12 +359,12 @@ export class Replica {
     const startedMs = this.#clock.monotonicMs();
     let [bytes, count, passedMs] = [0, 0, 0];
     const lentBytesMax = this.#state.sharedBytes + LENT_BYTES_PER_TURN;
-    for (const entry of this.#committed) {
+    for (const entry of this.#backlog.entries) {
       // What follows the last entry of a protocol has no effect.
       if (this.#protocolEnd !== null) break;
       const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax;
       // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
-      if (isSpent && !isFilledGap(this.#committed[count - 1]?.term)) break;
+      if (isSpent && !isFilledGap(this.#backlog.entries[count - 1]?.term)) break;
       this.#apply(entry);
       bytes += entry.payload.length;
       count += 1;
@@ -382,9 +373,8 @@ export class Replica {
     if (count === 0) return;
     this.applyingMs += passedMs;
     this.#isApplyingSlow = passedMs >= SLOW_APPLY_MS;
-    this.#unappliedBytes -= bytes;
-    this.#committed = this.#committed.slice(count);
-    if (this.#committed.length > 0) this.wake();
+    this.#backlog.remove(count);
+    if (this.#backlog.entries.length > 0) this.wake();
   }
 
   #apply(entry: Entry): void {

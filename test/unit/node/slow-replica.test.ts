@@ -16,7 +16,7 @@ import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-membe
 const ENTRY_BYTES = 1000;
 const ignore = (): void => undefined;
 
-function slowFollower() {
+function slowFollower(entriesOnDisk = 0) {
   const turns: (() => void)[] = [];
   let nowMs = 0;
   const clock = {
@@ -25,7 +25,9 @@ function slowFollower() {
     schedule: (_: number, turn: () => void) => turns.push(turn),
   };
   const base = { index: 0, term: 0, configuration: configurationOf([1, 2, 3]) };
-  const durable = { hardState: { term: 2, vote: null }, base, entries: [] };
+  const payload = Buffer.alloc(ENTRY_BYTES);
+  const onDisk = Array.from({ length: entriesOnDisk }, (_, at): Entry => ({ index: at + 1, term: 1, kind: 'noop', payload }));
+  const durable = { hardState: { term: 2, vote: null }, base, entries: onDisk, commitIndex: entriesOnDisk };
   const core = MULTI_PAXOS.createCore({ ...OPTIONS, id: idOf(1), name: 'm-1' }, durable, new SeededRandom(1));
   const replica = new Replica({
     inForce: { protocol: MULTI_PAXOS, since: 0, core },
@@ -41,7 +43,6 @@ function slowFollower() {
   /** Sends chosen entries with these terms after the last one that the follower has, and runs one turn. */
   const turn = (terms: readonly number[]): void => {
     const { lastIndex } = replica.status;
-    const payload = Buffer.alloc(ENTRY_BYTES);
     const entries = terms.map((term, at): Entry => ({ index: lastIndex + at + 1, term, ballot: 2, kind: 'noop', payload }));
     const bytes = MULTI_PAXOS.codec.encode({ type: 'accept', term: 2, commit: lastIndex + terms.length, entries });
     if (terms.length > 0) replica.onFrame(member(2), { type: 'protocol', since: 0, bytes }, 0);
@@ -61,6 +62,14 @@ test('S17: it takes no further entries while too many wait to be applied', () =>
   // It takes new ones as soon as there is room, because a majority may depend on it.
   expect(Math.min(...backlogs.slice(10))).toBeGreaterThan(30);
   expect(replica.appliedIndex).toBe(500);
+});
+
+test('S17: while it replays its log, it takes new entries up to the same limit', () => {
+  const { replica, turn } = slowFollower(1000);
+  for (let count = 0; count < 500; count += 1) turn(Array<number>(10).fill(1));
+  expect(replica.appliedIndex).toBeLessThan(1000);
+  expect(replica.status.lastIndex - 1000).toBeGreaterThan(30);
+  expect(replica.status.lastIndex - 1000).toBeLessThanOrEqual(50);
 });
 
 test('a turn never ends at a filled gap, where a snapshot would lack a term', () => {
