@@ -5,7 +5,7 @@
  * has limits of its own, and doesn't start at all if the entry has done too much.
  */
 import type { Reply } from '../shared/reply.ts';
-import { ENTRY_EXHAUSTED, SCRIPT_REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
+import { ENTRY_EXHAUSTED, REPLY_TOO_LONG, SCRIPT_REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
 import {
   ANNOUNCED_BYTES_PER_ENTRY_MAX,
   ARGUMENT_BYTES_OVERHEAD,
@@ -53,6 +53,10 @@ export abstract class EntryBudget {
   #isCompound = false;
   /** The earlier operations of the entry have returned too much. */
   #mustReplyBriefly = false;
+  /** A read of this operation has built a reply that didn't fit. */
+  #hasWastedReply = false;
+  /** The operation is a transaction that began below the memory limit. */
+  #hasHeadroom = false;
   readonly #reply = new ReplyBudget();
   /** For the replies that a script gets. */
   readonly #callReply = new ReplyBudget();
@@ -72,6 +76,8 @@ export abstract class EntryBudget {
     this.#operation.clear();
     this.#isCompound = false;
     this.#mustReplyBriefly = this.#hasTooManyReplies;
+    this.#hasWastedReply = false;
+    this.#hasHeadroom = false;
     this.hasChanged = false;
     this.#reply.reset(this.#replyElementsMax);
     this.#callReply.reset(this.#replyElementsMax);
@@ -108,6 +114,12 @@ export abstract class EntryBudget {
     return isExhausted ? ENTRY_EXHAUSTED : null;
   }
 
+  /** Like `beginCompound`. If the first command failed for lack of room, the next one could delete its source. */
+  beginTransaction(): Reply | null {
+    this.#hasHeadroom = this.hasRoom(0);
+    return this.beginCompound();
+  }
+
   beginScript(): Reply | null {
     return this.#operation.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
   }
@@ -115,14 +127,36 @@ export abstract class EntryBudget {
   endScript(reply: Reply, steps: number): Reply {
     this.#operation.scriptSteps += steps;
     this.#entry.scriptSteps += steps;
-    return this.#spendOn(reply) ? reply : SCRIPT_REPLY_TOO_LONG;
+    return this.#spendOn(reply, { elements: 0, bytes: 0 }) ? reply : SCRIPT_REPLY_TOO_LONG;
   }
 
-  #spendOn(reply: Reply): boolean {
-    if ('items' in reply) return this.spendReplyBytes(0) && reply.items.every((item) => this.#spendOn(item));
-    if ('entries' in reply) return this.spendReplyBytes(0) && reply.entries.flat().every((item) => this.#spendOn(item));
-    if ('bytes' in reply) return this.spendReplyBytes(reply.bytes.length);
-    return this.spendReplyBytes('text' in reply ? reply.text.length : 'message' in reply ? reply.message.length : 0);
+  /**
+   * Runs a read, and counts the parts of its reply that the command didn't count itself. If they don't fit, further reads of the operation
+   * don't run, because each would build its reply in vain.
+   */
+  runRead<View>(action: { readonly run: (view: View) => Reply }, view: View): Reply {
+    if (this.isInScript) return action.run(view);
+    if (this.#hasWastedReply) return REPLY_TOO_LONG;
+    const operation = this.#operation;
+    const { replyElements, replyBytes } = operation;
+    const reply = action.run(view);
+    if (!('items' in reply || 'entries' in reply)) return reply;
+    // The outermost element is free, like a reply that is only a number.
+    const counted = { elements: operation.replyElements - replyElements + 1, bytes: operation.replyBytes - replyBytes };
+    this.#hasWastedReply = !this.#spendOn(reply, counted);
+    return this.#hasWastedReply ? REPLY_TOO_LONG : reply;
+  }
+
+  /** @param counted what was already spent on this reply; it is used up first */
+  #spendOn(reply: Reply, counted: { elements: number; bytes: number }): boolean {
+    const length =
+      'bytes' in reply ? reply.bytes.length : 'text' in reply ? reply.text.length : 'message' in reply ? reply.message.length : 0;
+    const bytes = Math.max(0, length - counted.bytes);
+    counted.bytes -= length - bytes;
+    if (bytes === 0 && counted.elements > 0) counted.elements -= 1;
+    else if (!this.spendReplyBytes(bytes)) return false;
+    const parts = 'items' in reply ? reply.items : 'entries' in reply ? reply.entries.flat() : [];
+    return parts.every((part) => this.#spendOn(part, counted));
   }
 
   spendReplyBytes(bytes: number): boolean {
@@ -138,7 +172,7 @@ export abstract class EntryBudget {
   }
 
   hasRoom(bytes: number): boolean {
-    return this.dataBytes + bytes <= this.#dataBytesMax * (this.hasChanged ? 1 + 2 * HEADROOM_SHARE : 1);
+    return this.dataBytes + bytes <= this.#dataBytesMax * (this.hasChanged || this.#hasHeadroom ? 1 + 2 * HEADROOM_SHARE : 1);
   }
 
   /** False if a script must not begin to write, because other scripts have used the room that it might need to finish. */

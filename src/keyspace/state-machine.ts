@@ -260,7 +260,7 @@ export class StateMachine extends StateFacts {
     if (action.type === 'read' && action.wholeKeyspace) return this.#runWalk(action, command);
     this.#keyspace.removeExpiredAmong(keys);
     if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
-    if (action.type === 'read') return action.run(this.#keyspace);
+    if (action.type === 'read') return this.#keyspace.runRead(action, this.#keyspace);
     if (action.grows && !this.#hasRoomFor(command)) return OUT_OF_MEMORY;
     if (this.#keyspace.isInScript && command.keys.length > 0 && !this.#keyspace.mayScriptWrite) return OUT_OF_MEMORY;
     const reply = action.run(this.#keyspace);
@@ -331,7 +331,7 @@ export class StateMachine extends StateFacts {
     this.#keyspace.removeExpiredAmong(watches.map(({ key }) => key));
     if (watches.some(({ key, modRevision }) => this.#keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
     if (!this.#hasRoomForAll(commands)) return TRANSACTION_OUT_OF_MEMORY;
-    return this.#keyspace.beginCompound() ?? arrayReply(commands.map((command) => this.#runCommand(command)));
+    return this.#keyspace.beginTransaction() ?? arrayReply(commands.map((command) => this.#runCommand(command)));
   }
 
   /**

@@ -242,3 +242,31 @@ describe('S17: when the memory is full', () => {
     expect(driver.exec({}, 'RPOP wait', 'LLEN wait')).toEqual(['job2', ':1']);
   });
 });
+
+describe('every element in the replies of a transaction counts', () => {
+  const library = "#!lua name=l\nlocal f = function() end for i = 1, 1000 do redis.register_function('f' .. i, f) end";
+  const groups = "for i = 1, 1000 do redis.call('xgroup', 'create', 's', 'g' .. i, '$', 'mkstream') end";
+
+  test.each([
+    ['LPOS l x COUNT 0', 300, ['RPUSH', 'l', ...Array<string>(2048).fill('x')]],
+    ['FUNCTION LIST', 100, ['FUNCTION', 'LOAD', library]],
+    ['XINFO GROUPS s', 100, ['EVAL', groups, '0']],
+  ])('%s', (line, count, setup) => {
+    const driver = new Driver();
+    driver.dataBytesMax = 200_000_000;
+    driver.run(...setup);
+    const replies = driver.exec({}, ...Array<string>(count).fill(line), 'INCR n');
+    expect(Array.isArray(replies[0])).toBe(true);
+    expect(String(replies.at(-2)).slice(0, 100)).toMatch(/^-ERR .*repl/);
+    expect(replies.at(-1)).toBe(':1');
+  });
+});
+
+test('a transaction that starts below the memory limit has room for what its first command generates', () => {
+  const driver = new Driver();
+  driver.run('SET', 'other', 'x'.repeat(4_000_000));
+  driver.run('SADD', 'old', ...numbers(5000));
+  driver.dataBytesMax = driver.state.dataBytes + 20_000;
+  driver.exec({}, 'SUNIONSTORE new old', 'DEL old');
+  expect(driver.line('SCARD new')).toBe(':5000');
+});
