@@ -1,5 +1,5 @@
 /**
- * Receives a snapshot from a leader: an offer, then chunks in order. The complete file is verified, made durable and restored to
+ * Receives a snapshot from another member: an offer, then chunks in order. The complete file is verified, made durable and restored to
  * a state; only then is it passed to the core. A newer offer replaces an older one. If it offers the same file, the transfer
  * continues after the bytes already written, even with another sender. A chunk out of order is dropped, and the sender is told
  * where to continue.
@@ -11,6 +11,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { SnapshotChunk, SnapshotOffer, SnapshotReceipt } from '../../wire/peer/frame.ts';
 import type { SnapshotFiles, SnapshotSink } from '../../wal/snapshot-files.ts';
 import type { PeerAddress } from '../ports.ts';
+import { TRANSFER_STALL_MS } from './sender.ts';
 import { restoreState } from './state.ts';
 
 /** Number of frames that may wait to be processed; the sender keeps fewer in flight. */
@@ -48,7 +49,7 @@ export class SnapshotReceiver {
   #incoming: Incoming | null = null;
   /** Completely received, and now being verified and restored. */
   #installing: Incoming | null = null;
-  #lastFrameAtMs = 0;
+  #progressAtMs = 0;
   #working = false;
   #stopped = false;
 
@@ -69,7 +70,6 @@ export class SnapshotReceiver {
     // Copy the bytes: the receive buffer is overwritten after this call.
     const kept = frame.type === 'snapshot-chunk' ? { ...frame, bytes: Buffer.from(frame.bytes) } : frame;
     this.#waiting.push({ from, frame: kept });
-    this.#lastFrameAtMs = this.#parts.clock.monotonicMs();
     void this.#work();
   }
 
@@ -78,7 +78,7 @@ export class SnapshotReceiver {
    */
   expire(nowMs: number): void {
     if (this.#installing) this.#acknowledge(this.#installing);
-    if (!this.#working && this.#incoming && nowMs - this.#lastFrameAtMs > PARTIAL_AGE_MS_MAX) void this.#abandon();
+    if (!this.#working && this.#incoming && nowMs - this.#progressAtMs > PARTIAL_AGE_MS_MAX) void this.#abandon();
   }
 
   async stop(): Promise<void> {
@@ -110,7 +110,8 @@ export class SnapshotReceiver {
 
   async #begin(from: PeerAddress, offer: SnapshotOffer): Promise<void> {
     const current = this.#incoming;
-    if (current && offer.term < current.offer.term) {
+    const isStalled = this.#parts.clock.monotonicMs() - this.#progressAtMs > TRANSFER_STALL_MS;
+    if (current && offer.term < current.offer.term && !isStalled) {
       this.#reply(from, offer.transfer, 0, 'refused');
       return;
     }
@@ -140,6 +141,7 @@ export class SnapshotReceiver {
   }
 
   async #continueTransfer(incoming: Incoming): Promise<void> {
+    this.#progressAtMs = this.#parts.clock.monotonicMs();
     if (incoming.sink.receivedBytes < incoming.offer.totalBytes) {
       this.#acknowledge(incoming);
       return;

@@ -248,4 +248,17 @@ describe('a snapshot in chunks', () => {
     expect(stream.outcomes).toHaveLength(2);
     expect(stream.received).toEqual([]);
   });
+
+  test('but it does once the newer one has stalled, because its sender may be dead', async () => {
+    const stream = await Stream.open(BIG);
+    stream.passes = ({ type }) => type !== 'snapshot-chunk';
+    await stream.start(5);
+    await stream.until(() => stream.chunks.length > 0);
+    await stream.time.advance(TRANSFER_STALL_MS + 100);
+    stream.sender.onUnreachable(RECEIVER.id);
+    stream.passes = () => true;
+    await stream.start(4);
+    await stream.until(() => stream.outcomes.length === 2);
+    expect(stream.received).toHaveLength(1);
+  });
 });
