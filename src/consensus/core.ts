@@ -173,7 +173,7 @@ export type Event<Message = unknown> =
   | { readonly type: 'compact'; readonly through: number }
   /** The host has finished sending a snapshot that `snapshotsToSend` requested, or has failed. */
   | { readonly type: 'snapshot-sent'; readonly to: MemberId; readonly index: number; readonly delivered: boolean }
-  /** The host has a complete, verified and durable snapshot from a leader. The core decides whether it may replace the state. */
+  /** The host has a complete, verified and durable snapshot from another member. The core decides whether it may replace the state. */
   | { readonly type: 'snapshot-received'; readonly from: Member; readonly leaderTerm: number; readonly base: LogBase }
   /**
    * This member's process has reportedly exited. This is only a hint: its followers may start an election immediately, which
@@ -219,7 +219,7 @@ export type Answer =
 
 export interface SnapshotToSend {
   readonly to: Member;
-  /** The leader's term, which is sent with every chunk. */
+  /** The sender's term. If it is newer than the receiver's, the sender must be its leader. */
   readonly term: number;
   /** An older snapshot is not enough, because the entries after it may be dropped from memory before it arrives. */
   readonly indexMin: number;

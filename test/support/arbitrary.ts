@@ -75,9 +75,10 @@ const slots = fc
     return { from, through: from + payloads.length - 1, values };
   });
 export const paxosMessages: fc.Arbitrary<PaxosMessage> = fc.oneof(
-  fc.record({ type: fc.constantFrom('poll' as const, 'chosen' as const), term: number, commit: number }),
+  fc.record({ type: fc.constant('chosen' as const), term: number, commit: number }),
+  fc.record({ type: fc.constant('poll' as const), term: number, commit: number, wantsSnapshot: fc.boolean() }),
   fc.record({ type: fc.constantFrom('take-over' as const, 'outdated' as const), term: number }),
-  fc.record({ type: fc.constant('poll-answer' as const), term: number, granted: fc.boolean() }),
+  fc.record({ type: fc.constant('poll-answer' as const), term: number, granted: fc.boolean(), offersSnapshot: fc.boolean() }),
   fc.record({ type: fc.constant('prepare' as const), term: number, from: number, transfer: fc.boolean() }),
   fc.record({ type: fc.constant('accepted' as const), term: number, from: number, through: number, confirmed: number }),
   fc.record({ type: fc.constant('heartbeat' as const), term: number, commit: number, round: number }),

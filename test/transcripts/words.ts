@@ -68,9 +68,9 @@ export function describeMessage(message: AnyMessage): string {
     case 'heartbeat-response':
       return `${head}, round ${message.context}`;
     case 'poll':
-      return `${head}, chosen up to ${message.commit}`;
+      return `${head}, chosen up to ${message.commit}${message.wantsSnapshot ? ', asks for a snapshot' : ''}`;
     case 'poll-answer':
-      return `${head}, ${message.granted ? 'granted' : 'refused'}`;
+      return `${head}, ${message.granted ? 'granted' : 'refused'}${message.offersSnapshot ? ', offers a snapshot' : ''}`;
     case 'prepare':
       return `${head}, from slot ${message.from}${message.transfer ? ', requested by the leader' : ''}`;
     case 'promise': {

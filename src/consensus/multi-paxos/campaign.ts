@@ -99,23 +99,24 @@ function poll(state: PaxosState): void {
     beginBallot(state, false);
     return;
   }
-  for (const voter of state.otherVoters) state.send(voter, { type: 'poll', term: state.term + 1, commit: state.commitIndex });
+  const source = state.snapshotSource.forPoll(state.now);
+  for (const voter of state.otherVoters)
+    state.send(voter, { type: 'poll', term: state.term + 1, commit: state.commitIndex, wantsSnapshot: voter.id === source });
 }
 
-/** Rejects a candidate that needs values that are no longer in our memory: our promise would be incomplete. */
-export function onPoll(state: PaxosState, from: Member, { term, commit }: Poll): void {
+/** Rejects a candidate that needs values that are no longer in our memory: our promise would be incomplete. It can get a snapshot. */
+export function onPoll(state: PaxosState, from: Member, { term, commit, wantsSnapshot }: Poll): void {
   const isWilling = term > state.term && !state.hasActiveLeader && !state.isHealing;
   const granted = isWilling && commit >= state.log.base.index;
-  state.send(from, { type: 'poll-answer', term: granted ? term : state.term, granted });
-  // Only voters are polled, so this learner has missed its promotion. The others may be unable to lead without it, so it tries instead.
-  if (isWilling && !granted && state.role === 'follower' && isLearnerIn(state.configuration, state)) poll(state);
+  const offersSnapshot = isWilling && !granted;
+  state.send(from, { type: 'poll-answer', term: granted ? term : state.term, granted, offersSnapshot });
+  if (!offersSnapshot || !wantsSnapshot || state.helpedCandidates.has(from.id)) return;
+  state.helpedCandidates.add(from.id);
+  state.requestSnapshot(from);
 }
 
-function isLearnerIn(configuration: Configuration, { options }: PaxosState): boolean {
-  return findMember(configuration, options.id)?.role === 'learner';
-}
-
-export function onPollAnswer(state: PaxosState, from: Member, { term, granted }: PollAnswer): void {
+export function onPollAnswer(state: PaxosState, from: Member, { term, granted, offersSnapshot }: PollAnswer): void {
+  if (offersSnapshot && state.leader === null) state.snapshotSource.offered(from.id, state.now + state.options.electionTicks);
   if (!granted && term > state.term) {
     state.becomeFollower(term, null);
     return;
@@ -221,8 +222,8 @@ function leadIfPromised(state: PaxosState, campaign: Campaign): void {
   campaign.configuration = configurationFound(state, campaign);
   if (configuration.index !== campaign.configuration.index) askForPromises(state, campaign);
   if (!isQuorum(campaign.configuration, (id) => isComplete(campaign.promises.get(id)))) return;
-  // The promises didn't report its promotion.
-  if (isLearnerIn(campaign.configuration, state)) return;
+  // Its promotion was never chosen, and another value has replaced it.
+  if (findMember(campaign.configuration, state.options.id)?.role === 'learner') return;
   const values = valuesToPropose(state, campaign);
   state.store(values);
   assert(state.lastIndex === state.commitIndex + values.length, 'what a new ballot proposes has no gaps');

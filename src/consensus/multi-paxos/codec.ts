@@ -5,7 +5,7 @@ import type { Entry, MessageCodec } from '../core.ts';
 import type { PaxosMessage } from './messages.ts';
 
 /** Different from Raft's versions, so that members with different protocols reject each other's messages. */
-export const PAXOS_FORMAT_VERSION = 65;
+export const PAXOS_FORMAT_VERSION = 66;
 
 const typeCodes = {
   poll: 1,
@@ -54,11 +54,13 @@ function byteEstimate(message: PaxosMessage): number {
 function writeFields(writer: ByteWriter, message: PaxosMessage): void {
   switch (message.type) {
     case 'poll':
+      writer.uint53(message.commit).boolean(message.wantsSnapshot);
+      return;
     case 'chosen':
       writer.uint53(message.commit);
       return;
     case 'poll-answer':
-      writer.boolean(message.granted);
+      writer.boolean(message.granted).boolean(message.offersSnapshot);
       return;
     case 'prepare':
       writer.uint53(message.from).boolean(message.transfer);
@@ -96,9 +98,9 @@ function writeFields(writer: ByteWriter, message: PaxosMessage): void {
 function readFields(reader: ByteReader, code: number, term: number): PaxosMessage {
   switch (code) {
     case typeCodes.poll:
-      return { type: 'poll', term, commit: reader.uint53() };
+      return { type: 'poll', term, commit: reader.uint53(), wantsSnapshot: reader.boolean() };
     case typeCodes['poll-answer']:
-      return { type: 'poll-answer', term, granted: reader.boolean() };
+      return { type: 'poll-answer', term, granted: reader.boolean(), offersSnapshot: reader.boolean() };
     case typeCodes.prepare:
       return { type: 'prepare', term, from: reader.uint53(), transfer: reader.boolean() };
     case typeCodes.promise:

@@ -13,6 +13,8 @@ export interface Poll {
   readonly term: number;
   /** The sender knows that everything up to this slot is chosen. */
   readonly commit: number;
+  /** Asks for a snapshot if the member no longer has the values after `commit`. */
+  readonly wantsSnapshot: boolean;
 }
 
 /** If granted, the requested round; otherwise the current round of the sender. */
@@ -20,6 +22,8 @@ export interface PollAnswer {
   readonly type: 'poll-answer';
   readonly term: number;
   readonly granted: boolean;
+  /** Refused only because the sender has dropped values that its promise would have to report. */
+  readonly offersSnapshot: boolean;
 }
 
 /** Phase 1 for all open slots: asks for a promise to reject older ballots, and for the values accepted from slot `from` on. */

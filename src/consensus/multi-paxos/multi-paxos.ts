@@ -83,6 +83,7 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       state.compact(event.through);
       return;
     case 'snapshot-sent':
+      state.helpedCandidates.delete(event.to);
       if (state.leadership) onSnapshotSent(state.leadership, event.to, event.index, event.delivered);
       return;
     case 'snapshot-received':

@@ -3,6 +3,7 @@
  * part of the protocol on it. `multi-paxos.ts` decides in which order they run. A term is a round: the number of a ballot.
  */
 import { assert } from '../../shared/assert.ts';
+import type { MemberId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
 import type { Leadership } from '../common/peer.ts';
 import { MemberState } from '../common/state.ts';
@@ -13,6 +14,7 @@ import type { Campaign } from './campaign.ts';
 import type { PaxosMessage } from './messages.ts';
 import { PaxosPeer } from './peer.ts';
 import { ballotOf, Slots } from './slots.ts';
+import { SnapshotSource } from './snapshot-source.ts';
 
 export type PaxosLeadership = Leadership<PaxosPeer>;
 
@@ -23,6 +25,9 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
    */
   protected readonly savesCommitIndex = true;
   campaign: Campaign | null = null;
+  readonly snapshotSource = new SnapshotSource();
+  /** The candidates to which this member is sending a snapshot. */
+  readonly helpedCandidates = new Set<MemberId>();
   /** Every slot up to this one is chosen, or accepted in the current leader's ballot. So the leader's commit index applies to them. */
   confirmedIndex: number;
   /** The last index of the contiguous log; see `#findLogEnd`. */
@@ -61,6 +66,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
 
   override becomeFollower(term: number, leader: Member | null): void {
     this.campaign = null;
+    if (leader) this.snapshotSource.forget();
     super.becomeFollower(term, leader);
   }
 
@@ -123,6 +129,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
 
   override install(base: LogBase): void {
     super.install(base);
+    this.snapshotSource.forget();
     this.confirmedIndex = Math.max(this.confirmedIndex, base.index);
     this.lastIndex = Math.max(this.lastIndex, base.index);
     this.#findLogEnd(base.index);

@@ -59,8 +59,8 @@ test('a set of slots contains what was added, in any order', () => {
 
 describe('messages', () => {
   const messages: readonly PaxosMessage[] = [
-    { type: 'poll', term: 3, commit: 7 },
-    { type: 'poll-answer', term: 3, granted: true },
+    { type: 'poll', term: 3, commit: 7, wantsSnapshot: true },
+    { type: 'poll-answer', term: 3, granted: true, offersSnapshot: false },
     { type: 'prepare', term: 3, from: 8, transfer: true },
     { type: 'promise', term: 9, commit: 7, from: 8, through: 12, isLast: false, values: [value(8, 2), value(11, 3, 4)] },
     { type: 'accept', term: 9, commit: 7, entries: [value(8, 2, 9), value(9, 9)] },
@@ -94,7 +94,7 @@ function memberOne(base: LogBase = { index: 0, term: 0, configuration: configura
   const receive = (from: number, message: PaxosMessage) => step({ type: 'receive', from: member(from), message });
   const campaign = () => {
     while (core.status().role === 'follower') step({ type: 'tick' });
-    receive(2, { type: 'poll-answer', term: core.status().term + 1, granted: true });
+    receive(2, { type: 'poll-answer', term: core.status().term + 1, granted: true, offersSnapshot: false });
   };
   return { core, step, receive, campaign };
 }
@@ -242,5 +242,34 @@ describe('S11: a member whose disk lost values', () => {
     expect(core.status()).toMatchObject({ commitIndex: 2, healing: true });
     accept(3, value(3, 6));
     expect(core.status()).toMatchObject({ commitIndex: 3, healing: false });
+  });
+});
+
+describe('a snapshot without a leader', () => {
+  test('a candidate asks only one member, and another one if that stops answering', () => {
+    const { core, receive } = memberOne();
+    const pollWithOffersOf = (...offering: number[]): string => {
+      for (;;) {
+        const { messages } = core.step({ type: 'tick' });
+        if (messages.length === 0) continue;
+        for (const from of offering) receive(from, { type: 'poll-answer', term: 0, granted: false, offersSnapshot: true });
+        return messages.flatMap(({ to, message }) => (message.type === 'poll' && message.wantsSnapshot ? to.name : [])).join();
+      }
+    };
+    expect([pollWithOffersOf(2, 3), pollWithOffersOf(3, 2), pollWithOffersOf(3, 2)]).toEqual(['', 'm-2', 'm-2']);
+    expect(Array.from({ length: 5 }, () => pollWithOffersOf(3))).toEqual(['m-2', 'm-2', 'm-2', '', 'm-3']);
+  });
+
+  test('a member sends one at a time, and none while it has a leader', () => {
+    const { core, receive } = memberOne({ index: 5, term: 2, configuration: configurationOf([1, 2, 3]) });
+    const message = { type: 'poll', term: 3, commit: 1, wantsSnapshot: true } as const;
+    const ask = (): number => core.step({ type: 'receive', from: member(2), message }).snapshotsToSend.length;
+    const fail = (): unknown => core.step({ type: 'snapshot-sent', to: idOf(2), index: 0, delivered: false });
+    expect([ask(), ask()]).toEqual([1, 0]);
+    fail();
+    expect(ask()).toBe(1);
+    fail();
+    receive(3, { type: 'heartbeat', term: 2, commit: 5, round: 0 });
+    expect(ask()).toBe(0);
   });
 });

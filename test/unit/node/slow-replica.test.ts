@@ -90,7 +90,7 @@ test('it still takes promises, so that it can finish an election that it has beg
     turn([]);
   };
   replica.enqueue({ type: 'leader-exited', id: idOf(2) });
-  receive({ type: 'poll-answer', term: 3, granted: true });
+  receive({ type: 'poll-answer', term: 3, granted: true, offersSnapshot: false });
   receive({ type: 'promise', term: 3, commit: 1000, from: 1001, through: 1000, isLast: true, values: [] });
   expect(replica.status.role).toBe('leader');
 });
