@@ -23,7 +23,7 @@ export interface CommandTotals {
   readonly crossSlot: number;
 }
 
-/** Scripts can make up error codes. Further ones, and those that don't look like a code, count as ERR. */
+/** Scripts can make up error codes. Further ones, and those that don't look like a code, count as ERR. Other commands' codes are always kept. */
 const ERROR_CODES_MAX = 128;
 const ERROR_CODE = /^[\w.-]{1,32}(?= |$)/;
 
@@ -67,7 +67,7 @@ export class CommandStatistics {
     counts.milliseconds += milliseconds;
     if (reply.type !== 'error') return;
     counts.failed += 1;
-    this.#noteError(reply.message);
+    this.#noteError(reply.message, commandTable.get(name)?.categories.includes('scripting') === true);
   }
 
   /** @param name null for a command that does not exist */
@@ -89,12 +89,12 @@ export class CommandStatistics {
     return counts;
   }
 
-  #noteError(message: string): void {
+  #noteError(message: string, mayBeMadeUp = false): void {
     const [given = 'ERR'] = ERROR_CODE.exec(message) ?? [];
     const count = this.#errors.get(given);
     if (count !== undefined) this.#errors.set(given, count + 1);
     // A copy, because a part of a string keeps the whole string in memory.
-    else if (this.#errors.size < ERROR_CODES_MAX) this.#errors.set(Buffer.from(given).toString(), 1);
+    else if (!mayBeMadeUp || this.#errors.size < ERROR_CODES_MAX) this.#errors.set(Buffer.from(given).toString(), 1);
     else this.#errors.set('ERR', (this.#errors.get('ERR') ?? 0) + 1);
   }
 }

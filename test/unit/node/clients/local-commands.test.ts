@@ -247,6 +247,9 @@ describe('statistics', () => {
     ]);
     for (let job = 0; job < 1000; job += 1) fail(`job${job} is locked`);
     expect([statistics.errors.size, statistics.errors.get('ERR')]).toEqual([128, 2 + 1000 - 126]);
+    statistics.ran('get', errorReply('WRONGTYPE not a string'), 0);
+    statistics.rejected('eval', errorReply('LOADING no leader'));
+    expect([statistics.errors.get('WRONGTYPE'), statistics.errors.get('LOADING')]).toEqual([1, 1]);
   });
 
   test('the name of an unknown command is neither counted nor shown', () => {
