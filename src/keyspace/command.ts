@@ -29,16 +29,20 @@ export interface KeyspaceView {
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
   /** A random integer from 0 to `count` - 1. For writes, it is the same on every member. */
   draw(count: number): number;
-  /** False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG and change nothing. */
-  spendReplyBytes(bytes: number): boolean;
+  /**
+   * False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG and change nothing.
+   *
+   * @param elements of the reply, if short ones come with this one
+   */
+  spendReplyBytes(bytes: number, elements?: number): boolean;
   /**
    * Call this before scanning or copying elements that are neither in the command's arguments nor in its reply. Other work counts as one
    * element for each microsecond or so. False if the log entry scans too many; the command must then reply ELEMENTS_EXCEEDED and change
    * nothing.
    */
   spendElements(count: number): boolean;
-  /** For work that is only known afterwards: check this before it, and then call `countElements`. */
-  readonly hasElementsLeft: boolean;
+  /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
+  hasElementsLeft(countMax?: number): boolean;
   countElements(count: number): void;
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;

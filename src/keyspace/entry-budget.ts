@@ -13,7 +13,7 @@ import {
   ELEMENTS_PER_ENTRY_MAX,
   FLOAT_DIGITS_PER_ENTRY_MAX,
   FREE_ELEMENTS,
-  FREE_REPLY_BYTES,
+  FREE_BYTES,
   GENERATED_BYTES_PER_ENTRY_MAX,
   HEADROOM_SHARE,
   REPLY_BYTES_MAX,
@@ -70,6 +70,8 @@ export abstract class EntryBudget {
     this.#dataBytesMax = dataBytesMax;
     this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
     this.#entry.clear();
+    // Keys expire before the first operation. A member that restored a snapshot doesn't know the last one of the previous entry.
+    this.resetForOperation();
   }
 
   protected resetForOperation(): void {
@@ -159,15 +161,15 @@ export abstract class EntryBudget {
     return parts.every((part) => this.#spendOn(part, counted));
   }
 
-  spendReplyBytes(bytes: number): boolean {
-    if (this.isInScript) return this.#callReply.spend(bytes);
+  spendReplyBytes(bytes: number, elements = 1): boolean {
+    if (this.isInScript) return this.#callReply.spend(bytes, elements);
     const operation = this.#operation;
-    const isShort = operation.replyBytes + bytes <= FREE_REPLY_BYTES && operation.replyElements < FREE_ELEMENTS;
-    if ((!isShort && this.#mustReplyBriefly) || !this.#reply.spend(bytes)) return false;
+    const isShort = operation.replyBytes + bytes <= FREE_BYTES && operation.replyElements < FREE_ELEMENTS;
+    if ((!isShort && this.#mustReplyBriefly) || !this.#reply.spend(bytes, elements)) return false;
     operation.replyBytes += bytes;
-    operation.replyElements += 1;
+    operation.replyElements += elements;
     this.#entry.replyBytes += bytes;
-    this.#entry.replyElements += 1;
+    this.#entry.replyElements += elements;
     return true;
   }
 
@@ -181,14 +183,16 @@ export abstract class EntryBudget {
   }
 
   spendGeneratedBytes(bytes: number): boolean {
-    if (this.#spent.generatedBytes + bytes > GENERATED_BYTES_PER_ENTRY_MAX || !this.hasRoom(bytes)) return false;
+    const isFree = this.#operation.generatedBytes + bytes <= FREE_BYTES;
+    if ((!isFree && this.#spent.generatedBytes + bytes > GENERATED_BYTES_PER_ENTRY_MAX) || !this.hasRoom(bytes)) return false;
     this.#operation.generatedBytes += bytes;
     this.#entry.generatedBytes += bytes;
     return true;
   }
 
   spendAnnouncedBytes(bytes: number): boolean {
-    if (this.#spent.announcedBytes + bytes > ANNOUNCED_BYTES_PER_ENTRY_MAX) return false;
+    const isFree = this.#operation.announcedBytes + bytes <= FREE_BYTES;
+    if (!isFree && this.#spent.announcedBytes + bytes > ANNOUNCED_BYTES_PER_ENTRY_MAX) return false;
     this.#operation.announcedBytes += bytes + ARGUMENT_BYTES_OVERHEAD;
     this.#entry.announcedBytes += bytes + ARGUMENT_BYTES_OVERHEAD;
     return true;
@@ -201,8 +205,8 @@ export abstract class EntryBudget {
     return true;
   }
 
-  get hasElementsLeft(): boolean {
-    return this.#spent.elements < ELEMENTS_PER_ENTRY_MAX;
+  hasElementsLeft(countMax = Infinity): boolean {
+    return this.#operation.elements + countMax <= FREE_ELEMENTS || this.#spent.elements < ELEMENTS_PER_ENTRY_MAX;
   }
 
   countElements(count: number): void {
@@ -211,7 +215,8 @@ export abstract class EntryBudget {
   }
 
   spendFloatDigits(digits: number): boolean {
-    if (this.#spent.floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
+    const isFree = this.#operation.floatDigits + digits <= FREE_ELEMENTS;
+    if (!isFree && this.#spent.floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
     this.#operation.floatDigits += digits;
     this.#entry.floatDigits += digits;
     return true;

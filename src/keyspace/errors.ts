@@ -76,6 +76,20 @@ export const REPLY_TOO_LONG = errorReply(
   `ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes, or another limit for replies; request less data at a time`,
 );
 export const SCRIPT_REPLY_TOO_LONG = errorReply('ERR the script has run, but its reply is too long; return less data at a time');
+export const SKIPPED_AFTER_LIMIT = errorReply('ERR skipped, because an earlier command of this transaction exceeded a limit');
+
+/** Errors of limits that Redis doesn't have, or doesn't check during a transaction. Every member returns the same ones. */
+export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([
+  OUT_OF_MEMORY,
+  GENERATED_BYTES_EXCEEDED,
+  ELEMENTS_EXCEEDED,
+  FLOAT_DIGITS_EXCEEDED,
+  ANNOUNCED_BYTES_EXCEEDED,
+  REPLY_TOO_LONG,
+  SCRIPT_REPLY_TOO_LONG,
+  SCRIPT_STEPS_EXCEEDED,
+]);
+
 export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
 export const SCRIPT_WALK_TOO_LONG = errorReply(
   'ERR too many keys to scan in a script; use SCAN, return its cursor and continue in another call',

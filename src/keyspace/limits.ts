@@ -79,9 +79,9 @@ export const FLOAT_DIGITS_PER_ENTRY_MAX = 4 * MIB;
  */
 export const ELEMENTS_PER_ENTRY_MAX = 1024 * 1024;
 
-/** Each command may always use or return this much, so that ordinary ones don't fail because of other clients. */
+/** Each command may always use, generate, announce or return this much, so that ordinary ones don't fail because of other clients. */
 export const FREE_ELEMENTS = 128;
-export const FREE_REPLY_BYTES = 64 * KIB;
+export const FREE_BYTES = 64 * KIB;
 
 /**
  * An element of a reply needs about 150 bytes on every member that applies the write. So the reply to a write may have one element for

@@ -27,7 +27,6 @@ export class ReadView implements WholeKeyspaceView {
   readonly #walk: ScanBudget;
   readonly #reply: ReplyBudget;
   readonly nowMs: number;
-  readonly hasElementsLeft = true;
   #draws = 0;
   readonly #counts: ReadCounts;
   readonly #runForScript: KeyspaceView['callFromScript'];
@@ -93,13 +92,17 @@ export class ReadView implements WholeKeyspaceView {
     return isCopied ? value.copyPart(start, end) : this.bytesOf(value).subarray(start, end);
   }
 
-  spendReplyBytes(bytes: number): boolean {
-    return this.#reply.spend(bytes);
+  spendReplyBytes(bytes: number, elements = 1): boolean {
+    return this.#reply.spend(bytes, elements);
   }
 
   /** A read isn't replicated, so one command may take as long as it needs. */
   spendElements(count: number): boolean {
     this.countElements(count);
+    return true;
+  }
+
+  hasElementsLeft(): boolean {
     return true;
   }
 

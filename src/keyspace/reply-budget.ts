@@ -13,14 +13,14 @@ export class ReplyBudget {
   }
 
   /** @returns false if a key or value of this length exceeds the limit; it then doesn't count */
-  spend(bytes: number): boolean {
-    const cost = bytes + REPLY_BYTES_OVERHEAD;
-    if (cost > this.#left || this.#elementsLeft < 1) {
+  spend(bytes: number, elements: number): boolean {
+    const cost = bytes + elements * REPLY_BYTES_OVERHEAD;
+    if (cost > this.#left || this.#elementsLeft < elements) {
       this.#wasExceeded = true;
       return false;
     }
     this.#left -= cost;
-    this.#elementsLeft -= 1;
+    this.#elementsLeft -= elements;
     return true;
   }
 

@@ -13,9 +13,11 @@ import type { CommandArguments, KeyspaceView, ScanAction } from './command.ts';
 import { prepareCommand } from './command-table.ts';
 import { NOT_IN_SCRIPT, UNKNOWN_IN_SCRIPT } from './commands/scripts.ts';
 import {
+  LIMIT_ERRORS,
   OUT_OF_MEMORY,
   READING_SCRIPT_TOO_LONG,
   SCRIPT_WALK_TOO_LONG,
+  SKIPPED_AFTER_LIMIT,
   TOO_MANY_WAIT,
   TRANSACTION_OUT_OF_MEMORY,
   UNBLOCKED,
@@ -331,7 +333,20 @@ export class StateMachine extends StateFacts {
     this.#keyspace.removeExpiredAmong(watches.map(({ key }) => key));
     if (watches.some(({ key, modRevision }) => this.#keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
     if (!this.#hasRoomForAll(commands)) return TRANSACTION_OUT_OF_MEMORY;
-    return this.#keyspace.beginTransaction() ?? arrayReply(commands.map((command) => this.#runCommand(command)));
+    return this.#keyspace.beginTransaction() ?? arrayReply(this.#runQueued(commands));
+  }
+
+  /** Skips the writes after a command that exceeds a limit. They could delete what that command failed to copy or return. */
+  #runQueued(commands: readonly Command[]): Reply[] {
+    let isExceeded = false;
+    return commands.map((command) => {
+      const { action } = command;
+      if (isExceeded && action.type === 'write') return SKIPPED_AFTER_LIMIT;
+      const reply = this.#runCommand(command);
+      // Only the member that answers runs a scan, so nothing may depend on its reply.
+      isExceeded ||= reply.type === 'error' && LIMIT_ERRORS.has(reply) && !(action.type === 'read' && action.wholeKeyspace);
+      return reply;
+    });
   }
 
   /**

@@ -89,7 +89,7 @@ function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
     const bytes = bytesAt(view, key);
     const { start, end } = find(bytes.length);
     const skipped = wanted === 1 ? 0 : 255;
-    if (!view.hasElementsLeft) return ELEMENTS_EXCEEDED;
+    if (!view.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     let at = start;
     while (at < end) {
       if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;

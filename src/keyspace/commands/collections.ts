@@ -184,6 +184,25 @@ export function elementsOf(kind: Combination, sets: readonly Pick<Collection, 's
   return (kind === 'difference' ? (sizes[0] ?? 0) : sizes.reduce((least, size) => Math.min(least, size), Infinity)) * sets.length;
 }
 
+/** Replies to SINTERCARD and ZINTERCARD. It stops at `limit` common members, unless that is 0, and spends only what it has compared. */
+export function intersectionSize(view: KeyspaceView, sets: readonly Members[], limit: number): Reply {
+  const [smallest, ...larger] = sets.toSorted((left, right) => left.size - right.size);
+  let count = 0;
+  for (const member of smallest?.from() ?? []) {
+    if (!view.spendElements(sets.length * (1 + Math.floor(member.length / BYTES_PER_ELEMENT)))) return ELEMENTS_EXCEEDED;
+    if (!larger.every((other) => other.has(member))) continue;
+    count += 1;
+    if (count === limit) break;
+  }
+  return integerReply(count);
+}
+
+export interface Members {
+  readonly size: number;
+  from(): Iterable<Buffer>;
+  has(member: Buffer): boolean;
+}
+
 /**
  * Replaces a key with the result of a command, and replies with its size. An empty result removes the key.
  *

@@ -36,7 +36,7 @@ function parseSwapdb(command: CommandArguments): Action {
   if (typeof second !== 'number') return invalid(errorReply('ERR invalid second DB index'));
   if (Math.min(first, second) < 0 || Math.max(first, second) >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
   return write((writer) => {
-    if (!writer.hasElementsLeft) return ELEMENTS_EXCEEDED;
+    if (!writer.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     if (first !== second) writer.swap(first, second);
     return OK;
   });

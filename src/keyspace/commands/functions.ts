@@ -147,8 +147,9 @@ function load(writer: KeyspaceWriter, source: Buffer, replaces: boolean): Reply 
 }
 
 function dump(view: KeyspaceView): Reply {
-  const payload = dumpLibraries(view.scripts.libraries.map(({ source }) => source));
-  return view.spendReplyBytes(payload.length) ? bulkReply(payload) : REPLY_TOO_LONG;
+  const sources = view.scripts.libraries.map(({ source }) => source);
+  // Check first, so that a transaction can't build one payload after the other in vain.
+  return sources.every(({ length }) => view.spendReplyBytes(length)) ? bulkReply(dumpLibraries(sources)) : REPLY_TOO_LONG;
 }
 
 function parseRestore(command: CommandArguments): Action {

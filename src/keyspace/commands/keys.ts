@@ -113,7 +113,7 @@ function flush(command: CommandArguments, databases: readonly number[]): Action 
   const option = optionAt(command, 1);
   if (command.length > 2 || (command.length === 2 && option !== 'ASYNC' && option !== 'SYNC')) return invalid(SYNTAX_ERROR);
   return write((writer) => {
-    if (!writer.hasElementsLeft) return ELEMENTS_EXCEEDED;
+    if (!writer.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     for (const database of databases) writer.removeAll(database);
     return OK;
   });

@@ -22,7 +22,7 @@ import { ListValue } from '../values/list.ts';
 import type { End } from '../values/list.ts';
 import { choiceAt, collectionAt, countAt, editable, elementReply, elementsReply, indexAt, rangeOf, take } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
-import { ELEMENTS_PER_ENTRY_MAX, FREE_ELEMENTS } from '../limits.ts';
+import { ELEMENTS_PER_ENTRY_MAX } from '../limits.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -141,7 +141,7 @@ interface ListSearch {
 /** The indexes of an element, in the order of the search; null if that exceeds the limit for elements. */
 function search(view: KeyspaceView, list: ListValue, element: Buffer, options: ListSearch): readonly number[] | null {
   const { end, skipped = 0, count, lengthMax = Infinity } = options;
-  if (list.size > FREE_ELEMENTS * COMPARISONS_PER_ELEMENT && !view.hasElementsLeft) return null;
+  if (!view.hasElementsLeft(list.size / COMPARISONS_PER_ELEMENT)) return null;
   const found: number[] = [];
   let [matches, compared] = [0, Math.min(list.size, lengthMax)];
   for (const index of list.indexesOf(element, end, lengthMax)) {

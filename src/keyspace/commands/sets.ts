@@ -16,6 +16,7 @@ import {
   elementReply,
   elementsReply,
   indexAt,
+  intersectionSize,
   parseCollectionScan,
   elementsOf,
   store,
@@ -220,13 +221,7 @@ function parseSintercard(command: CommandArguments, keys: readonly Key[]): Actio
   }
   return read((view) => {
     const sets = keys.map((key) => collectionAt(view, key, SetValue));
-    if (!view.spendElements(elementsOf('intersection', sets))) return ELEMENTS_EXCEEDED;
-    let count = 0;
-    for (const _member of combine('intersection', sets)) {
-      count += 1;
-      if (count === limit) break;
-    }
-    return integerReply(count);
+    return intersectionSize(view, sets, limit);
   });
 }
 

@@ -1,5 +1,5 @@
 /** ZUNION, ZINTER, ZDIFF and the commands that store their results. The sources may be sets too, whose members have the score 1. */
-import { errorReply, integerReply } from '../../shared/reply.ts';
+import { errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt, optionAt } from '../arguments.ts';
 import { countedKeys, GROW, READ } from '../command-row.ts';
@@ -11,8 +11,8 @@ import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
-import { choiceAt, countAt, indexAt, parseFloat64, elementsOf, store } from './collections.ts';
-import type { Combination } from './collections.ts';
+import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store } from './collections.ts';
+import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
 
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
@@ -186,14 +186,18 @@ function parseZintercard(command: CommandArguments, keys: readonly Key[]): Actio
   return read((view) => {
     const sources = sourcesAt(view, keys);
     if (!sources) return WRONG_TYPE;
-    if (!view.spendElements(elementsOf('intersection', sources))) return ELEMENTS_EXCEEDED;
-    let count = 0;
-    for (const _member of common(sources)) {
-      count += 1;
-      if (count === limit) break;
-    }
-    return integerReply(count);
+    return intersectionSize(view, sources.map(withoutScores), limit);
   });
+}
+
+function withoutScores(source: Source): Members {
+  return {
+    size: source.size,
+    *from() {
+      for (const { member } of source.members()) yield member;
+    },
+    has: (member) => source.score(member) !== undefined,
+  };
 }
 
 const SORTED_SET = ['sortedset'];

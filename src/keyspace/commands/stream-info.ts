@@ -30,6 +30,10 @@ const XINFO_HELP = [
 
 const DEFAULT_COUNT = 10;
 
+/** The most elements that a reply has for a group or a consumer, and for a pending entry. */
+const DESCRIPTION_ELEMENTS = 15;
+const PENDING_ELEMENTS = 5;
+
 /** Redis has nodes of up to 100 entries by default. */
 const NODE_ENTRIES = 100;
 
@@ -111,7 +115,7 @@ function groupsReply(view: KeyspaceView, stream: StreamValue): Reply {
   const progress = new GroupProgress(stream);
   const items: Reply[] = [];
   for (const group of groups.all()) {
-    if (!view.spendReplyBytes(group.name.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     const counts = {
       name: bulkReply(group.name),
       consumers: integerReply(groups.consumerCount(group)),
@@ -126,7 +130,7 @@ function consumersReply(view: KeyspaceView, { groups }: StreamValue, group: Grou
   const items: Reply[] = [];
   for (const consumer of groups.consumers(group)) {
     const { name, seenMs, activeMs } = consumer;
-    if (!view.spendReplyBytes(name.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     items.push(
       mapReply({
         name: bulkReply(name),
@@ -146,10 +150,10 @@ function fullReply(view: KeyspaceView, stream: StreamValue, count: number): Repl
   if (entries.type === 'error') return entries;
   const items: Reply[] = [];
   for (const group of groups.all()) {
-    if (!view.spendReplyBytes(group.name.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     const consumers: Reply[] = [];
     for (const consumer of groups.consumers(group)) {
-      if (!view.spendReplyBytes(consumer.name.length)) return REPLY_TOO_LONG;
+      if (!view.spendReplyBytes(consumer.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
       const pending = pendingReplies(view, stream, group, consumer, count);
       if (!pending) return REPLY_TOO_LONG;
       consumers.push(
@@ -188,7 +192,7 @@ function pendingReplies(
   const replies: Reply[] = [];
   for (const { id, consumer: owner, deliveredMs, deliveries } of take(groups.pendingFrom(group, FIRST_ID, consumer), count)) {
     const name = consumer ? [] : [groups.consumerName(owner)];
-    if (!view.spendReplyBytes(id.length + (name[0]?.length ?? 0))) return null;
+    if (!view.spendReplyBytes(id.length + (name[0]?.length ?? 0), PENDING_ELEMENTS)) return null;
     replies.push(
       arrayReply([
         idReply(id),

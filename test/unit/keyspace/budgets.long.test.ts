@@ -6,6 +6,7 @@ import { cut, Driver } from './driver.ts';
 
 const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
 const EXHAUSTED = /^-TRYAGAIN .* nothing was changed/;
+const SKIPPED = /^-ERR skipped, because an earlier command/;
 const transactionOf = (...lines: string[]): Operation => ({
   type: 'transaction',
   watches: [],
@@ -258,7 +259,7 @@ describe('every element in the replies of a transaction counts', () => {
     const replies = driver.exec({}, ...Array<string>(count).fill(line), 'INCR n');
     expect(Array.isArray(replies[0])).toBe(true);
     expect(String(replies.at(-2)).slice(0, 100)).toMatch(/^-ERR .*repl/);
-    expect(replies.at(-1)).toBe(':1');
+    expect(replies.at(-1)).toMatch(SKIPPED);
   });
 });
 
@@ -269,4 +270,58 @@ test('a transaction that starts below the memory limit has room for what its fir
   driver.dataBytesMax = driver.state.dataBytes + 20_000;
   driver.exec({}, 'SUNIONSTORE new old', 'DEL old');
   expect(driver.line('SCARD new')).toBe(':5000');
+});
+
+test('short commands work and notify, however much others in their entry copy and publish', () => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8388607 x');
+  const copies = Array.from({ length: 8 }, () => commandOf('COPY', 'long', 'other', 'REPLACE'));
+  expect(driver.apply(...copies, commandOf('PFADD', 'seen', 'a'), commandOf('SETBIT', 'bits', '99', '1')).slice(-2)).toEqual([
+    ':1',
+    ':0',
+  ]);
+  driver.apply({ type: 'notify-events', flags: 'KA' });
+  const flood = commandOf('EVAL', "for i = 1, 32 do redis.call('publish', 'news', string.rep('x', 1048476)) end", '0');
+  driver.apply(flood, commandOf('SET', 'key', 'x', 'PX', '1'));
+  expect(driver.state.announcements.at(-1)).toMatchObject({ type: 'event' });
+});
+
+test('the last script of an entry does not use up the notifications of the next one', () => {
+  const driver = new Driver();
+  driver.apply({ type: 'notify-events', flags: 'KA' });
+  driver.line('SET key x PX 100');
+  driver.run('EVAL', "for i = 1, 32 do redis.call('publish', 'news', string.rep('x', 1048476)) end", '0');
+  driver.timeMs += 1000;
+  driver.apply({ type: 'tick' });
+  expect(driver.state.announcements).toMatchObject([{ event: 'expired' }]);
+});
+
+test.each(['SINTERCARD 2 set set LIMIT 1', 'ZINTERCARD 2 zset set LIMIT 1'])('%s only counts what it compares', (line) => {
+  expect(
+    filled()
+      .exec({}, ...Array<string>(100).fill(line))
+      .at(-1),
+  ).toBe(':1');
+});
+
+test('a transaction cannot repeat the search of a short list without a limit', () => {
+  const driver = new Driver();
+  driver.run('RPUSH', 'list', ...numbers(2048));
+  expect(driver.exec({}, ...Array<string>(9000).fill('LPOS list missing')).at(-1)).toMatch(TOO_MANY);
+});
+
+test.each([
+  ['a write', `SUNIONSTORE new ${'set '.repeat(200).trim()}`],
+  ['a read', `MGET ${'long '.repeat(7).trim()}`],
+])('after %s has exceeded a limit, a transaction does not delete its source', (_, line) => {
+  const driver = filled();
+  driver.line('SETRANGE long 8000000 x');
+  expect(driver.exec({}, line, 'DEL set long', 'EXISTS set long').slice(1)).toEqual([expect.stringMatching(SKIPPED), ':2']);
+});
+
+test('XINFO counts the fields of each group while it builds its reply, even for a script', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 200_000_000;
+  driver.run('EVAL', "for i = 1, 45000 do redis.call('xgroup', 'create', 's', i, '$', 'mkstream') end", '0');
+  expect(driver.run('EVAL', "return #redis.call('xinfo', 'groups', 's')", '0')).toMatch(/^-ERR reply exceeds/);
 });

@@ -241,11 +241,12 @@ describe('transactions', () => {
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX, 'v'));
     const before = driver.touch('k');
     const reads = Array.from({ length: REPLY_BYTES_MAX / VALUE_BYTES_MAX - 1 }, () => 'GET big');
-    const writes = ['GETDEL k', 'GETSET k x', 'SET k x GET', 'GETEX k EX 10'];
-    const replies = driver.exec({}, ...reads, ...writes, 'STRLEN k') as string[];
-    // There is not enough room for another full value, because each reply has some overhead.
-    expect(replies.slice(reads.length, -1).map((reply) => reply.slice(0, 17))).toEqual(writes.map(() => '-ERR reply exceed'));
-    expect([replies.at(-1), driver.touch('k')]).toEqual([`:${VALUE_BYTES_MAX}`, before]);
+    for (const write of ['GETDEL k', 'GETSET k x', 'SET k x GET', 'GETEX k EX 10']) {
+      const replies = driver.exec({}, ...reads, write, 'STRLEN k') as string[];
+      // There is not enough room for another full value, because each reply has some overhead.
+      expect(replies.at(-2)?.slice(0, 17)).toBe('-ERR reply exceed');
+      expect([replies.at(-1), driver.touch('k')]).toEqual([`:${VALUE_BYTES_MAX}`, before]);
+    }
   });
 });
 
@@ -265,7 +266,7 @@ describe('S15: no entry exceeds its processing budget', () => {
 
   test('S15: beyond the budget, INCRBYFLOAT returns an error for numbers with hundreds of digits', () => {
     const driver = new Driver();
-    const replies = driver.exec({}, 'SET f 1e300', ...Array<string>(5000).fill('INCRBYFLOAT f 1e300'), 'INCR a');
+    const replies = driver.exec({}, 'SET f 1e300', ...Array<string>(5000).fill('INCRBYFLOAT f 1e300'), 'EXISTS f');
     const tooMany = expect.stringMatching(/^-ERR INCRBYFLOAT .* exceed the limit of 4194304 digits/);
     expect(replies).toEqual(expect.arrayContaining([tooMany, ':1']));
     expect(driver.exec({}, 'SET f 1', ...Array<string>(50_000).fill('INCRBYFLOAT f 0.1'))).not.toContainEqual(tooMany);
@@ -352,7 +353,8 @@ describe('S17: how much one entry copies', () => {
       const alone = new Driver();
       alone.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       const [inOne = []] = alone.apply({ ...pair, commands });
-      expect([inOne].flat().filter((reply) => String(reply).startsWith('-OOM '))).toHaveLength(4);
+      const errors = [inOne].flat().flatMap((reply) => /^-(OOM|ERR skipped)/.exec(String(reply))?.[1] ?? []);
+      expect(errors).toEqual(['OOM', 'ERR skipped', 'ERR skipped', 'ERR skipped']);
       // A member's own reads, which are not in the log, must not affect the result of an entry.
       const reader = new Driver();
       reader.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
