@@ -25,6 +25,7 @@ export function readinessOf({ state, halt, serving, dataFolder }: StorageNode): 
   if (!self) return { ready: false, reason: "not in the cluster's configuration yet" };
   if (self.role === 'learner') return { ready: false, reason: 'still a learner' };
   if (status.healing) return { ready: false, reason: HEALING_REASON };
+  if (serving.needsSnapshot) return { ready: false, reason: 'receiving a snapshot, because it is too far behind' };
   const { replay } = serving;
   if (replay) return { ready: false, reason: `applying the log: entry ${replay.appliedIndex} of ${replay.commitIndex}` };
   if (serving.leaderlessMs >= LEADERLESS_READY_MS) {

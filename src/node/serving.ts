@@ -132,6 +132,7 @@ export class RunningMember implements PeerHandler {
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
+      doubted: () => this.scrubber.checkSnapshot(),
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({
@@ -200,6 +201,10 @@ export class RunningMember implements PeerHandler {
   get replay(): { readonly appliedIndex: number; readonly commitIndex: number } | null {
     const { appliedIndex, status } = this.replica;
     return this.#replayed || appliedIndex >= status.commitIndex ? null : { appliedIndex, commitIndex: status.commitIndex };
+  }
+
+  get needsSnapshot(): boolean {
+    return this.#receiver.isNeeded;
   }
 
   /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */

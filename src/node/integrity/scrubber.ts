@@ -8,6 +8,7 @@ import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../shared/build.ts';
 import { DiskError } from '../../wal/disk.ts';
 import type { Disk } from '../../wal/disk.ts';
 import { scrubSegment } from '../../wal/scrub.ts';
+import type { Throttle } from '../../wal/scrub.ts';
 import type { SnapshotFiles } from '../../wal/snapshot-files.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
 import { ByteRate } from '../byte-rate.ts';
@@ -35,6 +36,7 @@ export class Scrubber {
   readonly #rate: ByteRate;
   #nextAtMs: number;
   #running: Promise<void> | null = null;
+  #checkingSnapshot: Promise<void> | null = null;
   #stopped = false;
   #passes = 0;
   #damagesFound = 0;
@@ -68,29 +70,48 @@ export class Scrubber {
     });
   }
 
+  /** Checks the newest snapshot now and at full speed, because another member is waiting for it. */
+  checkSnapshot(): void {
+    if (this.#stopped) return;
+    this.#checkingSnapshot ??= this.#unlessDiskFails(async () => {
+      const found = await this.#readSnapshot(async () => undefined);
+      if (found === null || this.#stopped) return;
+      await this.#heal(found);
+      this.#nextAtMs = this.#parts.clock.monotonicMs() + SCRUB_RETRY_MS;
+    }).finally(() => {
+      this.#checkingSnapshot = null;
+    });
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;
+    await this.#checkingSnapshot;
   }
 
   async #pass(): Promise<void> {
-    const { clock, report } = this.#parts;
-    try {
+    await this.#unlessDiskFails(async () => {
       const found = await this.#read();
       if (this.#stopped) return;
       this.#passes += 1;
       if (found !== null) await this.#heal(found);
       this.#damaged = found === null ? null : this.#damaged;
+    });
+    this.#nextAtMs = this.#parts.clock.monotonicMs() + (this.#damaged === null ? SCRUB_PAUSE_MS : SCRUB_RETRY_MS);
+  }
+
+  async #unlessDiskFails(scrub: () => Promise<void>): Promise<void> {
+    try {
+      await scrub();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      report.warn({ event: 'scrub-failed', error: error.message }, 'failed to scrub the disk');
+      this.#parts.report.warn({ event: 'scrub-failed', error: error.message }, 'failed to scrub the disk');
     }
-    this.#nextAtMs = clock.monotonicMs() + (this.#damaged === null ? SCRUB_PAUSE_MS : SCRUB_RETRY_MS);
   }
 
   /** The first damage, or null. */
   async #read(): Promise<string | null> {
-    const { disk, log, files } = this.#parts;
+    const { disk, log } = this.#parts;
     const levels = { min: FEATURE_LEVEL_MIN, max: FEATURE_LEVEL_MAX };
     const pace = async (bytes: number): Promise<void> => {
       if (!this.#stopped) await this.#rate.take(bytes);
@@ -107,7 +128,11 @@ export class Scrubber {
         if (stillExists() || !(error instanceof DiskError)) throw error;
       }
     }
-    const snapshot = await files.scrubNewest(pace);
+    return this.#readSnapshot(pace);
+  }
+
+  async #readSnapshot(pace: Throttle): Promise<string | null> {
+    const snapshot = await this.#parts.files.scrubNewest(pace);
     return snapshot && `${snapshot.file}: ${snapshot.message}`;
   }
 

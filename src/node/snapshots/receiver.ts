@@ -50,6 +50,8 @@ export class SnapshotReceiver {
   /** Completely received, and now being verified and restored. */
   #installing: Incoming | null = null;
   #progressAtMs = 0;
+  /** When the last offer or chunk arrived; null once its snapshot is restored. */
+  #neededAtMs: number | null = null;
   #working = false;
   #stopped = false;
 
@@ -59,6 +61,13 @@ export class SnapshotReceiver {
 
   get active(): boolean {
     return this.#incoming !== null;
+  }
+
+  /** Whether another member is trying to send a snapshot, even if each attempt fails. This one can't answer reads until then. */
+  get isNeeded(): boolean {
+    return (
+      this.#neededAtMs !== null && (this.#working || this.#parts.clock.monotonicMs() - this.#neededAtMs <= TRANSFER_STALL_MS)
+    );
   }
 
   onFrame(from: PeerAddress, frame: SnapshotOffer | SnapshotChunk): void {
@@ -98,6 +107,7 @@ export class SnapshotReceiver {
   }
 
   async #take(from: PeerAddress, frame: SnapshotOffer | SnapshotChunk): Promise<void> {
+    if (frame.type === 'snapshot-offer' || this.#incoming) this.#neededAtMs = this.#parts.clock.monotonicMs();
     try {
       if (frame.type === 'snapshot-offer') await this.#begin(from, frame);
       else await this.#write(from, frame);
@@ -163,6 +173,7 @@ export class SnapshotReceiver {
     this.#incoming = null;
     const state = await restoreState(this.#parts.files, stored, this.#parts.clock);
     await this.#parts.files.retainNewest();
+    this.#neededAtMs = null;
     this.#parts.received({ from, transfer: offer.transfer, leaderTerm: offer.term, base: stored.header.base, state });
   }
 
