@@ -18,6 +18,7 @@ import { adopt, latestConfiguration, newerOf } from './adoption.ts';
 import type { Poll, PollAnswer, Prepare, PromiseMessage, TakeOver } from './messages.ts';
 import { PaxosPeer } from './peer.ts';
 import { SlotSet } from './slot-set.ts';
+import { UNANSWERED_POLLS_MAX } from './snapshot-source.ts';
 import type { PaxosState } from './state.ts';
 
 /** What one member has reported in its promise so far. */
@@ -108,11 +109,18 @@ function poll(state: PaxosState): void {
 export function onPoll(state: PaxosState, from: Member, { term, commit, wantsSnapshot }: Poll): void {
   const isWilling = term > state.term && !state.hasActiveLeader && !state.isHealing;
   const granted = isWilling && commit >= state.log.base.index;
-  const offersSnapshot = isWilling && !granted;
+  const offersSnapshot = isWilling && !granted && (state.now >= state.nextOfferAt || state.helpedCandidates.has(from.id));
   state.send(from, { type: 'poll-answer', term: granted ? term : state.term, granted, offersSnapshot });
   if (!offersSnapshot || !wantsSnapshot || state.helpedCandidates.has(from.id)) return;
   state.helpedCandidates.add(from.id);
   state.requestSnapshot(from);
+}
+
+/** If the transfer has failed, our disk may be the cause. So we pause our offers until the candidate has chosen another source. */
+export function onCandidateHelped(state: PaxosState, candidate: MemberId, delivered: boolean): void {
+  if (!state.helpedCandidates.delete(candidate) || delivered) return;
+  // Polls are less than two election timeouts apart.
+  state.nextOfferAt = state.now + 2 * state.options.electionTicks * (UNANSWERED_POLLS_MAX + 1);
 }
 
 export function onPollAnswer(state: PaxosState, from: Member, { term, granted, offersSnapshot }: PollAnswer): void {

@@ -18,6 +18,7 @@ import { onAccept, onHeartbeat, onChosen, onSnapshotReceived } from './accepting
 import {
   countOwnPromiseIfDurable,
   forgetLeader,
+  onCandidateHelped,
   onPoll,
   onPollAnswer,
   onPrepare,
@@ -27,7 +28,15 @@ import {
 } from './campaign.ts';
 import { paxosCodec } from './codec.ts';
 import type { PaxosMessage } from './messages.ts';
-import { advanceCommit, onAccepted, onHeartbeatAnswer, onSnapshotSent, propose, tickHeartbeats } from './proposing.ts';
+import {
+  advanceCommit,
+  isPastOnQuorum,
+  onAccepted,
+  onHeartbeatAnswer,
+  onSnapshotSent,
+  propose,
+  tickHeartbeats,
+} from './proposing.ts';
 import { PaxosState } from './state.ts';
 import type { PaxosLeadership } from './state.ts';
 
@@ -67,8 +76,11 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       if (state.leadership && !hasCommittedInTerm(state, state.leadership)) state.refuse(event.request, 'busy');
       else onRequest(state, event);
       return;
-    case 'read':
     case 'change-configuration':
+      if (state.leadership && !isPastOnQuorum(state, state.leadership)) state.refuse(event.request, 'no-commit-in-term');
+      else onRequest(state, event);
+      return;
+    case 'read':
     case 'transfer-leadership':
       onRequest(state, event);
       return;
@@ -83,7 +95,7 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       state.compact(event.through);
       return;
     case 'snapshot-sent':
-      state.helpedCandidates.delete(event.to);
+      onCandidateHelped(state, event.to, event.delivered);
       if (state.leadership) onSnapshotSent(state.leadership, event.to, event.index, event.delivered);
       return;
     case 'snapshot-received':

@@ -4,7 +4,7 @@
  */
 import { ENTRIES_PER_APPEND_MAX, entryBytes } from '../common/log.ts';
 import type { Entry, Member } from '../core.ts';
-import { quorumSize, voterIds } from '../quorum.ts';
+import { isQuorum, quorumSize, voterIds } from '../quorum.ts';
 import type { Accepted, HeartbeatAnswer } from './messages.ts';
 import type { PaxosPeer } from './peer.ts';
 import { SlotSet } from './slot-set.ts';
@@ -81,6 +81,20 @@ export function advanceCommit(state: PaxosState, leadership: PaxosLeadership): v
   while (index < lastIndex && isChosen(index + 1)) index += 1;
   index = state.committableThrough(index);
   if (index > commitIndex) state.commitAsLeader(leadership, index);
+}
+
+/**
+ * Whether a majority has the leader's no-op and every slot before it. Members may only change after that (rule S1): an earlier leader may
+ * have counted copies under a change that was then lost, and the majorities of two different changes need not overlap.
+ */
+export function isPastOnQuorum(
+  { configuration, options, disk, lastIndex }: PaxosState,
+  { peers, noopIndex }: PaxosLeadership,
+): boolean {
+  return isQuorum(
+    configuration,
+    (id) => (id === options.id ? disk.durableThrough(lastIndex) : (peers.get(id)?.matchIndex ?? 0)) >= noopIndex,
+  );
 }
 
 /** Sends each member the values that it lacks, as far as its window allows. */

@@ -5,7 +5,7 @@
 import type { MemberId } from '../../shared/ids.ts';
 
 /** After this many polls without another offer, the source may be dead. */
-const UNANSWERED_POLLS_MAX = 3;
+export const UNANSWERED_POLLS_MAX = 3;
 
 export class SnapshotSource {
   /** Only one, because a second transfer would interrupt the first. */

@@ -28,6 +28,8 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
   readonly snapshotSource = new SnapshotSource();
   /** The candidates to which this member is sending a snapshot. */
   readonly helpedCandidates = new Set<MemberId>();
+  /** Candidates get no offer of a snapshot before this tick. */
+  nextOfferAt = 0;
   /** Every slot up to this one is chosen, or accepted in the current leader's ballot. So the leader's commit index applies to them. */
   confirmedIndex: number;
   /** The last index of the contiguous log; see `#findLogEnd`. */

@@ -260,15 +260,17 @@ describe('a snapshot without a leader', () => {
     expect(Array.from({ length: 5 }, () => pollWithOffersOf(3))).toEqual(['m-2', 'm-2', 'm-2', '', 'm-3']);
   });
 
-  test('a member sends one at a time, and none while it has a leader', () => {
+  test('a member sends one at a time, pauses after a failure, and sends none while it has a leader', () => {
     const { core, receive } = memberOne({ index: 5, term: 2, configuration: configurationOf([1, 2, 3]) });
     const message = { type: 'poll', term: 3, commit: 1, wantsSnapshot: true } as const;
     const ask = (): number => core.step({ type: 'receive', from: member(2), message }).snapshotsToSend.length;
-    const fail = (): unknown => core.step({ type: 'snapshot-sent', to: idOf(2), index: 0, delivered: false });
+    const finish = (delivered: boolean): unknown => core.step({ type: 'snapshot-sent', to: idOf(2), index: 5, delivered });
     expect([ask(), ask()]).toEqual([1, 0]);
-    fail();
+    finish(false);
+    expect(ask()).toBe(0);
+    for (let tick = 0; tick < 8 * OPTIONS.electionTicks; tick += 1) core.step({ type: 'tick' });
     expect(ask()).toBe(1);
-    fail();
+    finish(true);
     receive(3, { type: 'heartbeat', term: 2, commit: 5, round: 0 });
     expect(ask()).toBe(0);
   });
