@@ -6,7 +6,15 @@ import { FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, keyAt, write } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../command.ts';
-import { ELEMENTS_EXCEEDED, NAME_TOO_LONG, noSuchGroup, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
+import {
+  ELEMENTS_EXCEEDED,
+  GENERATED_BYTES_EXCEEDED,
+  NAME_TOO_LONG,
+  noSuchGroup,
+  OUT_OF_MEMORY,
+  REPLY_TOO_LONG,
+  SYNTAX_ERROR,
+} from '../errors.ts';
 import type { Key } from '../key.ts';
 import { KEY_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, isAfter, parseId } from '../stream-id.ts';
@@ -15,7 +23,7 @@ import type { Consumer, Group, PendingEntry } from '../values/consumer-groups.ts
 import { StreamValue } from '../values/stream.ts';
 import { editable } from './collections.ts';
 import { entryReply, idReply, INVALID_ID, startAt } from './stream-ids.ts';
-import { hasRoomForConsumer, seenConsumer } from './stream-reads.ts';
+import { hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
 
 interface ClaimOptions {
   readonly ids: readonly StreamId[];
@@ -76,6 +84,8 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
     const { ids, idleMsMin, isForced, onlyIds, deliveries } = options;
     const replies = ids.map((id) => claimedReply(writer, stream, id, onlyIds));
     if (replies.includes(null)) return REPLY_TOO_LONG;
+    const added = isForced ? ids.filter((id, at) => replies[at] && !groups.pendingEntry(group, id)).length : 0;
+    if (added > 0 && !writer.spendGeneratedBytes(added * PENDING_BYTES)) return GENERATED_BYTES_EXCEEDED;
     const givenMs = options.deliveredMs(nowMs);
     const deliveredMs = givenMs >= 0 && givenMs <= nowMs ? givenMs : nowMs;
     const isBehind = isAfter(options.lastId, group.lastId);

@@ -172,7 +172,7 @@ function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
 }
 
 /** Approximate size of a pending entry. */
-const PENDING_BYTES = 192;
+export const PENDING_BYTES = 192;
 
 /** What XREADGROUP does with one stream. Nothing is changed before all of it is known to succeed. */
 interface Delivery {
