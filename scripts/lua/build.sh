@@ -24,4 +24,8 @@ exceptions=-sSUPPORT_LONGJMP=wasm
 emcc -c -O2 -std=gnu11 -ffunction-sections -DNDEBUG -DENABLE_CJSON_GLOBAL -Wno-everything $exceptions ./*.c
 emcc -O0 $exceptions ./*.o -o engine.wasm --no-entry -sSTANDALONE_WASM -sASSERTIONS=0 -sMALLOC=none -sSTACK_SIZE=2MB \
   -sINITIAL_MEMORY=4MB -sALLOW_MEMORY_GROWTH -sMAXIMUM_MEMORY=2GB -Wl,--stack-first,--export=__stack_pointer,-Map=engine.map
-node "$here/embed.mjs" engine.wasm engine.map
+binaryen=$(em-config BINARYEN_ROOT)/bin
+features=(--enable-{exception-handling,bulk-memory,nontrapping-float-to-int,multivalue,reference-types})
+"$binaryen/wasm-dis" "${features[@]}" engine.wasm | node "$here/meter.mjs" >metered.wat
+"$binaryen/wasm-as" "${features[@]}" metered.wat -o metered.wasm
+node "$here/embed.mjs" metered.wasm engine.map

@@ -29,7 +29,7 @@ int luaopen_bit(lua_State *L);
 
 /* ---- Functions of engine.ts ---- */
 
-enum { OUT_OF_STEPS = 1, OUT_OF_MEMORY = 2, PANIC = 3, HOST_OUT_OF_MEMORY = 4 };
+enum { OUT_OF_STEPS = 1, OUT_OF_MEMORY = 2, PANIC = 3, REPLY_TOO_LONG = 4, HOST_OUT_OF_MEMORY = 5 };
 HOST(stop) _Noreturn void host_stop(int reason, int line);
 /* Runs a command. The reply is in the buffer that `reserve` returned. */
 HOST(call) const unsigned char *host_call(const void *command, size_t length);
@@ -209,9 +209,13 @@ double quorate_text_number(const char *text, char **end) {
   const char *at = text;
   long long value = 0;
   while (*at >= '0' && *at <= '9' && at - text < 15) value = value * 10 + (*at++ - '0');
+  /* With up to 15 digits, both operands of the division are exact, so it rounds as strtod does (Clinger 1990). */
+  double scale = 1;
+  if (at != text && *at == '.')
+    for (at++; *at >= '0' && *at <= '9' && at - text < 16; scale *= 10) value = value * 10 + (*at++ - '0');
   if (at != text && *at == '\0') {
     *end = (char *)at;
-    return (double)value;
+    return (double)value / scale;
   }
   return strtod(text, end);
 }
@@ -462,6 +466,10 @@ static void push_reply(lua_State *L, const unsigned char **at) {
 /* ---- Lua values as replies ---- */
 
 #define REPLY_DEPTH_MAX 100
+/* A table can contain another one many times, and each element becomes an object of JavaScript. */
+#define REPLY_ELEMENTS_MAX (512 * 1024)
+
+static int reply_elements;
 
 static void put_reply(lua_State *L, int depth);
 
@@ -536,7 +544,8 @@ static void put_table(lua_State *L, int depth) {
 
 /* Takes the value from the top of the stack. */
 static void put_reply(lua_State *L, int depth) {
-  quorate_charge(2);
+  if (++reply_elements > REPLY_ELEMENTS_MAX) host_stop(REPLY_TOO_LONG, 0);
+  quorate_charge(16);
   if (depth > REPLY_DEPTH_MAX || !lua_checkstack(L, 6)) {
     put_text(T_ERROR, "ERR reached lua stack limit");
     lua_pop(L, 1);
@@ -590,6 +599,7 @@ static const char *put_command(lua_State *L) {
     put_bytes(text, length);
   }
   lua_settop(L, 0);
+  quorate_charge(100 + 4 * count + output.length / 16);
   return NULL;
 }
 
@@ -599,7 +609,6 @@ static int call_command(lua_State *L, int raises) {
     push_error(L, error);
     return raises ? lua_error(L) : 1;
   }
-  quorate_charge(100 + output.length / 16);
   const unsigned char *reply = host_call(output.bytes, output.length);
   int failed = *reply == T_ERROR;
   push_reply(L, &reply);
@@ -666,6 +675,7 @@ static int redis_log(lua_State *L) {
     if (i != 2) *extend(1) = ' ';
     memcpy(extend(length), text, length);
   }
+  quorate_charge(20 + (output.length - start) / 16);
   host_log(level, output.bytes + start, output.length - start);
   output.length = start;
   return 0;
@@ -1001,6 +1011,7 @@ EXPORT(open) void open_state(void) {
 /* The image has the memory from the first variable to here. Constants and the stack are below. */
 EXPORT(image_end) const void *image_end(void) { return heap_top; }
 EXPORT(steps) int steps(void) { return steps_max - (quorate_steps < 0 ? 0 : quorate_steps); }
+EXPORT(line) int line(void) { return current_line(main_state); }
 
 /* Sets the limits of everything that follows. */
 EXPORT(limit) void limit(int steps, size_t bytes) {

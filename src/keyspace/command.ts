@@ -1,4 +1,5 @@
 /** The parts of a command: its definition in the command table, its parsed arguments, and the action that every member runs. */
+import type { ScriptCost } from '../scripting/cost.ts';
 import { assert, present } from '../shared/assert.ts';
 import type { Reply } from '../shared/reply.ts';
 import type { Announcement } from './announcement.ts';
@@ -47,7 +48,7 @@ export interface KeyspaceView {
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;
   /** Returns the script's reply, or an error if that is too long. */
-  endScript(reply: Reply, steps: number): Reply;
+  endScript(reply: Reply, cost: ScriptCost): Reply;
 }
 
 /** The keyspace as seen by a command that scans all keys, such as SCAN. */

@@ -4,6 +4,8 @@
  * A single command fails without any effect, so those of an entry can share a limit. A script or transaction would stop halfway. So each
  * has limits of its own, and doesn't start at all if the entry has done too much.
  */
+import { ScriptSeries } from '../scripting/cost.ts';
+import type { ScriptCost } from '../scripting/cost.ts';
 import type { Reply } from '../shared/reply.ts';
 import { ENTRY_EXHAUSTED, REPLY_TOO_LONG, SCRIPT_REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
 import {
@@ -60,7 +62,10 @@ export abstract class EntryBudget {
   readonly #reply = new ReplyBudget();
   /** For the replies that a script gets. */
   readonly #callReply = new ReplyBudget();
+  #scriptSeries: ScriptSeries | null = null;
   isInScript = false;
+  /** A command or script of the current operation has failed because of a limit. */
+  hasExceededLimit = false;
   /** The current operation has changed a key. Nothing is undone, so it gets extra room to finish. */
   protected hasChanged = false;
 
@@ -70,6 +75,7 @@ export abstract class EntryBudget {
     this.#dataBytesMax = dataBytesMax;
     this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
     this.#entry.clear();
+    this.#scriptSeries = null;
     // Keys expire before the first operation. A member that restored a snapshot doesn't know the last one of the previous entry.
     this.resetForOperation();
   }
@@ -81,6 +87,7 @@ export abstract class EntryBudget {
     this.#hasWastedReply = false;
     this.#hasHeadroom = false;
     this.hasChanged = false;
+    this.hasExceededLimit = false;
     this.#reply.reset(this.#replyElementsMax);
     this.#callReply.reset(this.#replyElementsMax);
   }
@@ -126,7 +133,9 @@ export abstract class EntryBudget {
     return this.#operation.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
   }
 
-  endScript(reply: Reply, steps: number): Reply {
+  endScript(reply: Reply, cost: ScriptCost): Reply {
+    const steps = (this.#scriptSeries ??= new ScriptSeries()).stepsOf(cost);
+    if (cost.isStopped) this.hasExceededLimit = true;
     this.#operation.scriptSteps += steps;
     this.#entry.scriptSteps += steps;
     return this.#spendOn(reply, { elements: 0, bytes: 0 }) ? reply : SCRIPT_REPLY_TOO_LONG;

@@ -78,6 +78,12 @@ export const REPLY_TOO_LONG = errorReply(
 export const SCRIPT_REPLY_TOO_LONG = errorReply('ERR the script has run, but its reply is too long; return less data at a time');
 export const SKIPPED_AFTER_LIMIT = errorReply('ERR skipped, because an earlier command of this transaction exceeded a limit');
 
+export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
+export const SCRIPT_WALK_TOO_LONG = errorReply(
+  'ERR too many keys to scan in a script; use SCAN, return its cursor and continue in another call',
+);
+export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
+
 /** Errors of limits that Redis doesn't have, or doesn't check during a transaction. Every member returns the same ones. */
 export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([
   OUT_OF_MEMORY,
@@ -88,13 +94,8 @@ export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([
   REPLY_TOO_LONG,
   SCRIPT_REPLY_TOO_LONG,
   SCRIPT_STEPS_EXCEEDED,
+  SCRIPT_WALK_TOO_LONG,
 ]);
-
-export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
-export const SCRIPT_WALK_TOO_LONG = errorReply(
-  'ERR too many keys to scan in a script; use SCAN, return its cursor and continue in another call',
-);
-export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
 export function wrongNumberOfArguments(name: string): Reply {
   return errorReply(`ERR wrong number of arguments for '${name}' command`);

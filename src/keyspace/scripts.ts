@@ -34,13 +34,17 @@ export function sha1(source: Buffer): string {
   return sha;
 }
 
-/** Approximate memory for a registered function, apart from its name and description. */
-const FUNCTION_BYTES = 256;
+/** Approximate memory for a script or a registered function, apart from its texts. */
+const OVERHEAD_BYTES = 256;
+
+function scriptBytes(source: Buffer): number {
+  return source.length + OVERHEAD_BYTES;
+}
 
 /** A short source can register any number of functions with long descriptions, so they count, too. */
 export function libraryBytes({ source, functions }: Library): number {
   return functions.reduce(
-    (sum, { name, description }) => sum + FUNCTION_BYTES + name.length + (description?.length ?? 0),
+    (sum, { name, description }) => sum + OVERHEAD_BYTES + name.length + (description?.length ?? 0),
     source.length,
   );
 }
@@ -56,6 +60,7 @@ export class Scripts {
   /** By the lower-case names of their functions. */
   #byFunction = new Map<string, Library>();
   #evaluated = 0;
+  #evaluatedBytes = 0;
   #bytes = 0;
 
   /** Size of all scripts and libraries. */
@@ -72,9 +77,10 @@ export class Scripts {
     const sha = sha1(source);
     const before = this.#scripts.get(sha);
     if (before?.isLoaded) return true;
-    if (this.#bytes + source.length > SCRIPT_BYTES_MAX) return false;
+    if (!this.#hasRoom(scriptBytes(source))) return false;
     if (before) this.#drop(sha, before);
     this.#keep(sha, { source: Buffer.from(source), isLoaded: true });
+    this.#evict();
     return true;
   }
 
@@ -84,6 +90,15 @@ export class Scripts {
     if (before) this.#drop(sha, before);
     if (source.length > SCRIPT_BYTES_MAX / 2) return;
     this.#keep(sha, before ?? { source: Buffer.from(source), isLoaded: false });
+    this.#evict();
+  }
+
+  /** The scripts of EVAL don't count, because they make room. */
+  #hasRoom(bytes: number): boolean {
+    return this.#bytes - this.#evaluatedBytes + bytes <= SCRIPT_BYTES_MAX;
+  }
+
+  #evict(): void {
     for (const [oldest, script] of this.#scripts) {
       if (this.#evaluated <= EVALUATED_SCRIPTS_MAX && this.#bytes <= SCRIPT_BYTES_MAX) return;
       if (!script.isLoaded) this.#drop(oldest, script);
@@ -92,14 +107,18 @@ export class Scripts {
 
   #keep(sha: string, script: StoredScript): void {
     this.#scripts.set(sha, script);
-    this.#bytes += script.source.length;
-    if (!script.isLoaded) this.#evaluated += 1;
+    this.#bytes += scriptBytes(script.source);
+    if (script.isLoaded) return;
+    this.#evaluated += 1;
+    this.#evaluatedBytes += scriptBytes(script.source);
   }
 
   #drop(sha: string, script: StoredScript): void {
     this.#scripts.delete(sha);
-    this.#bytes -= script.source.length;
-    if (!script.isLoaded) this.#evaluated -= 1;
+    this.#bytes -= scriptBytes(script.source);
+    if (script.isLoaded) return;
+    this.#evaluated -= 1;
+    this.#evaluatedBytes -= scriptBytes(script.source);
   }
 
   flushScripts(): void {
@@ -122,11 +141,12 @@ export class Scripts {
   /** Replaces a library of the same name. False if there is no room for further libraries. */
   addLibrary(library: Library): boolean {
     const before = this.#libraries.get(library.name);
-    if (this.#bytes - (before ? libraryBytes(before) : 0) + libraryBytes(library) > SCRIPT_BYTES_MAX) return false;
+    if (!this.#hasRoom(libraryBytes(library) - (before ? libraryBytes(before) : 0))) return false;
     if (before) this.#unregister(before);
     this.#bytes += libraryBytes(library);
     this.#libraries.set(library.name, library);
     for (const { name } of library.functions) this.#byFunction.set(name.toLowerCase(), library);
+    this.#evict();
     return true;
   }
 
@@ -147,6 +167,7 @@ export class Scripts {
     copy.#libraries = new Map(this.#libraries);
     copy.#byFunction = new Map(this.#byFunction);
     copy.#evaluated = this.#evaluated;
+    copy.#evaluatedBytes = this.#evaluatedBytes;
     copy.#bytes = this.#bytes;
     return copy;
   }

@@ -82,7 +82,7 @@ export class StateMachine extends StateFacts {
     this.#featureLevel = featureLevel;
     this.#keyspace = keyspace;
     keyspace.runForScript = (words, database, isReadOnly) =>
-      this.#callFromScript(words, database, isReadOnly, (command) => this.#runCommand(command));
+      this.#callFromScript(words, database, isReadOnly, (command) => this.#runPart(command));
   }
 
   get featureLevel(): number {
@@ -338,15 +338,19 @@ export class StateMachine extends StateFacts {
 
   /** Skips the writes after a command that exceeds a limit. They could delete what that command failed to copy or return. */
   #runQueued(commands: readonly Command[]): Reply[] {
-    let isExceeded = false;
-    return commands.map((command) => {
-      const { action } = command;
-      if (isExceeded && action.type === 'write') return SKIPPED_AFTER_LIMIT;
-      const reply = this.#runCommand(command);
-      // Only the member that answers runs a scan, so nothing may depend on its reply.
-      isExceeded ||= reply.type === 'error' && LIMIT_ERRORS.has(reply) && !(action.type === 'read' && action.wholeKeyspace);
-      return reply;
-    });
+    return commands.map((command) =>
+      this.#keyspace.hasExceededLimit && command.action.type === 'write' ? SKIPPED_AFTER_LIMIT : this.#runPart(command),
+    );
+  }
+
+  /** Runs a command of a transaction or script. */
+  #runPart(command: Command): Reply {
+    const reply = this.#runCommand(command);
+    if (reply.type !== 'error' || !LIMIT_ERRORS.has(reply)) return reply;
+    // Outside of scripts, only the member that answers runs a scan, so nothing may depend on its reply.
+    const { action } = command;
+    if (this.#keyspace.isInScript || action.type !== 'read' || !action.wholeKeyspace) this.#keyspace.hasExceededLimit = true;
+    return reply;
   }
 
   /**

@@ -8,8 +8,10 @@ import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
-import { Machine, ScriptStopped } from './machine.ts';
-import type { Image, ScriptHost } from './machine.ts';
+import { CACHE_BYTES_MAX } from './cost.ts';
+import type { CachedImage, ScriptCost } from './cost.ts';
+import { Machine } from './machine.ts';
+import type { Image, ScriptHost, ScriptStopped } from './machine.ts';
 import { SCRIPT_FLAGS, readLibrary, readScript } from './shebang.ts';
 import type { ScriptFlag } from './shebang.ts';
 
@@ -18,12 +20,11 @@ export type { ScriptFlag } from './shebang.ts';
 
 /** The value of `redis.REDIS_VERSION`. */
 const REDIS_VERSION = '7.2.6';
-const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** A machine that has grown beyond this is replaced, because its memory never shrinks. */
 const MACHINE_BYTES_MAX = 32 * 1024 * 1024;
 /** Enough for a few megabytes of source. */
 const COMPILE_BYTES_MAX = 64 * 1024 * 1024;
-const COMPILE_STEPS_MAX = 2 ** 31 - 1;
+const COMPILE_STEPS_MAX = 20_000_000;
 
 export interface RunLimits {
   /** Instructions of Lua's virtual machine; work inside library functions counts as well. At most 2^31 - 1. */
@@ -37,10 +38,8 @@ export interface RunOptions extends RunLimits {
   readonly seed: number;
 }
 
-export interface RunResult {
+export interface RunResult extends ScriptCost {
   readonly reply: Reply;
-  /** The same on every member, so it can be used to charge for the script. */
-  readonly steps: number;
 }
 
 export interface LibraryFunction {
@@ -64,20 +63,24 @@ export class ScriptEngine {
   #machine = new Machine(REDIS_VERSION);
   readonly #base = this.#machine.save();
   /** Compiled scripts by SHA-1, and libraries by their object. The least recently used is first. */
-  readonly #images = new Map<string | Library, Image>();
+  readonly #images = new Map<string | Library, { readonly image: CachedImage; readonly memory: Image }>();
   #imageBytes = 0;
   #latest: string | Library | null = null;
-  /** The steps of the last call of `loadLibrary`; the same on every member. */
-  loadingSteps = 0;
+  /** The steps for compiling and loading what the machine holds. */
+  #preparingSteps = 0;
+  /** The cost of the last call of `compile` or `loadLibrary`. */
+  loadingCost: ScriptCost = { steps: 0 };
 
   /**
    * Checks a script for SCRIPT LOAD. `run` does this as well, and `readScript` finds the flags without compiling.
    * @returns the flags (null if the script has no `#!lua` line), or the error reply
    */
   compile(source: Buffer): Result<{ readonly flags: readonly ScriptFlag[] | null }, Reply> {
+    this.loadingCost = { steps: 0 };
     const script = readScript(source);
     if (!script.ok) return refuse(errorReply(`ERR ${script.reason}`));
     const error = this.#compile(script.value.code, false);
+    this.loadingCost = { steps: this.#preparingSteps };
     return error === null ? succeed({ flags: script.value.flags }) : refuse(error);
   }
 
@@ -93,26 +96,26 @@ export class ScriptEngine {
     host: ScriptHost,
     options: RunOptions,
   ): RunResult {
-    const error = this.#restore(script.sha, () => {
+    const image = this.#restore(script.sha, () => {
       const read = readScript(script.source);
       return read.ok ? this.#compile(read.value.code, false) : errorReply(`ERR ${read.reason}`);
     });
-    if (error !== null) return { reply: error, steps: 0 };
-    return this.#run('', script.sha, keys, values, host, options);
+    if ('type' in image) return { reply: image, steps: this.#preparingSteps };
+    return this.#run(image, '', script.sha, keys, values, host, options);
   }
 
   /** Runs the code of a library, which registers its functions. @returns the library, or the error reply of FUNCTION LOAD */
   loadLibrary(source: Buffer, limits: RunLimits, host: ScriptHost = NO_HOST): Result<Library, Reply> {
-    this.loadingSteps = 0;
+    this.loadingCost = { steps: 0 };
     const read = readLibrary(source);
     if (!read.ok) return refuse(errorReply(`ERR ${read.reason}`));
     const registered = this.#load(read.value.code, limits, host);
-    this.loadingSteps = this.#machine.steps;
+    this.loadingCost = { steps: this.#preparingSteps };
     if (!Buffer.isBuffer(registered)) return refuse(registered);
     const functions = readFunctions(registered);
     if (functions.length === 0) return refuse(errorReply('ERR No functions registered'));
     const library: Library = { name: read.value.name, source, functions };
-    this.#keep(library, this.#machine.save());
+    this.loadingCost = { steps: 0, image: this.#keep(library) };
     return succeed(library);
   }
 
@@ -125,16 +128,17 @@ export class ScriptEngine {
     host: ScriptHost,
     options: RunOptions,
   ): RunResult {
-    const error = this.#restore(library, () => {
+    const image = this.#restore(library, () => {
       const read = readLibrary(library.source);
       const registered = read.ok ? this.#load(read.value.code, options, NO_HOST) : errorReply(`ERR ${read.reason}`);
       return Buffer.isBuffer(registered) ? null : registered;
     });
-    if (error !== null) return { reply: error, steps: 0 };
-    return this.#run(name, name, keys, values, host, options);
+    if ('type' in image) return { reply: image, steps: this.#preparingSteps };
+    return this.#run(image, name, name, keys, values, host, options);
   }
 
   #run(
+    image: CachedImage,
     name: string,
     label: string,
     keys: readonly Uint8Array[],
@@ -146,42 +150,50 @@ export class ScriptEngine {
     machine.limit(stepsMax, bytesMax);
     try {
       const reply = machine.run(name, label, keys, values, seed, host);
-      return { reply, steps: machine.steps };
+      return { reply, steps: machine.steps, image };
     } catch (error) {
-      const stop = stopOf(error);
+      const stop = machine.stopOf(error);
       const place = stop.line === 0 ? '' : ` script: ${label}, on @user_${name === '' ? 'script' : 'function'}:${stop.line}.`;
-      return { reply: errorReply(`${stopText(stop, { stepsMax, bytesMax })}${place}`), steps: machine.steps };
+      return {
+        reply: errorReply(`${stopText(stop, { stepsMax, bytesMax })}${place}`),
+        steps: machine.steps,
+        image,
+        isStopped: true,
+      };
     } finally {
       if (machine.memoryBytes > MACHINE_BYTES_MAX) this.#machine = new Machine(REDIS_VERSION);
     }
   }
 
   /** Restores the memory image of a compiled script, or compiles the script. */
-  #restore(key: string | Library, compile: () => Reply | null): Reply | null {
-    const image = this.#images.get(key);
-    if (image === undefined) {
-      const error = compile();
-      if (error === null) this.#keep(key, this.#machine.save());
-      return error;
+  #restore(key: string | Library, compile: () => Reply | null): CachedImage | Reply {
+    const cached = this.#images.get(key);
+    if (cached === undefined) {
+      this.#preparingSteps = 0;
+      return compile() ?? this.#keep(key);
     }
     if (this.#latest !== key) {
       this.#images.delete(key);
-      this.#images.set(key, image);
+      this.#images.set(key, cached);
       this.#latest = key;
     }
-    this.#machine.restore(image);
-    return null;
+    this.#machine.restore(cached.memory);
+    return cached.image;
   }
 
-  #keep(key: string | Library, image: Image): void {
-    this.#images.set(key, image);
-    this.#imageBytes += image.length;
+  /** Saves the current memory in the cache. */
+  #keep(key: string | Library): CachedImage {
+    const memory = this.#machine.save();
+    const image = { key, bytes: memory.length, steps: this.#preparingSteps };
+    this.#images.set(key, { image, memory });
+    this.#imageBytes += image.bytes;
     this.#latest = key;
-    for (const [oldest, { length }] of this.#images) {
-      if (this.#imageBytes <= CACHE_BYTES_MAX) return;
+    for (const [oldest, cached] of this.#images) {
+      if (this.#imageBytes <= CACHE_BYTES_MAX) break;
       this.#images.delete(oldest);
-      this.#imageBytes -= length;
+      this.#imageBytes -= cached.image.bytes;
     }
+    return image;
   }
 
   #compile(code: Buffer, library: boolean): Reply | null {
@@ -192,8 +204,10 @@ export class ScriptEngine {
       const error = this.#machine.compile(code, library);
       return error === null ? null : errorReply(`ERR Error compiling ${what}: ${error}`);
     } catch (error) {
-      stopOf(error);
-      return errorReply(`ERR Error compiling ${what}: not enough memory`);
+      const reason = this.#machine.stopOf(error).reason === 'steps' ? 'too many steps' : 'not enough memory';
+      return errorReply(`ERR Error compiling ${what}: ${reason}`);
+    } finally {
+      this.#preparingSteps = this.#machine.steps;
     }
   }
 
@@ -206,20 +220,11 @@ export class ScriptEngine {
       const registered = this.#machine.load(host);
       return typeof registered === 'string' ? errorReply(`ERR Error registering functions: ${registered}`) : registered;
     } catch (error) {
-      return errorReply(`ERR Error registering functions: ${stopText(stopOf(error), limits)}`);
+      return errorReply(`ERR Error registering functions: ${stopText(this.#machine.stopOf(error), limits)}`);
+    } finally {
+      this.#preparingSteps += this.#machine.steps;
     }
   }
-}
-
-/**
- * Every member stops the script in the same way, unless the error comes from the host or from this machine.
- * @throws such an error
- */
-function stopOf(error: unknown): ScriptStopped {
-  if (error instanceof ScriptStopped) return error;
-  // WebAssembly trapped, which happens on every member. A RangeError would be a JavaScript stack overflow, which depends on the machine.
-  if (error instanceof Error && error.name === 'RuntimeError') return new ScriptStopped('failure', 0);
-  throw error;
 }
 
 function stopText({ reason }: ScriptStopped, { stepsMax, bytesMax }: RunLimits): string {
@@ -230,6 +235,8 @@ function stopText({ reason }: ScriptStopped, { stepsMax, bytesMax }: RunLimits):
       return `ERR the script exceeded its limit of ${bytesMax} bytes of memory`;
     case 'failure':
       return 'ERR the script engine failed';
+    case 'reply':
+      return 'ERR the script has run, but its reply has too many elements; return less data at a time';
     default:
       return assertNever(reason);
   }

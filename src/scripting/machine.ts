@@ -25,7 +25,7 @@ export interface ScriptHost {
 export type Image = Uint8Array;
 
 /** `failure` is an error in the engine that every member has. */
-export type StopReason = 'steps' | 'memory' | 'failure';
+export type StopReason = 'steps' | 'memory' | 'failure' | 'reply';
 
 /** Thrown through the script, so `pcall` can't catch it. */
 export class ScriptStopped extends Error {
@@ -46,6 +46,8 @@ export class ScriptStopped extends Error {
 interface Program {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
   readonly __stack_pointer: { value: number };
+  /** Added by scripts/lua/meter.mjs. */
+  readonly fuel: { value: number };
   _initialize(): void;
   start(): void;
   open(): void;
@@ -55,6 +57,7 @@ interface Program {
   load(): 0 | 1;
   run(seed: number): 0 | 1 | 2;
   steps(): number;
+  line(): number;
   image_end(): number;
   output_bytes(): number;
   output_length(): number;
@@ -74,9 +77,13 @@ interface WebAssemblyApi {
 /** Page size of WebAssembly memory. */
 const PAGE_BYTES = 65_536;
 /** As in engine.c, from 1. */
-const STOP_REASONS: readonly StopReason[] = ['steps', 'memory', 'failure'];
+const STOP_REASONS: readonly StopReason[] = ['steps', 'memory', 'failure', 'reply'];
 /** Room for the tags and lengths of a call. */
 const LENGTH_BYTES = 4;
+
+/** Ordinary code uses less fuel than this for a step, so only slow library functions run out of it. */
+const FUEL_PER_STEP = 8;
+const LINE_SEARCH_FUEL = 100_000;
 
 let compiled: object | null = null;
 
@@ -84,6 +91,7 @@ export class Machine {
   readonly #program: Program;
   readonly #stackTop: number;
   #memory: Buffer;
+  #fuelMax = 0;
   #host: ScriptHost | null = null;
 
   /** @param version of Redis that scripts see, such as `7.2.6` */
@@ -91,8 +99,8 @@ export class Machine {
     const { Module, Instance } = (globalThis as { WebAssembly?: WebAssemblyApi }).WebAssembly ?? missing();
     compiled ??= new Module(brotliDecompressSync(Buffer.from(PROGRAM, 'base64')));
     const imports: Record<string, Record<string, (...values: number[]) => unknown>> = {};
-    // The C library imports functions for files, which Lua never calls here.
-    for (const { module, name } of Module.imports(compiled)) (imports[module] ??= {})[name] = missing;
+    // The C library imports functions for files, which Lua only calls to report a fatal error.
+    for (const { module, name } of Module.imports(compiled)) (imports[module] ??= {})[name] = fail;
     imports['host'] = {
       stop: (reason = 0, line = 0) => stop(reason, line),
       call: (at = 0, length = 0) => this.#call(at, length),
@@ -128,11 +136,37 @@ export class Machine {
 
   limit(stepsMax: number, bytesMax: number): void {
     this.#program.limit(stepsMax, bytesMax);
+    this.#fuelMax = Math.min(2 ** 31 - 1, stepsMax * FUEL_PER_STEP);
+    this.#program.fuel.value = this.#fuelMax;
   }
 
   /** Steps since `limit`. */
   get steps(): number {
-    return this.#program.steps();
+    const usedFuel = this.#fuelMax - Math.max(0, this.#program.fuel.value);
+    return Math.max(this.#program.steps(), Math.floor(usedFuel / FUEL_PER_STEP));
+  }
+
+  /**
+   * Every member stops the script in the same way, unless the error comes from the host or from this machine.
+   * @throws such an error
+   */
+  stopOf(error: unknown): ScriptStopped {
+    if (error instanceof ScriptStopped) return error;
+    if (!isTrap(error)) throw error;
+    return this.#program.fuel.value < 0 ? new ScriptStopped('steps', this.#lineWithoutFuel()) : new ScriptStopped('failure', 0);
+  }
+
+  /** 0 if the search traps, because Lua was stopped while it changed its stack. */
+  #lineWithoutFuel(): number {
+    this.#program.fuel.value = LINE_SEARCH_FUEL;
+    try {
+      return this.#program.line();
+    } catch (error) {
+      if (!isTrap(error)) throw error;
+      return 0;
+    } finally {
+      this.#program.fuel.value = 0;
+    }
   }
 
   /** @returns an error message, or null */
@@ -168,7 +202,7 @@ export class Machine {
     this.#host = host;
     try {
       const outcome = this.#program.run(seed);
-      const output = { bytes: this.#output(), at: 0 };
+      const output = { bytes: Buffer.from(this.#output()), at: 0 };
       const reply = readReply(output);
       if (outcome === 0 || reply.type !== 'error') return reply;
       if (outcome === 2) return { type: 'error', message: `ERR Error running script ${label}, ${reply.message.slice(0, 100)}` };
@@ -267,8 +301,17 @@ function stop(reason: number, line: number): never {
   throw new ScriptStopped(known, line);
 }
 
+/** A trap happens on every member. A RangeError would be a JavaScript stack overflow, which depends on the machine. */
+function isTrap(error: unknown): boolean {
+  return error instanceof Error && error.name === 'RuntimeError';
+}
+
+function fail(): never {
+  throw new ScriptStopped('failure', 0);
+}
+
 function missing(): never {
-  throw new Error('the script engine called a function that does not exist');
+  throw new Error('the script engine needs WebAssembly');
 }
 
 function readText(input: { readonly bytes: Buffer; at: number }): string {

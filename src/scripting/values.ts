@@ -116,7 +116,7 @@ function writeText(text: string, memory: Buffer, at: number): number {
   return at + 4 + length;
 }
 
-/** Reads the reply at `input.at`, and advances `input.at`. */
+/** Reads the reply at `input.at`, and advances `input.at`. Its strings are views of the input. */
 export function readReply(input: { readonly bytes: Buffer; at: number }): Reply {
   const { bytes } = input;
   const tag = bytes[input.at++];
@@ -136,7 +136,7 @@ export function readReply(input: { readonly bytes: Buffer; at: number }): Reply 
     case TAG.false:
       return FALSE;
     case TAG.bulk:
-      return { type: 'bulk', bytes: Buffer.from(takeBytes(input)) };
+      return { type: 'bulk', bytes: takeBytes(input) };
     case TAG.simple:
       return { type: 'simple', text: takeBytes(input).toString('utf8') };
     case TAG.error:

@@ -131,7 +131,7 @@ function loadLibrary(writer: KeyspaceWriter, source: Buffer, limits: RunLimits):
   if (refusal) return refuse(refusal);
   const engine = scriptEngine();
   const loaded = engine.loadLibrary(Buffer.from(source), limits);
-  writer.endScript(OK, engine.loadingSteps);
+  writer.endScript(OK, engine.loadingCost);
   return loaded;
 }
 

@@ -127,8 +127,8 @@ export function runScript(
 ): Reply {
   const refusal = view.beginScript();
   if (refusal) return refusal;
-  const { reply, steps } = run(new Host(view, database, isReadOnly, caller), { ...SCRIPT_LIMITS, seed: view.draw(2 ** 32) });
-  return view.endScript(reply, steps);
+  const result = run(new Host(view, database, isReadOnly, caller), { ...SCRIPT_LIMITS, seed: view.draw(2 ** 32) });
+  return view.endScript(result.reply, result);
 }
 
 /** EVAL, EVALSHA and their read-only variants. */
@@ -161,8 +161,8 @@ function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['pars
       if (!found) return NO_SCRIPT;
       const [source, sha] = found;
       if (!isSha) {
-        const compiled = writer.scripts.find(sha) ? null : scriptEngine().compile(source);
-        if (compiled && !compiled.ok) return compiled.reason;
+        const error = compile(writer, source, sha);
+        if (error) return error;
         writer.scripts.evaluated(sha, source);
       }
       return run(writer, source, sha);
@@ -219,9 +219,19 @@ export function unknownSubcommand(name: string, command: CommandArguments): Repl
 }
 
 function load(writer: KeyspaceWriter, source: Buffer): Reply {
-  const compiled = scriptEngine().compile(source);
-  if (!compiled.ok) return compiled.reason;
-  return writer.scripts.load(source) ? bulkReply(sha1(source)) : TOO_MANY_SCRIPTS;
+  const sha = sha1(source);
+  return compile(writer, source, sha) ?? (writer.scripts.load(source) ? bulkReply(sha) : TOO_MANY_SCRIPTS);
+}
+
+/** Checks a script before it is stored, and returns the error if there is one. The steps of the compiler count like those of a script. */
+function compile(writer: KeyspaceWriter, source: Buffer, sha: string): Reply | null {
+  if (writer.scripts.find(sha)) return null;
+  const refusal = writer.beginScript();
+  if (refusal) return refusal;
+  const engine = scriptEngine();
+  const compiled = engine.compile(source);
+  writer.endScript(OK, engine.loadingCost);
+  return compiled.ok ? null : compiled.reason;
 }
 
 const FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];

@@ -63,7 +63,7 @@ describe('a script that repeats a slow command ends at the limit for elements', 
 });
 
 test('the scripts of a transaction share a limit for their steps', () => {
-  const replies = new Driver().exec({}, ...Array<string>(6).fill('EVAL "while true do end" 0'));
+  const replies = new Driver().exec({}, ...Array<string>(6).fill('EVAL_RO "while true do end" 0'));
   expect(replies[0]).toMatch(/^-ERR the script exceeded its limit/);
   expect(replies[5]).toMatch(/^-ERR the scripts of this transaction exceed/);
 });
@@ -324,4 +324,11 @@ test('XINFO counts the fields of each group while it builds its reply, even for 
   driver.dataBytesMax = 200_000_000;
   driver.run('EVAL', "for i = 1, 45000 do redis.call('xgroup', 'create', 's', i, '$', 'mkstream') end", '0');
   expect(driver.run('EVAL', "return #redis.call('xinfo', 'groups', 's')", '0')).toMatch(/^-ERR reply exceeds/);
+});
+
+test('S17: XCLAIM with FORCE adds no pending entries when the memory is full', () => {
+  const driver = new Driver();
+  for (const line of ['XADD s 1-0 a b', 'XGROUP CREATE s group 0', 'XGROUP CREATECONSUMER s group me']) driver.line(line);
+  driver.dataBytesMax = driver.state.dataBytes;
+  expect(driver.line('XCLAIM s group me 0 1-0 FORCE JUSTID')).toMatch(/^-OOM /);
 });

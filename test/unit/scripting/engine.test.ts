@@ -187,3 +187,12 @@ redis.log(redis.LOG_NOTICE, 'loaded')`);
     expect(count(new ScriptEngine())).toEqual(first);
   });
 });
+
+test('decimal numbers are read as the nearest double', () => {
+  const engine = new ScriptEngine();
+  fc.assert(
+    fc.property(fc.stringMatching(/^\d{1,12}\.\d{0,12}$/), (text) => {
+      expect(run(engine, `return {double = tonumber('${text}')}`).reply).toEqual({ type: 'double', value: Number(text) });
+    }),
+  );
+});

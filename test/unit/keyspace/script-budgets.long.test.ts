@@ -1,0 +1,62 @@
+/** A script runs on every member, and again after a restart. So nothing that it does may be unbounded (rule S15). */
+import { expect, test } from '@jest/globals';
+import { Driver } from './driver.ts';
+
+test.each([
+  "local s = string.rep('1', 4e6) for i = 1, 200 do tonumber(s) end",
+  "local s = string.rep('1', 4e6) for i = 1, 200 do tonumber(s, 2) end",
+  "string.find(string.rep('a', 1000), '[' .. string.rep('b', 1e6) .. ']')",
+  "local s = string.rep('1', 4e6) for i = 1, 200 do redis.log(0, s) end",
+  "local s = string.rep('1', 4e6) for i = 1, 200 do redis.acl_check_cmd('get', s) end",
+  "local s = string.rep(' ', 4e6) for i = 1, 200 do loadstring(s) end",
+])('the work of library functions counts: %s', (script) => {
+  const driver = new Driver();
+  expect(driver.run('EVAL', `pcall(function() ${script} end)`, '0')).toMatch(/^-ERR the script exceeded its limit of \d+ steps/);
+  expect(driver.run('EVAL', 'return 1', '0')).toBe(':1');
+});
+
+test('a source that takes too long to compile is rejected', () => {
+  const source = `local a return a${' or a'.repeat(40_000)}`;
+  expect(new Driver().run('SCRIPT', 'LOAD', source)).toMatch(/^-ERR Error compiling .* too many steps/);
+});
+
+test('a reply with too many elements is not built, even for a read', () => {
+  const reply = new Driver().read('EVAL_RO "local a, b = {}, {} for i = 1, 800 do a[i] = 1 b[i] = a end return b" 0');
+  expect(String(reply).slice(0, 100)).toMatch(/^-ERR the script has run, but its reply/);
+});
+
+test('positions beyond 32 bits do not reach the memory around a string', () => {
+  const run = (code: string): unknown => new Driver().run('EVAL', `local s = string.rep('b', 99) return ${code}`, '0');
+  expect(run("select('#', s:byte(2^32 - 40, 2^32))")).toBe(':0');
+  expect(run("s:find('b', 2^32 + 1)")).toBe('(nil)');
+  expect(run("struct.unpack('b', s, 2^32 + 1)")).toMatch(/data string too short/);
+});
+
+test.each([
+  ['of a command', `redis.call('mget'${", 'long'".repeat(7)})`],
+  ['for steps', 'while true do end'],
+  ['for memory', "string.rep('x', 1e8)"],
+])('a transaction skips its writes after a script has exceeded the limit %s', (_, script) => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8000000 x');
+  expect(driver.exec({}, `EVAL "${script}" 0`, 'DEL long').at(-1)).toMatch(/^-ERR skipped/);
+});
+
+test('loading a library counts again only if the libraries of an entry do not fit into the cache', () => {
+  const driver = new Driver();
+  for (const name of ['a', 'b', 'c']) {
+    const code = `local s = ('x'):rep(6e6) for i = 1, 1e7 do end redis.register_function('${name}', function() return #s end)`;
+    expect(driver.run('FUNCTION', 'LOAD', `#!lua name=${name}\n${code}`)).toBe(name);
+  }
+  const calls = (names: string) => driver.exec({}, ...names.split('').map((name) => `FCALL ${name} 0`));
+  expect(calls('ab'.repeat(9)).at(-1)).toBe(':6000000');
+  expect(calls('abc'.repeat(6))).toContainEqual(expect.stringMatching(/^-ERR the scripts of this transaction exceed/));
+});
+
+test('the scripts of EVAL make room for SCRIPT LOAD and FUNCTION LOAD', () => {
+  const driver = new Driver();
+  const comment = (mib: number): string => `--${'x'.repeat(mib * 2 ** 20)}`;
+  for (let script = 0; script < 16; script += 1) driver.run('EVAL', `return ${script} ${comment(1)}`, '0');
+  expect(driver.run('SCRIPT', 'LOAD', comment(2))).toMatch(/^[0-9a-f]{40}$/);
+  expect(driver.run('FUNCTION', 'LOAD', `#!lua name=l\nredis.register_function('f', function() end) ${comment(2)}`)).toBe('l');
+});
