@@ -61,6 +61,8 @@ Examples:
       const sourcePassword = passwordFrom(options.sourcePasswordFile, context.env['QUORATE_SOURCE_PASSWORD']);
       const targetPassword = passwordFrom(options.passwordFile, context.env['REDISCLI_AUTH']);
       const target = { ...endpointOf(options.to, targetPassword, options.cacert), passwordPlaces: TARGET_PASSWORD };
+      // Ctrl-C also ends `tee`, and a terminal can close. The import must still write the rest and restore the TTLs.
+      for (const output of [context.stdout, context.stderr]) output.on('error', () => undefined);
       const clock = context.clock ?? systemClock;
       const progress = new Progress(context, clock);
       if (options.restoreTtls === true) {
@@ -135,11 +137,15 @@ function interruption({ signal }: CommandContext): Interruption {
     if (controller.signal.aborted) process.exit(EXIT_FAILED);
     controller.abort();
   };
+  // A closed terminal can cause several SIGHUPs, so they never count as the second Ctrl-C.
+  const hangUp = (): void => controller.abort();
+  process.on('SIGHUP', hangUp);
   process.on('SIGINT', stop);
   process.on('SIGTERM', stop);
   return {
     signal: controller.signal,
     release: () => {
+      process.off('SIGHUP', hangUp);
       process.off('SIGINT', stop);
       process.off('SIGTERM', stop);
     },
