@@ -1,5 +1,5 @@
 /** Imports from a running server or an RDB file: copies, follows, compares, and reports. */
-import { createReadStream, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/error-message.ts';
@@ -13,6 +13,8 @@ import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-t
 import { Problems } from './problems.ts';
 import { bytesText, copyText } from './progress.ts';
 import type { Progress } from './progress.ts';
+import { checkingReader, fileReader } from './rdb-file.ts';
+import type { ReadChunk } from './rdb-file.ts';
 import { Replica } from './replica.ts';
 import { KeyFinder } from './selection.ts';
 import type { Selection } from './selection.ts';
@@ -146,14 +148,21 @@ class ImportRun {
   }
 
   async fromFile(file: string): Promise<void> {
-    const { size } = statSync(file);
+    const { progress, signal } = this.#environment;
+    const stats = statSync(file);
     await this.#foreignPauses();
-    if (!this.#plan.compareOnly) {
-      const existing = await this.#existing();
-      await this.#withCleanup(() => this.#copy(fileReader(file), size, existing));
+    const existing = this.#plan.compareOnly ? null : await this.#existing();
+    const check = (): ReadChunk => checkingReader(file, (text) => progress.say(text));
+    if (stats.isFile()) {
+      progress.show(() => `checking ${file}`);
+      const read = check();
+      while ((await read()) !== null) if (signal.aborted) throw new CommandError(EXIT_FAILED, 'interrupted; nothing was copied');
     }
+    // A pipe can be read only once, so it is checked during the copy.
+    const open = stats.isFile() ? fileReader : check;
+    if (existing !== null) await this.#withCleanup(() => this.#copy(open(file), stats.size, existing));
     if (this.#plan.compare === 0) return;
-    await this.#comparing(async () => compareFile(fileReader(file), await this.#verifyParts(this.#target)));
+    await this.#comparing(async () => compareFile(open(file), await this.#verifyParts(this.#target)));
   }
 
   async fromServer(source: Endpoint): Promise<void> {
@@ -285,7 +294,7 @@ class ImportRun {
     );
   }
 
-  async #copy(read: CopyRead, total: number | (() => number | null), existing: ExistingKeys): Promise<CopiedSnapshot> {
+  async #copy(read: ReadChunk, total: number | (() => number | null), existing: ExistingKeys): Promise<CopiedSnapshot> {
     const { clock, progress, signal } = this.#environment;
     const startedMs = clock.monotonicMs();
     const totalBytes = (): number | null => (typeof total === 'number' ? total : total());
@@ -391,16 +400,6 @@ class ImportRun {
 
 function exitCodeOf(error: unknown): ExitCode {
   return error instanceof CommandError ? error.exitCode : EXIT_FAILED;
-}
-
-type CopyRead = () => Promise<Buffer | null>;
-
-function fileReader(file: string): CopyRead {
-  const chunks = createReadStream(file, { highWaterMark: 256 * 1024 })[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-  return async () => {
-    const next = await chunks.next();
-    return next.done === true ? null : next.value;
-  };
 }
 
 function offsetOf(source: SteadyConnection): Promise<number> {

@@ -1,0 +1,50 @@
+/** `quorate import` with small handwritten files, so that the tests need no Redis. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { runQuorate } from '../../support/command-line.ts';
+import { startQuorate } from '../redis/import-servers.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'quorate-import-'));
+const file = join(folder, 'dump');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const COMMAND = '*2\r\n$3\r\nDEL\r\n$1\r\na\r\n';
+
+/** Has the key `a`, and no checksum. */
+function snapshot({ fact = 'aof-base', value = '0', rest = '' } = {}): Buffer {
+  const facts = `\xfa${String.fromCharCode(fact.length)}${fact}\x01${value}`;
+  return Buffer.from(`REDIS0009${facts}\xfe\0\0\x01a\x01b\xff${'\0'.repeat(8)}${rest}`, 'latin1');
+}
+
+test.each(['--verify', '--verify-only'])('with %s, commands after the snapshot fail before any write', async (option) => {
+  const target = await startQuorate();
+  writeFileSync(file, snapshot({ rest: COMMAND }));
+  const { code, err } = await runQuorate(['import', file, '--to', target.address, option]);
+  expect([code, err, await target.run('DBSIZE')]).toEqual([1, expect.stringContaining('AOF'), '0']);
+});
+
+test.each([
+  ['commands', 1, COMMAND],
+  ['the end marker of redis-cli --rdb -', 0, 'a1'.repeat(20)],
+])('a pipe with %s after the snapshot gives exit code %i', async (_name, code, rest) => {
+  const target = await startQuorate();
+  const pipe = join(folder, `pipe-${code}`);
+  execFileSync('mkfifo', [pipe]);
+  const [ran] = await Promise.all([runQuorate(['import', pipe, '--to', target.address]), writeFile(pipe, snapshot({ rest }))]);
+  expect(ran).toMatchObject({ code });
+});
+
+test.each([
+  ['aof-base', '1', true],
+  ['aof-preamble', '1', true],
+  ['aof-base', '0', false],
+])('a file with %s %s gets a warning: %s', async (fact, value, warns) => {
+  const target = await startQuorate();
+  writeFileSync(file, snapshot({ fact, value }));
+  const { code, err } = await runQuorate(['import', file, '--to', target.address]);
+  expect([code, err.includes('AOF')]).toEqual([0, warns]);
+});
