@@ -157,7 +157,7 @@ function jsonOf({ problems, failure, ...totals }: ImportResult): string {
 }
 
 function textOf(
-  { keys, skipped, expired, commands, compared, changing, lostReplies, problems }: ImportResult,
+  { keys, skipped, expired, commands, compared, changing, onlyInTarget, lostReplies, problems }: ImportResult,
   compareOnly: boolean,
 ): string {
   const lines = compareOnly ? [] : [`Imported ${keys} keys${commands === 0 ? '' : ` and ${commands} later writes`}.`];
@@ -165,6 +165,7 @@ function textOf(
   if (expired > 0) lines.push(`Left out ${expired} keys that had expired.`);
   if (compared > 0) lines.push(`Compared ${compared} keys.`);
   if (changing > 0) lines.push(`Couldn't compare ${changing} keys, because they kept changing in the source.`);
+  if (onlyInTarget > 0) lines.push(`At least ${onlyInTarget} keys exist only in the target.`);
   if (lostReplies > 0 && compared === 0) {
     lines.push(`The replies to ${lostReplies} writes were lost with the connection; use --verify-only to check them.`);
   }

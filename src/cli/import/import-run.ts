@@ -23,7 +23,7 @@ import type { CopiedSnapshot, CopyParts, CopyTotals, ExistingKeys } from './snap
 import { SteadyConnection } from './steady-connection.ts';
 import { TargetWriter } from './target.ts';
 import { compareFile, compareServers, databasesOf, infoOf } from './verify.ts';
-import type { VerifyParts } from './verify.ts';
+import type { ExtraKeys, VerifyParts } from './verify.ts';
 import { WriterPool } from './writer-pool.ts';
 
 const CATCH_UP_POLL_MS = 100;
@@ -62,6 +62,8 @@ export interface ImportResult {
   readonly compared: number;
   /** Keys that could not be compared, because applications kept changing them. */
   readonly changing: number;
+  /** Keys that the source doesn't have, unless they count as problems. */
+  readonly onlyInTarget: number;
   readonly lostReplies: number;
   readonly problems: Problems;
   /** An error after the copy was complete. */
@@ -101,7 +103,7 @@ class ImportRun {
   readonly #problems: Problems;
   readonly #copied: CopyTotals = { bytes: 0, keys: 0, skipped: 0, expired: 0 };
   readonly #followed = { commands: 0 };
-  readonly #compared = { compared: 0, changing: 0 };
+  readonly #compared = { compared: 0, changing: 0, onlyInTarget: 0 };
   /** The first one also writes what follows after the snapshot. */
   readonly #writers: readonly [TargetWriter, ...TargetWriter[]];
   readonly #open: { close: () => void }[] = [];
@@ -162,14 +164,14 @@ class ImportRun {
     const open = stats.isFile() ? fileReader : check;
     if (existing !== null) await this.#withCleanup(() => this.#copy(open(file), stats.size, existing));
     if (this.#plan.compare === 0) return;
-    await this.#comparing(async () => compareFile(open(file), await this.#verifyParts(this.#target)));
+    await this.#comparing(async () => compareFile(open(file), existing !== 'none', await this.#verifyParts(this.#target)));
   }
 
   async fromServer(source: Endpoint): Promise<void> {
     const taken = await this.#foreignPauses();
     const control = this.#steady(source);
     if (this.#plan.compareOnly) {
-      await this.#compare(source, !(await this.#isShard(control)));
+      await this.#compare(source, (await this.#isShard(control)) ? 'ignore' : 'problem');
       return;
     }
     const existing = await this.#existing();
@@ -187,7 +189,7 @@ class ImportRun {
 
   async #replicate(source: Endpoint, control: SteadyConnection, existing: ExistingKeys, ttlPause: TtlPause): Promise<void> {
     // The other shards of a cluster are imported into the same target.
-    const ownsTarget = !(await this.#isShard(control)) && existing === 'none';
+    const extraKeys = (await this.#isShard(control)) ? 'ignore' : existing === 'none' ? 'problem' : 'count';
     const keys = this.#plan.selection.hasPatterns ? await KeyFinder.learn(control) : null;
     const { clock, progress } = this.#environment;
     const replica = await Replica.connect({ source, clock, spoolFolder: tmpdir(), warn: (text) => progress.say(text) });
@@ -206,7 +208,7 @@ class ImportRun {
       target: this.#writers[0],
       database: streamDatabase,
       selection: this.#plan.selection,
-      ownsTarget,
+      ownsTarget: extraKeys === 'problem',
       problems: this.#problems,
       totals: this.#followed,
     });
@@ -214,7 +216,7 @@ class ImportRun {
     following.catch(() => undefined);
     try {
       await Promise.race([following, this.#untilUpToDate(control, replica)]);
-      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, ownsTarget)]);
+      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, extraKeys)]);
     } finally {
       replica.close();
       // No write may arrive after the TTLs were restored.
@@ -363,9 +365,9 @@ class ImportRun {
     );
   }
 
-  async #compare(source: Endpoint, onlyThere: boolean): Promise<void> {
+  async #compare(source: Endpoint, extraKeys: ExtraKeys): Promise<void> {
     const connection = this.#steady(source);
-    await this.#comparing(async () => compareServers(connection, onlyThere, await this.#verifyParts(connection)));
+    await this.#comparing(async () => compareServers(connection, extraKeys, await this.#verifyParts(connection)));
   }
 
   async #comparing(compare: () => Promise<void>): Promise<void> {

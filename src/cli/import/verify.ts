@@ -27,7 +27,7 @@ export interface VerifyParts {
   readonly problems: Problems;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly totals: { compared: number; changing: number };
+  readonly totals: { compared: number; changing: number; onlyInTarget: number };
   /** Applications are still running, so a key that keeps changing is only counted. Otherwise it is a problem. */
   readonly expectsWrites: boolean;
   /** The fraction of keys to compare, from 0 to 1. */
@@ -37,22 +37,23 @@ export interface VerifyParts {
   readonly resumedTtl: (ttlMs: number) => number;
 }
 
-/**
- * Compares the keys of two servers.
- *
- * @param onlyThere whether to report keys that only exist in the target
- */
-export async function compareServers(source: SteadyConnection, onlyThere: boolean, parts: VerifyParts): Promise<void> {
+/** How to treat keys that exist only in the target. */
+export type ExtraKeys = 'problem' | 'count' | 'ignore';
+
+/** Compares the keys of two servers. */
+export async function compareServers(source: SteadyConnection, extraKeys: ExtraKeys, parts: VerifyParts): Promise<void> {
   const { target, selection, problems } = parts;
   const databases = new Set([...(await databasesOf(source)).keys(), ...(await databasesOf(target)).keys()]);
   for (const database of [...databases].filter((each) => selection.hasDatabase(each)).sort((one, other) => one - other)) {
     if (!(await selectBoth(source, target, database, problems))) continue;
     const compare = (key: Buffer): Promise<void> => compareKey(parts, database, key, () => summaryOf(askOn(source), key));
     await forEachKey(source, parts, (key) => compare(key));
-    if (!onlyThere) continue;
+    if (extraKeys === 'ignore') continue;
     await forEachKey(target, parts, async (key) => {
       const found = await source.ask(['EXISTS', key]);
-      if (found.type === 'integer' && found.value === 0n) await compare(key);
+      if (found.type !== 'integer' || found.value !== 0n) return;
+      if (extraKeys === 'problem') await compare(key);
+      else parts.totals.onlyInTarget += 1;
     });
   }
 }
@@ -76,7 +77,11 @@ async function selectBoth(
 }
 
 /** Compares the keys of an RDB file with those of a server. */
-export async function compareFile(read: () => Promise<Buffer | null>, parts: VerifyParts): Promise<void> {
+export async function compareFile(
+  read: () => Promise<Buffer | null>,
+  countsExtraKeys: boolean,
+  parts: VerifyParts,
+): Promise<void> {
   const parser = new RdbParser();
   const comparison = new FileComparison(parts);
   while (!parser.isAtEnd && !parts.signal.aborted) {
@@ -86,9 +91,23 @@ export async function compareFile(read: () => Promise<Buffer | null>, parts: Ver
     for (let event = parser.next(); event !== null; event = parser.next()) await comparison.take(event);
   }
   await comparison.finish();
+  // A lower bound, because the names in the file may not fit into memory.
+  if (countsExtraKeys) parts.totals.onlyInTarget = Math.max(0, (await countTargetKeys(parts)) - comparison.keys);
+}
+
+async function countTargetKeys(parts: VerifyParts): Promise<number> {
+  let keys = 0;
+  for (const database of (await databasesOf(parts.target)).keys()) {
+    if (!parts.selection.hasDatabase(database)) continue;
+    await parts.target.ask(['SELECT', String(database)]);
+    await forEachKey(parts.target, { ...parts, share: 1 }, () => Promise.resolve((keys += 1)));
+  }
+  return keys;
 }
 
 class FileComparison {
+  /** Keys that the target should have, including those outside the sample. */
+  keys = 0;
   readonly #parts: VerifyParts;
   #database = 0;
   #isMissingDatabase = false;
@@ -130,6 +149,7 @@ class FileComparison {
     const { selection, share, random, clock } = this.#parts;
     const isWanted = !this.#isMissingDatabase && selection.hasDatabase(this.#database) && selection.hasKey(key);
     const isExpired = deadlineMs !== null && deadlineMs <= clock.wallMs();
+    if (isWanted && !isExpired) this.keys += 1;
     this.#key = isWanted && !isExpired && random.fraction() < share ? { name: Buffer.from(key), deadlineMs } : null;
     this.#digest = new Digest();
   }
@@ -157,7 +177,7 @@ function typeOf({ kind }: ValuePart): string {
 async function forEachKey(
   connection: SteadyConnection,
   parts: VerifyParts,
-  visit: (key: Buffer) => Promise<void>,
+  visit: (key: Buffer) => Promise<unknown>,
 ): Promise<void> {
   const { selection, share, random, signal } = parts;
   let cursor = '0';

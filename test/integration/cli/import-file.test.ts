@@ -48,3 +48,11 @@ test.each([
   const { code, err } = await runQuorate(['import', file, '--to', target.address]);
   expect([code, err.includes('AOF')]).toEqual([0, warns]);
 });
+
+test('--verify counts the selected keys that are not in the file', async () => {
+  const target = await startQuorate();
+  for (const command of ['MSET a 1 a2 1 other 1', 'SELECT 3', 'SET a 1']) await target.run(command);
+  writeFileSync(file, snapshot());
+  const { out } = await runQuorate(['import', file, '--to', target.address, '--replace', '--verify', '--json', '--key', 'a*']);
+  expect(JSON.parse(out)).toMatchObject({ onlyInTarget: 2, problems: 0 });
+});

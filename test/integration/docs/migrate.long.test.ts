@@ -51,9 +51,12 @@ test('the data of a Redis server is imported into a cluster, from the server and
   const reading = new Reading('migration');
   await shell.run(reading.next('QUORATE_SOURCE_PASSWORD'));
   expect(await shell.run(reading.next('--once'))).toContain('Imported 2005 keys.\nCompared 2005 keys.');
+  const target = await RespClient.connect({ host: '127.0.0.1', port: member.clientPort, password: PASSWORD });
+  await target.ask('FLUSHALL');
+  target.close();
   // Nobody presses Ctrl-C here.
-  shell.call('--replace', '--replace --once');
-  expect(await shell.run(reading.next('--replace'))).toContain('Compared 2005 keys.');
+  shell.call('--verify', '--verify --once');
+  expect(await shell.run(reading.next('--verify'))).toContain('Compared 2005 keys.');
   expect(await shell.run(reading.next('--restore-ttls'))).toContain('Restored 0 TTLs.');
   for (const block of reading.rest()) expect(await shell.run(block)).toContain('Compared 2005 keys.');
 });
