@@ -10,7 +10,7 @@ import type { ExitCode } from '../command.ts';
 import type { Endpoint } from './endpoint.ts';
 import { follow } from './follow.ts';
 import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-ttls.ts';
-import { Problems } from './problems.ts';
+import { Problems, shortKey } from './problems.ts';
 import { bytesText, copyText } from './progress.ts';
 import type { Progress } from './progress.ts';
 import { checkingReader, fileReader } from './rdb-file.ts';
@@ -286,13 +286,18 @@ class ImportRun {
   }
 
   async #existing(): Promise<ExistingKeys> {
-    const keys = sum((await databasesOf(this.#target)).values());
+    const databases = await databasesOf(this.#target);
+    const keys = sum(databases.values());
     if (keys === 0) return 'none';
     if (this.#plan.existing !== null) return this.#plan.existing;
+    const [database = 0] = databases.keys();
+    await this.#target.ask(['SELECT', String(database)]);
+    const key = await this.#target.ask(['RANDOMKEY']);
+    const example = key.type === 'bulk' ? `, such as ${shortKey(key.bytes, database)}` : '';
     const skip = 'file' in this.#plan.source ? ', --skip-existing keeps them' : '';
     throw new CommandError(
       EXIT_FAILED,
-      `${this.#plan.target.label} already has ${keys} keys; --replace overwrites those with the same names${skip}`,
+      `${this.#plan.target.label} already has ${keys} keys${example}; FLUSHALL deletes all of them, --replace overwrites those with the same names${skip}`,
     );
   }
 

@@ -71,7 +71,7 @@ function asJson({ database, key, reason }: Problem): Readonly<Record<string, unk
     : { database, keyBase64: key.toString('base64'), reason };
 }
 
-function shortKey(key: Buffer, database: number): string {
+export function shortKey(key: Buffer, database: number): string {
   const text = JSON.stringify(key.toString('utf8').slice(0, KEY_CHARACTERS_MAX));
   return database === 0 ? text : `${text} in database ${database}`;
 }

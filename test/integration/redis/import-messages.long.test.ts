@@ -119,3 +119,9 @@ test('--replace --verify counts the keys that only the target has', async () => 
   const { code, out } = await runQuorate(['import', source.address, '--to', target.address, '--once', '--replace', '--verify']);
   expect([code, out]).toEqual([0, expect.stringMatching(/ 2 keys .*only in the target/)]);
 });
+
+test('the error for a target with keys names one of them, and FLUSHALL', async () => {
+  const target = await startQuorate();
+  await runAll(target, 'SELECT 3', 'SET mine 1');
+  expect((await runQuorate(['import', UNUSED, '--to', target.address])).err).toMatch(/"mine" in database 3.*FLUSHALL/);
+});
