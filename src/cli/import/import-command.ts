@@ -96,6 +96,8 @@ Examples:
         compareOnly: options.verifyOnly === true,
         report: options.report ?? null,
       };
+      if (isServer && new URL(source).pathname === '/0' && options.database === undefined)
+        progress.say('warning: /0 in the address is ignored, so all databases are included; --database 0 selects only that one');
       const { signal, release } = interruption(context);
       try {
         const result = await runImport(plan, { clock, progress, signal });

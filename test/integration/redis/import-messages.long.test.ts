@@ -125,3 +125,9 @@ test('the error for a target with keys names one of them, and FLUSHALL', async (
   await runAll(target, 'SELECT 3', 'SET mine 1');
   expect((await runQuorate(['import', UNUSED, '--to', target.address])).err).toMatch(/"mine" in database 3.*FLUSHALL/);
 });
+
+test('a source that ends with /0 gets a warning, unless --database is given', async () => {
+  const words = ['import', `${UNUSED}/0`, '--to', UNUSED];
+  expect((await runQuorate(words)).err).toContain('--database 0');
+  expect((await runQuorate([...words, '--database', '0'])).err).not.toContain('--database 0');
+});
