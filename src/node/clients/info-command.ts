@@ -68,22 +68,23 @@ function withHuman(name: string, bytes: number): readonly Field[] {
   ];
 }
 
+/** Alerts divide `used_memory` by `maxmemory`, so both count only the data. The peak and the fragmentation describe the process. */
 function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const { heapUsed, external, rss } = process.memoryUsage();
-  const used = heapUsed + external;
-  const dataBytes = Math.min(used, facts?.dataBytes ?? 0);
+  const allocated = heapUsed + external;
+  const dataBytes = facts?.dataBytes ?? 0;
   return [
-    ...withHuman('used_memory', used),
+    ...withHuman('used_memory', dataBytes),
     ...withHuman('used_memory_rss', rss),
-    ...withHuman('used_memory_peak', Math.max(used, process.resourceUsage().maxRSS * 1024)),
-    ['used_memory_overhead', used - dataBytes],
+    ...withHuman('used_memory_peak', Math.max(dataBytes, allocated, process.resourceUsage().maxRSS * 1024)),
+    ['used_memory_overhead', 0],
     ['used_memory_dataset', dataBytes],
-    ['used_memory_dataset_perc', `${((dataBytes / used) * 100).toFixed(2)}%`],
+    ['used_memory_dataset_perc', '100.00%'],
     ...withHuman('total_system_memory', totalmem()),
     ...withHuman('maxmemory', facts?.dataBytesMax ?? 0),
     ['maxmemory_policy', 'noeviction'],
-    ['mem_fragmentation_ratio', (rss / used).toFixed(2)],
-    ['mem_fragmentation_bytes', rss - used],
+    ['mem_fragmentation_ratio', (rss / allocated).toFixed(2)],
+    ['mem_fragmentation_bytes', rss - allocated],
   ];
 }
 
