@@ -87,7 +87,10 @@ const set: Handler = ({ environment }, words): Reply => {
       if (length < 0 || length > SLOW_LOG_LENGTH_MAX)
         return notSet(name, `argument must be between 0 and ${SLOW_LOG_LENGTH_MAX} inclusive`);
       lengthMax = length;
-    } else if (current.get(name) !== given[at + 1]) return notSet(name, "can't set immutable config");
+    } else if (current.get(name) !== given[at + 1]) {
+      const advice = name === 'maxmemory' ? '; change spec.limits.dataBytesMax of the StorageCluster' : '';
+      return notSet(name, `can't set immutable config${advice}`);
+    }
   }
   slowLog.slowerThanMicroseconds = slowerThanMicroseconds;
   if (lengthMax !== slowLog.lengthMax) slowLog.resize(lengthMax);

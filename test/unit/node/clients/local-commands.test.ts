@@ -311,6 +311,12 @@ describe('other commands', () => {
     expect(new Conversation().say('COMMAND LIST FILTERBY ACLCAT scripting').heard()).toContain('script|kill');
   });
 
+  test('CONFIG SET maxmemory names the field that sets the limit', () => {
+    expect(new Conversation().say('CONFIG SET maxmemory 1').heard()).toEqual([
+      expect.stringContaining('spec.limits.dataBytesMax'),
+    ]);
+  });
+
   test('CONFIG SET reports a duplicate parameter before it checks the values', () => {
     expect(new Conversation().say('CONFIG SET maxmemory 1 maxmemory 2').heard()).toEqual([expect.stringContaining('duplicate')]);
   });

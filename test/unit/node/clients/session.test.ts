@@ -456,7 +456,7 @@ describe('S14: transactions', () => {
     for (let count = 0; count < 300; count += 1) client.say(`SET k ${value}`);
     const heard = client.heard();
     expect(heard.filter((line) => line.startsWith('-'))).toEqual([
-      expect.stringMatching(/^-ERR a transaction can have at most 65536 commands and 16777216 bytes/),
+      expect.stringMatching(/^-ERR a transaction can have at most 65536 commands and 16777216 bytes.* 96 /),
     ]);
     expect(client.say('EXEC').heard()).toEqual(['-EXECABORT Transaction discarded because of previous errors.']);
     expect(client.service.submitted).toEqual([]);
