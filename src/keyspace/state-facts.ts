@@ -39,6 +39,10 @@ export class StateFacts {
     return this.#keyspace.dataBytes;
   }
 
+  get scriptBytes(): number {
+    return this.#keyspace.scripts.bytes;
+  }
+
   /** Number of keys in all databases, including expired keys that weren't removed yet. */
   get keys(): number {
     return this.#keyspace.size;

@@ -26,6 +26,7 @@ import type { Result } from '../shared/result.ts';
 import type { MembershipRefusal } from '../wal/data-folder.ts';
 import type { AdminOutcome, HttpBackend, SnapshotOutcome } from '../wire/http/server.ts';
 import { Durations } from '../shared/durations.ts';
+import type { ClientRegistry } from './clients/client-state.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import { describeNode } from './describe.ts';
 import { describeEtcd } from './etcd/etcd-metrics.ts';
@@ -48,6 +49,7 @@ export interface HttpBackendParts {
   readonly tls?: MemberTls | undefined;
   readonly adminToken: () => string | null;
   readonly clients: () => number;
+  readonly registry?: ClientRegistry;
   readonly users?: UsersWatch | null;
   readonly objectActivity?: ObjectActivity;
   readonly commands: () => CommandTotals;
@@ -128,12 +130,12 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async metrics(): RenderedMetrics {
-    const { metrics, node, clients, commands } = this.#parts;
+    const { metrics, node, clients, commands, objectActivity, registry } = this.#parts;
     const nowMs = node.ports.clock.monotonicMs();
     if (this.#rendered === null || nowMs - this.#rendered.atMs >= METRICS_REUSE_MS)
       this.#rendered = {
         atMs: nowMs,
-        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status, this.#parts.objectActivity),
+        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status, objectActivity, registry),
       };
     return this.#rendered.metrics;
   }

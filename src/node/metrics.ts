@@ -4,6 +4,8 @@ import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { countSlots, SLOTS } from '../shared/slots.ts';
+import { isSubscribed } from './clients/client-command.ts';
+import type { ClientRegistry, ClientState } from './clients/client-state.ts';
 import type { CommandTotals } from './clients/command-statistics.ts';
 import { storesContent } from './node-config.ts';
 import { describeObjects } from './objects/copies-report.ts';
@@ -68,6 +70,10 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
   quorate_data_bytes_max: {
     help: 'Size of the data from which writes that add data are rejected.',
     read: ({ commands }) => commands.dataBytesMax,
+  },
+  quorate_script_bytes: {
+    help: 'Size of stored scripts and functions in bytes.',
+    read: ({ replica }) => replica.state.scriptBytes,
   },
   quorate_owned_slots: {
     help: 'Hash slots that the shard of this member owns.',
@@ -138,6 +144,11 @@ const commandCounters: Readonly<Record<string, { readonly help: string; readonly
   },
 };
 
+const clientCounts: Readonly<Record<string, { readonly help: string; readonly matches: (client: ClientState) => boolean }>> = {
+  quorate_blocked_clients: { help: 'Clients that wait in a blocking command.', matches: ({ isBlocked }) => isBlocked },
+  quorate_subscribed_clients: { help: 'Clients with at least one subscription.', matches: isSubscribed },
+};
+
 const tlsReadings: Readonly<Record<string, { readonly help: string; readonly read: (tls: NodeTls) => number }>> = {
   quorate_certificate_start_timestamp_seconds: {
     help: 'When the certificate in use became valid; NaN without TLS.',
@@ -157,6 +168,7 @@ const tlsReadings: Readonly<Record<string, { readonly help: string; readonly rea
 export const METRIC_NAMES: readonly string[] = [
   ...Object.keys(readings),
   'quorate_clients',
+  ...Object.keys(clientCounts),
   ...Object.keys(tlsReadings),
   ...Object.keys(commandCounters),
   ...Object.keys(objectReadings),
@@ -181,7 +193,13 @@ export class NodeMetrics {
   constructor() {
     collectDefaultMetrics({ register: this.#registry });
     const registers = [this.#registry];
-    for (const [name, { help }] of Object.entries({ ...readings, ...commandCounters, ...tlsReadings, ...objectReadings }))
+    for (const [name, { help }] of Object.entries({
+      ...readings,
+      ...clientCounts,
+      ...commandCounters,
+      ...tlsReadings,
+      ...objectReadings,
+    }))
       this.#gauges.set(name, new Gauge({ name, help, registers }));
     this.#clients = new Gauge({ name: 'quorate_clients', help: 'Connected clients.', registers });
     this.#confirmSeconds = new Gauge({
@@ -216,9 +234,12 @@ export class NodeMetrics {
     confirmations: Durations,
     tls?: NodeTls,
     activity?: ObjectActivity,
+    registry?: ClientRegistry,
   ): Promise<{ readonly contentType: string; readonly text: string }> {
     const { serving } = node;
     this.#clients.set(clients);
+    for (const [name, { matches }] of Object.entries(clientCounts))
+      this.#gauges.get(name)?.set(registry?.all().filter(matches).length ?? NaN);
     const objects = describeObjects(node, activity);
     for (const [name, { read }] of Object.entries(objectReadings))
       this.#gauges.get(name)?.set(objects && activity ? read(objects, activity) : NaN);

@@ -60,7 +60,8 @@ function switchFlag(flag: 'noEvict' | 'noTouch'): Handler {
 
 const userNameOf = ({ authenticated, user }: ClientState): string | null => (authenticated ? (user?.name ?? DEFAULT_USER) : null);
 
-const isSubscribed = ({ subscriptions }: ClientState): boolean => Object.values(subscriptions).some(({ size }) => size > 0);
+export const isSubscribed = ({ subscriptions }: ClientState): boolean =>
+  Object.values(subscriptions).some(({ size }) => size > 0);
 
 /** Members connect to each other on another port, so no client has the type `master` or `replica`. */
 const isOfType = (client: ClientState, type: string): boolean => type === (isSubscribed(client) ? 'pubsub' : 'normal');

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ClientRegistry } from '../../../src/node/clients/client-state.ts';
 import { METRICS_REUSE_MS, NodeHttpBackend } from '../../../src/node/http-backend.ts';
 import { NodeMetrics } from '../../../src/node/metrics.ts';
 import { present } from '../../../src/shared/assert.ts';
@@ -20,4 +21,19 @@ test('S19: metrics are cached, so that frequent requests without authentication 
   expect(second).toBe(first);
   await group.time.advance(METRICS_REUSE_MS);
   expect((await backend.metrics()).text).toContain('\nquorate_clients 2\n');
+});
+
+test('metrics include blocked clients, subscribed clients and the size of scripts', async () => {
+  const node = present((await NodeGroup.create(1)).leader()?.node, 'the node runs');
+  const registry = new ClientRegistry(node.ports.clock);
+  registry.open('a:1', 'b:1', true).subscriptions.channel.add('news').add('sport');
+  registry.open('a:2', 'b:1', true).subscriptions.pattern.add('*');
+  registry.open('a:3', 'b:1', true).isBlocked = true;
+  const { text } = await new NodeHttpBackend({
+    ...{ node, registry, metrics: new NodeMetrics(), adminToken: () => null, stop: () => undefined },
+    clients: () => registry.count,
+    commands: () => registry.commands.totals,
+  }).metrics();
+  for (const line of ['blocked_clients 1', 'subscribed_clients 2', 'script_bytes 0'])
+    expect(text).toContain(`\nquorate_${line}\n`);
 });
