@@ -101,7 +101,10 @@ function poll(state: PaxosState): void {
     return;
   }
   const source = state.snapshotSource.forPoll(state.now);
-  for (const voter of state.otherVoters)
+  const further = state.foundMembers.filter(
+    ({ id, role }) => role === 'voter' && id !== state.options.id && findMember(state.configuration, id)?.role !== 'voter',
+  );
+  for (const voter of [...state.otherVoters, ...further])
     state.send(voter, { type: 'poll', term: state.term + 1, commit: state.commitIndex, wantsSnapshot: voter.id === source });
 }
 
@@ -154,6 +157,7 @@ function beginBallot(state: PaxosState, transfer: boolean): void {
 
 /** Requests are sent only after the ballot is on disk. Otherwise, a crash could make us start the same ballot twice. */
 function askForPromises(state: PaxosState, campaign: Campaign): void {
+  state.foundMembers = campaign.configuration.members;
   for (const voter of campaign.configuration.members) {
     const promise = campaign.promises.get(voter.id);
     if (voter.role !== 'voter' || voter.id === state.options.id || isComplete(promise)) continue;

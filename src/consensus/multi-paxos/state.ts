@@ -25,6 +25,8 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
    */
   protected readonly savesCommitIndex = true;
   campaign: Campaign | null = null;
+  /** The members that our last ballot found in the promises. The next poll includes their voters, who may offer a snapshot. */
+  foundMembers: readonly Member[] = [];
   readonly snapshotSource = new SnapshotSource();
   /** The candidates to which this member is sending a snapshot. */
   readonly helpedCandidates = new Set<MemberId>();
@@ -68,7 +70,10 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
 
   override becomeFollower(term: number, leader: Member | null): void {
     this.campaign = null;
-    if (leader) this.snapshotSource.forget();
+    if (leader) {
+      this.snapshotSource.forget();
+      this.foundMembers = [];
+    }
     super.becomeFollower(term, leader);
   }
 
