@@ -28,6 +28,7 @@ export function readinessOf({ state, halt, serving, dataFolder }: StorageNode): 
   if (serving.needsSnapshot) return { ready: false, reason: 'receiving a snapshot, because it is too far behind' };
   const { replay } = serving;
   if (replay) return { ready: false, reason: `applying the log: entry ${replay.appliedIndex} of ${replay.commitIndex}` };
+  if (serving.reads.isBehind) return { ready: false, reason: 'too far behind the leader to answer reads' };
   if (serving.leaderlessMs >= LEADERLESS_READY_MS) {
     return { ready: false, reason: `no leader for ${Math.floor(serving.leaderlessMs / 1000)} s` };
   }

@@ -78,6 +78,10 @@ export class SnapshotFiles {
   readonly #folder: string;
   readonly #damaged: (file: string, message: string) => void;
   /** Snapshots that this process has verified, by name. `retainNewest` and `newest` remove those that no longer exist. */
+  /** The newest file that was valid. The log depends on it, so it counts as damage if it is gone. */
+  #needed: string | null = null;
+  /** That file, if a scrub has found it damaged. It isn't read again, because that may fail each time. */
+  #lost: { readonly name: string; readonly message: string } | null = null;
   readonly #verified = new Map<string, StoredSnapshot>();
   readonly #reported = new Set<string>();
   #unfinishedBytes = 0;
@@ -125,6 +129,7 @@ export class SnapshotFiles {
   async #newestOf(names: readonly string[]): Promise<StoredSnapshot | null> {
     for (const name of [...this.#verified.keys()]) if (!names.includes(name)) this.#verified.delete(name);
     for (const name of [...names].reverse()) {
+      if (name === this.#lost?.name) continue;
       const snapshot = this.#verified.get(name) ?? (await this.#verifyOrReport(name));
       if (snapshot) return snapshot;
     }
@@ -134,7 +139,13 @@ export class SnapshotFiles {
   /** @throws DiskError */
   async open(snapshot: StoredSnapshot): Promise<SnapshotSource> {
     const file = await this.#disk.open(pathIn(this.#folder, snapshot.file));
-    return { read: (offset, length) => file.read(offset, length), close: () => file.close() };
+    const read = async (offset: number, length: number): Promise<Buffer> => {
+      const bytes = await file.read(offset, length);
+      if (bytes.length < Math.min(length, snapshot.fileBytes - offset))
+        throw new DiskError('EIO', `${snapshot.file} is truncated`);
+      return bytes;
+    };
+    return { read, close: () => file.close() };
   }
 
   /** Returns the chunks as they were written, each after verifying it. @throws SnapshotDamagedError, DiskError */
@@ -157,21 +168,30 @@ export class SnapshotFiles {
    * @throws DiskError
    */
   async scrubNewest(throttle: Throttle): Promise<{ readonly file: string; readonly message: string } | null> {
-    const snapshot = await this.newest();
-    if (!snapshot) return null;
-    const damaged = (error: Error): { file: string; message: string } => {
-      this.#verified.delete(snapshot.file);
-      return { file: pathIn(this.#folder, snapshot.file), message: error.message };
-    };
-    const file = await this.#disk.open(pathIn(this.#folder, snapshot.file));
+    if (this.#needed === null) await this.newest();
+    const name = this.#needed;
+    if (name === null) return null;
+    const before = this.#verified.get(name);
+    const message = this.#lost?.name === name ? this.#lost.message : await this.#damageOf(name, throttle);
+    // The file may have been replaced meanwhile, even by one with the same name.
+    if (message === null || name !== this.#needed || (this.#verified.get(name) ?? before) !== before) return null;
+    this.#lost = { name, message };
+    return { file: pathIn(this.#folder, name), message };
+  }
+
+  async #damageOf(name: string, throttle: Throttle): Promise<string | null> {
+    let file: DiskFile | null = null;
     try {
+      file = await this.#disk.open(pathIn(this.#folder, name));
       await verifyFile(file, throttle);
       return null;
     } catch (error) {
-      if (error instanceof MalformedBytesError || (error instanceof DiskError && error.code === 'EIO')) return damaged(error);
+      const isUnreadable = error instanceof DiskError && (error.code === 'EIO' || error.code === 'ENOENT');
+      if (isUnreadable || error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)
+        return error.message;
       throw error;
     } finally {
-      await file.close();
+      await file?.close();
     }
   }
 
@@ -218,9 +238,16 @@ export class SnapshotFiles {
     const file = `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${SUFFIX}`;
     await publish(this.#disk, this.#folder, temporaryName, file);
     const stored: StoredSnapshot = { header, fileBytes, file };
-    this.#verified.set(file, stored);
+    this.#trust(stored);
     this.#reported.delete(file);
     return stored;
+  }
+
+  #trust(stored: StoredSnapshot): void {
+    const { file } = stored;
+    this.#verified.set(file, stored);
+    if (file === this.#lost?.name) this.#lost = null;
+    if (this.#needed === null || file > this.#needed) this.#needed = file;
   }
 
   async #verifyOrReport(name: string): Promise<StoredSnapshot | null> {
@@ -228,7 +255,7 @@ export class SnapshotFiles {
     try {
       const header = await verifyFile(file);
       const stored: StoredSnapshot = { header, fileBytes: await file.size(), file: name };
-      this.#verified.set(name, stored);
+      this.#trust(stored);
       return stored;
     } catch (error) {
       if (!(error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)) throw error;

@@ -37,6 +37,7 @@ export class Scrubber {
   #nextAtMs: number;
   #running: Promise<void> | null = null;
   #checkingSnapshot: Promise<void> | null = null;
+  #nextSnapshotCheckAtMs = 0;
   #stopped = false;
   #passes = 0;
   #damagesFound = 0;
@@ -72,7 +73,9 @@ export class Scrubber {
 
   /** Checks the newest snapshot now and at full speed, because another member is waiting for it. */
   checkSnapshot(): void {
-    if (this.#stopped) return;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (this.#stopped || nowMs < this.#nextSnapshotCheckAtMs) return;
+    this.#nextSnapshotCheckAtMs = nowMs + SCRUB_RETRY_MS;
     this.#checkingSnapshot ??= this.#unlessDiskFails(async () => {
       const found = await this.#readSnapshot(async () => undefined);
       if (found === null || this.#stopped) return;

@@ -101,12 +101,20 @@ export class ReadHandler implements ReplicaComponent {
   #tickedAtMs: number | null = null;
   /** The last turn reached its limit of steps, so confirmed reads wait for the next turn. */
   #isExhausted = false;
+  /** The confirmation of the last read that timed out. */
+  #missed: Confirmation | null = null;
 
   constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, tick: Tick) {
     this.#replica = replica;
     this.#numbers = numbers;
     this.#clock = clock;
     this.#tick = tick;
+  }
+
+  /** Whether a read has timed out because this member lacked entries, and it still lacks them. */
+  get isBehind(): boolean {
+    const { status, appliedIndex } = this.#replica;
+    return this.#missed?.term === status.term && this.#missed.index > appliedIndex;
   }
 
   read(call: ReadCall, done: OutcomeCallback): void {
@@ -151,6 +159,7 @@ export class ReadHandler implements ReplicaComponent {
     const late = this.#queue.filter(isLate);
     this.#queue = this.#queue.filter((group) => !isLate(group));
     this.#tickedAtMs = null;
+    this.#missed = late[0]?.confirmation ?? this.#missed;
     for (const group of late) refuse(group.reads, 'no leader confirmed the read in time');
   }
 

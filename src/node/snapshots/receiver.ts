@@ -180,7 +180,8 @@ export class SnapshotReceiver {
   async #abandon(): Promise<void> {
     const incoming = this.#incoming;
     this.#incoming = null;
-    if (incoming) await incoming.sink.abandon();
+    // The next start deletes what is left.
+    await incoming?.sink.abandon().catch((error: unknown) => this.#parts.failed(incoming.from, errorMessage(error)));
   }
 
   #reply(to: PeerAddress, transfer: number, receivedBytes: number, state: SnapshotReceipt['state']): void {
