@@ -7,7 +7,7 @@ import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { INDEX_BYTES } from './page.ts';
 import type { Page } from './page.ts';
-import { beginRecord, copyBytes, scratchRecord, lengthBytes, partsOf } from './record.ts';
+import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf } from './record.ts';
 import { RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
@@ -163,7 +163,8 @@ function valueAt({ page, at }: RecordLocation, bytesMax?: number): Buffer {
   if (outside instanceof LargeValue)
     return bytesMax === undefined ? valueBytes(outside) : valueBytes(outside).subarray(0, bytesMax);
   const { payloadStart, end } = partsOf(page.bytes, page.startAt(at));
-  return Buffer.from(page.bytes.subarray(payloadStart, Math.min(end, payloadStart + (bytesMax ?? end))));
+  if (end === payloadStart) return NO_BYTES;
+  return copyOfRange(page.bytes, payloadStart, Math.min(end, payloadStart + (bytesMax ?? end)));
 }
 
 function hasValue(page: Page, at: number, value: Buffer): boolean {

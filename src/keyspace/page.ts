@@ -6,7 +6,7 @@
  * A copy usually takes over the buffer and adds its records after the existing ones. The original then keeps a copy of only its index.
  */
 import { assert } from '../shared/assert.ts';
-import { copyBytes, partsOf } from './record.ts';
+import { copyBytes, copyOfRange, partsOf } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
 /** Sort keys are integers from 0 to SORT_KEYS - 1. */
@@ -111,7 +111,17 @@ export class Page {
   /** Returns a copy. */
   keyAt(at: number): Buffer {
     const { keyStart, payloadStart } = partsOf(this.bytes, this.startAt(at));
-    return Buffer.from(this.bytes.subarray(keyStart, payloadStart));
+    return copyOfRange(this.bytes, keyStart, payloadStart);
+  }
+
+  /** The number of bytes at the start of a key that equal those of `prefix`. */
+  commonBytesAt(at: number, prefix: Buffer): number {
+    const { bytes } = this;
+    const { keyStart, payloadStart } = partsOf(bytes, this.startAt(at));
+    const length = Math.min(payloadStart - keyStart, prefix.length);
+    let common = 0;
+    while (common < length && bytes[keyStart + common] === prefix[common]) common += 1;
+    return common;
   }
 
   /** The index of the record at (order, key). If there is none, the bitwise complement of the index where it belongs. */

@@ -115,7 +115,7 @@ export class RecordTree {
       depth += 1;
       node = present(node.children[step], INSIDE);
     }
-    this.#branches.length = depth;
+    if (this.#branches.length !== depth) this.#branches.length = depth;
     this.#page = node;
     this.#at = left;
     this.#order = NaN;
@@ -167,7 +167,7 @@ export class RecordTree {
     return true;
   }
 
-  /** Deletes a record of a sequence. */
+  /** Deletes the record with `rank` records before it. */
   deleteAt(rank: number): void {
     if (this.#seekRank(rank)) this.#remove();
   }

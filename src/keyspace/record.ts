@@ -27,6 +27,13 @@ export function copyBytes(source: Buffer, from: number, target: Buffer, to: numb
   else source.copy(target, to, from, from + length);
 }
 
+/** Faster than `Buffer.from` of a subarray, which creates two buffers. */
+export function copyOfRange(source: Buffer, from: number, to: number): Buffer {
+  const copy = Buffer.allocUnsafe(to - from);
+  copyBytes(source, from, copy, 0, to - from);
+  return copy;
+}
+
 /** The number of bytes of a length as a varint: 1 to 4 bytes with seven bits each, least significant first. */
 export function lengthBytes(length: number): number {
   return length < 0x80 ? 1 : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : 4;

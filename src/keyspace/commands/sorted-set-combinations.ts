@@ -65,6 +65,8 @@ interface Source {
   readonly size: number;
   /** In bytes. */
   readonly length: number;
+  /** Missing for a set. */
+  readonly sortedSet?: SortedSetValue;
   members(): Iterable<Scored>;
   score(member: Buffer): number | undefined;
 }
@@ -73,7 +75,13 @@ interface Source {
 function sourceAt(view: KeyspaceView, key: Key): Source | null {
   const value = view.find(key)?.value ?? new SortedSetValue();
   if (value instanceof SortedSetValue)
-    return { size: value.size, length: value.length, members: () => value.from(), score: (member) => value.score(member) };
+    return {
+      size: value.size,
+      length: value.length,
+      sortedSet: value,
+      members: () => value.from(),
+      score: (member) => value.score(member),
+    };
   if (!(value instanceof SetValue)) return null;
   return {
     size: value.size,
@@ -109,15 +117,21 @@ const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => nu
   MAX: Math.max,
 };
 
+/** A sorted set with more members is never packed. The clone of a smaller one might keep trees that it no longer needs. */
+const UNCLONED_MEMBERS_MAX = 1024;
+
 function combine(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
-  const result = new SortedSetValue();
   const weighted = (score: number, at: number): number => orZero(score * (weights[at] ?? 1));
   const merge = aggregates[aggregate];
   const [first, ...others] = sources;
+  const clone =
+    kind === 'union' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX ? first.sortedSet?.clone() : null;
+  const result = clone ?? new SortedSetValue();
   if (kind === 'union') {
     for (const [at, source] of sources.entries()) {
+      if (at === 0 && clone) continue;
       for (const { member, score } of source.members()) {
-        const before = result.score(member);
+        const before = at === 0 ? undefined : result.score(member);
         result.set(member, before === undefined ? weighted(score, at) : merge(before, weighted(score, at)));
       }
     }

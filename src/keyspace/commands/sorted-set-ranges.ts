@@ -144,13 +144,12 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
       const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
       const { start, end } = find(set);
       if (!writer.spendElements(end - start)) return ELEMENTS_EXCEEDED;
-      const removed = [...take(set.from(start), end - start)];
-      for (const { member } of removed) set.delete(member);
-      if (removed.length > 0) {
+      if (end > start) {
+        set.deleteRange(start, end);
         writer.notify('z', event, key);
         writer.putOrRemove(key, set, deadlineMs);
       }
-      return integerReply(removed.length);
+      return integerReply(end - start);
     });
   };
 }

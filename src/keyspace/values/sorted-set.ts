@@ -7,6 +7,7 @@ import { ElementTree } from '../element-tree.ts';
 import type { Element } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
+import { copyBytes } from '../record.ts';
 import { present } from '../../shared/assert.ts';
 
 export interface Scored {
@@ -61,12 +62,37 @@ export class SortedSetValue extends Collection {
   set(member: Buffer, score: number): number | undefined {
     const before = this.score(member);
     if (before === score) return before;
-    if (before !== undefined) this.delete(member);
     if (this.packed) {
+      if (before !== undefined) this.delete(member);
       const at = 2 * this.rankAfter(score, member);
       this.repack(this.packed.splice(at, 0, [member, encodeScore(score)]));
-    } else addTo([this.#scores, this.#members], { member, score });
+    } else {
+      if (before !== undefined) this.#deleteScore(before, member);
+      addTo([this.#scores, this.#members], { member, score });
+    }
     return before;
+  }
+
+  #deleteScore(score: number, member: Buffer): void {
+    const { order, key } = placeOf(score, member);
+    this.#scores.delete(order, key);
+  }
+
+  /** Removes the ranks from `start` to before `end`. Takes time for those members, or for the others if they are fewer. */
+  deleteRange(start: number, end: number): void {
+    if (this.packed) this.repack(this.packed.splice(2 * start, 2 * (end - start)));
+    else if (end - start <= this.size / 2) {
+      for (let rank = end - 1; rank >= start; rank -= 1) {
+        const { member } = this.at(rank);
+        this.#scores.deleteAt(rank);
+        this.#members.delete(hashOf(member), member);
+      }
+    } else {
+      const kept = [new ElementTree(), new ElementTree()] as const;
+      for (let rank = 0; rank < start; rank += 1) addTo(kept, this.at(rank));
+      for (const scored of this.from(end)) addTo(kept, scored);
+      this.trees = kept;
+    }
   }
 
   /** Returns the member's score; undefined if there was no such member. */
@@ -75,8 +101,7 @@ export class SortedSetValue extends Collection {
     if (score === undefined) return undefined;
     if (this.packed) this.repack(this.packed.splice(this.packed.indexOf(member, 2), 2));
     else {
-      const { order, prefix } = placeOf(encodeScore(score));
-      this.#scores.delete(order, Buffer.concat([prefix, member]));
+      this.#deleteScore(score, member);
       this.#members.delete(hashOf(member), member);
     }
     return score;
@@ -95,8 +120,8 @@ export class SortedSetValue extends Collection {
   /** The number of members that come before (score, member). Without a member, those with a lower score. */
   rankAfter(score: number, member = NO_MEMBER): number {
     if (!this.packed) {
-      const { order, prefix } = placeOf(encodeScore(score));
-      return this.#scores.rankOf(order, Buffer.concat([prefix, member]));
+      const { order, key } = placeOf(score, member);
+      return this.#scores.rankOf(order, key);
     }
     let rank = 0;
     for (const each of scoredIn(this.packed, 0)) {
@@ -141,44 +166,53 @@ export class SortedSetValue extends Collection {
 }
 
 function addTo([scores, members]: readonly [ElementTree, ElementTree], { member, score }: Scored): void {
-  const encoded = encodeScore(score);
-  const { order, prefix } = placeOf(encoded);
-  scores.set(order, Buffer.concat([prefix, member]));
-  members.set(hashOf(member), member, encoded);
+  const { order, key } = placeOf(score, member);
+  scores.set(order, key);
+  members.set(hashOf(member), member, encodeScore(score));
 }
+
+/** Scores are converted here, because a new buffer for each would take longer than the change of a tree. */
+const scratchScore = Buffer.alloc(SCORE_BYTES);
+const scratchView = new DataView(scratchScore.buffer, scratchScore.byteOffset, SCORE_BYTES);
 
 /**
  * Eight bytes that are ordered like the scores: those of the double, with the sign bit inverted for positive numbers, and all bits
- * for negative ones.
+ * for negative ones. The result is only valid until the next score is encoded or decoded.
  */
 function encodeScore(score: number): Buffer {
-  const bytes = Buffer.allocUnsafe(SCORE_BYTES);
   // Minus zero equals zero.
-  bytes.writeDoubleBE(score === 0 ? 0 : score);
-  if (score < 0) for (let at = 0; at < SCORE_BYTES; at += 1) bytes[at] = ~(bytes[at] ?? 0);
-  else bytes[0] = (bytes[0] ?? 0) ^ 0x80;
-  return bytes;
+  scratchView.setFloat64(0, score === 0 ? 0 : score);
+  invertBits(score < 0);
+  return scratchScore;
 }
 
 function decodeScore(encoded: Buffer): number {
-  const bytes = Buffer.from(encoded);
-  if (((bytes[0] ?? 0) & 0x80) === 0) for (let at = 0; at < SCORE_BYTES; at += 1) bytes[at] = ~(bytes[at] ?? 0);
-  else bytes[0] = (bytes[0] ?? 0) ^ 0x80;
-  return bytes.readDoubleBE();
+  copyBytes(encoded, 0, scratchScore, 0, SCORE_BYTES);
+  invertBits(scratchView.getInt8(0) >= 0);
+  return scratchView.getFloat64(0);
+}
+
+function invertBits(isNegative: boolean): void {
+  scratchView.setInt32(0, scratchView.getInt32(0) ^ (isNegative ? -1 : 1 << 31));
+  if (isNegative) scratchView.setInt32(4, ~scratchView.getInt32(4));
 }
 
 /** The first six bytes of the score are the order in the tree; the key starts with the other two. */
 const ORDER_BYTES = 6;
+const PREFIX_BYTES = SCORE_BYTES - ORDER_BYTES;
 
-function placeOf(score: Buffer): { readonly order: number; readonly prefix: Buffer } {
-  return { order: score.readUIntBE(0, ORDER_BYTES), prefix: score.subarray(ORDER_BYTES) };
+function placeOf(score: number, member: Buffer): Pick<Element, 'order' | 'key'> {
+  const encoded = encodeScore(score);
+  const key = Buffer.allocUnsafe(PREFIX_BYTES + member.length);
+  copyBytes(encoded, ORDER_BYTES, key, 0, PREFIX_BYTES);
+  copyBytes(member, 0, key, PREFIX_BYTES, member.length);
+  return { order: encoded.readUIntBE(0, ORDER_BYTES), key };
 }
 
 function scoredOf({ order, key }: Element): Scored {
-  const score = Buffer.allocUnsafe(SCORE_BYTES);
-  score.writeUIntBE(order, 0, ORDER_BYTES);
-  key.copy(score, ORDER_BYTES, 0, SCORE_BYTES - ORDER_BYTES);
-  return { member: key.subarray(SCORE_BYTES - ORDER_BYTES), score: decodeScore(score) };
+  scratchScore.writeUIntBE(order, 0, ORDER_BYTES);
+  copyBytes(key, 0, scratchScore, ORDER_BYTES, PREFIX_BYTES);
+  return { member: key.subarray(PREFIX_BYTES), score: decodeScore(scratchScore) };
 }
 
 function* scoredIn(packed: Packed, rank: number): Generator<Scored, void, undefined> {

@@ -1,0 +1,39 @@
+import { expect, test } from '@jest/globals';
+import { Driver, restore, snapshotOf } from '../driver.ts';
+
+function withMembers(count: number): Driver {
+  const driver = new Driver();
+  driver.run('ZADD', 'z', ...Array.from({ length: count }, (_, at) => [String(((at % 700) - 350) / 7), `m${at}`]).flat());
+  return driver;
+}
+
+test.each([
+  [20, 3, 15],
+  [3000, 500, 1900],
+  [3000, 100, 2900],
+  [3000, 0, 2998],
+  [3000, 1, 2999],
+  [3000, 0, 2999],
+])('of %i members, removing the ranks %i to %i leaves the same as ZREM', (count, first, last) => {
+  const [driver, expected] = [withMembers(count), withMembers(count)];
+  const [clone, before] = [driver.state.clone(), snapshotOf(driver.state)];
+  const members = [driver.read(`ZRANGE z ${first} ${last}`)].flat().map(String);
+  expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.run('ZREM', 'z', ...members));
+  for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])
+    expect(driver.read(line)).toEqual(expected.read(line));
+  expect(snapshotOf(clone).equals(before)).toBe(true);
+});
+
+test.each([1, 2])('a union with weight %i is independent of its large source, also after a restore', (weight) => {
+  const driver = withMembers(3000);
+  driver.line('ZADD small 1 m0 2 new');
+  const restored = new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
+  driver.read('ZUNION 2 z small');
+  for (const member of [driver, restored]) {
+    expect(member.line(`ZUNIONSTORE union 2 z small WEIGHTS ${weight} 1`)).toBe(':3001');
+    member.line('ZADD z 9 m7');
+    expect(member.read('ZMSCORE union m0 m7 new')).toEqual([1 - 50 * weight, -49 * weight, 2].map(String));
+    expect(member.read('ZMSCORE z m0 m7 new')).toEqual(['-50', '9', '(nil)']);
+  }
+  expect(snapshotOf(restored.state).equals(snapshotOf(driver.state))).toBe(true);
+});
