@@ -54,8 +54,8 @@ export interface KeyspaceView {
 /** The keyspace as seen by a command that scans all keys, such as SCAN. */
 export interface WholeKeyspaceView extends KeyspaceView {
   readonly liveKeys: number;
-  /** Entries ordered by position (see key.ts), starting at `position`. */
-  entriesFrom(position: number): Iterable<Entry>;
+  /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
+  entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
   /** The position of a random key. */
   randomPosition(): number;
 }

@@ -2,16 +2,35 @@
 import { assert } from '../shared/assert.ts';
 import { ALL_SLOTS, SLOTS } from '../shared/slots.ts';
 import type { SlotRange } from '../shared/slots.ts';
+import { NO_KEY } from './branch.ts';
 import { Deadlines } from './deadlines.ts';
 import { Entry, entryBytes } from './entry.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
+import type { Page } from './page.ts';
 import { copyBytes, scratchRecord } from './record.ts';
 import { RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
+import type { ScanBudget } from './walk.ts';
 
 export const DATABASES = 16;
+
+/** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
+interface PrefixFilter {
+  readonly prefix: Buffer;
+  readonly walk: ScanBudget;
+}
+
+/** Returns `to` if there is no such key. The budget ends at a key, never at a page, because pages differ between members. */
+function nextWithPrefix(page: Page, from: number, to: number, { prefix, walk }: PrefixFilter): number {
+  for (let at = from; at < to; at += 1) {
+    const common = page.commonBytesAt(at, prefix);
+    if (common === prefix.length) return at;
+    if (!walk.skip(common)) break;
+  }
+  return to;
+}
 
 export class Database {
   readonly number: number;
@@ -63,12 +82,21 @@ export class Database {
   }
 
   /** Records in order, starting at a position; with `slots`, only those in them. */
-  *recordsFrom(position: number, slots: readonly SlotRange[] = [ALL_SLOTS]): Generator<RecordLocation, void, undefined> {
+  *recordsFrom(
+    position: number,
+    slots: readonly SlotRange[] = [ALL_SLOTS],
+    filter?: PrefixFilter,
+  ): Generator<RecordLocation, void, undefined> {
     for (const { first, last } of slots) {
       const end = positionOfSlot(last + 1);
-      for (const place of position < end ? this.records.recordsFrom(Math.max(position, positionOfSlot(first))) : []) {
-        if (place.page.sortKeyAt(place.at) >= end) break;
-        yield place;
+      for (const { page, at: from } of position < end ? this.records.pagesFrom(Math.max(position, positionOfSlot(first))) : []) {
+        const to = page.lowerBound(end, NO_KEY);
+        for (let at = from; at < to; at += 1) {
+          if (filter) at = nextWithPrefix(page, at, to, filter);
+          if (filter?.walk.canContinue === false) return;
+          if (at < to) yield { page, at };
+        }
+        if (to < page.count) break;
       }
     }
   }

@@ -125,6 +125,11 @@ export class Glob {
   }
 }
 
+/** The part of a pattern before its first special character. Every match starts with it. */
+export function literalPrefixOf(pattern: Buffer): Buffer {
+  return pattern.subarray(0, pattern.toString('latin1').search(/[*?[\\]|$/));
+}
+
 /** Both strings have one character per byte. */
 export function matchesGlob(pattern: string, text: string): boolean {
   return new Glob(pattern).matches(Buffer.from(text, 'latin1'));

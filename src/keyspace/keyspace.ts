@@ -242,8 +242,8 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return value instanceof LargeValue && value.wasLentIn(this.#entry) ? value.length : 0;
   }
 
-  *entriesFrom(database: number, position: number, walk: ScanBudget): Generator<Entry, void, undefined> {
-    for (const place of this.databaseAt(database).recordsFrom(position, this.shard?.served)) {
+  *entriesFrom(database: number, position: number, walk: ScanBudget, prefix?: Buffer): Generator<Entry, void, undefined> {
+    for (const place of this.databaseAt(database).recordsFrom(position, this.shard?.served, prefix && { prefix, walk })) {
       const entry = entryAt(place);
       if (!walk.step(entry.keyLength)) return;
       if (!this.isExpired(entry)) yield entry;

@@ -106,6 +106,16 @@ export const REPLY_BYTES_OVERHEAD = 16;
 export const WALK_STEPS_PER_ENTRY_MAX = 4 * MIB;
 export const KEY_STEPS = 16;
 
+/** The cost of a key that KEYS skips because it lacks the pattern's prefix. It is due again for every SKIPPED_BYTES that match. */
+export const SKIPPED_KEY_STEPS = 4;
+export const SKIPPED_BYTES = 8;
+
+/** Less than the real cost, so that a script can skip 4 million keys. Unlike a transaction, it has no other way to run KEYS. */
+export const SCRIPT_SKIPPED_KEY_STEPS = 1;
+
+/** The scans of scripts also count as elements, which limits an entry to eight scans of the greatest length. */
+export const WALK_STEPS_PER_ELEMENT = 8;
+
 /**
  * Values up to this length are stored in the key's record. Longer values get their own buffer, so that a page can hold many
  * records.

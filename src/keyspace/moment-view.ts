@@ -118,7 +118,7 @@ export class ReadView implements WholeKeyspaceView {
     return reply;
   }
 
-  entriesFrom(position: number): Iterable<Entry> {
-    return this.#keyspace.entriesFrom(this.#database, position, this.#walk);
+  entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {
+    return this.#keyspace.entriesFrom(this.#database, position, this.#walk, prefix);
   }
 }

@@ -32,6 +32,8 @@ import {
   KEY_STEPS,
   READING_SCRIPT_WALK_STEPS_MAX,
   TRANSACTION_BYTES_MAX,
+  SCRIPT_SKIPPED_KEY_STEPS,
+  WALK_STEPS_PER_ELEMENT,
   WALK_STEPS_PER_ENTRY_MAX,
 } from './limits.ts';
 import { ReadView } from './moment-view.ts';
@@ -312,16 +314,21 @@ export class StateMachine extends StateFacts {
     return growing.length === 0 || this.#keyspace.hasRoom(growing.reduce((bytes, command) => bytes + sentBytesMax(command), 0));
   }
 
-  /** Uses a separate view, so that what the command reads doesn't count towards the limits of the commands after it. */
+  /** Uses a separate view, so that the command's reply doesn't count towards the limits of the commands after it. */
   #runWalk({ run }: ScanAction, command: Command): Reply {
     const { isInScript } = this.#keyspace;
-    const walk = isInScript ? (this.#scriptWalk ??= new ScanBudget(WALK_STEPS_PER_ENTRY_MAX)) : this.#walk;
+    const walk = isInScript
+      ? (this.#scriptWalk ??= new ScanBudget(WALK_STEPS_PER_ENTRY_MAX, SCRIPT_SKIPPED_KEY_STEPS))
+      : this.#walk;
     if (!walk) return NULL;
     const tooLong = isInScript ? SCRIPT_WALK_TOO_LONG : WALK_TOO_LONG;
+    const stepsBefore = walk.steps;
     // Preparing a pattern takes time even if no key is compared with it.
     for (const argument of command.arguments) if (!walk.step(argument.length * KEY_STEPS)) return tooLong;
     const counts = { answered: 0, found: 0, missed: 0, sharedBytes: 0 };
     const reply = run(this.#viewOf(command.database, this.#keyspace.nowMs, walk, counts));
+    // Only the scans of scripts run on every member, so only they may count as work of the entry.
+    if (isInScript) this.#keyspace.countElements(Math.ceil((walk.steps - stepsBefore) / WALK_STEPS_PER_ELEMENT));
     return walk.canContinue ? reply : tooLong;
   }
 

@@ -1,11 +1,13 @@
 /** Limits how many keys a command may scan. The limit counts steps instead of time, so that it is the same on every member. */
-import { KEY_STEPS } from './limits.ts';
+import { KEY_STEPS, SKIPPED_BYTES, SKIPPED_KEY_STEPS } from './limits.ts';
 
 export class ScanBudget {
   readonly #stepsMax: number;
+  readonly #skippedKeySteps: number;
   #steps = 0;
 
-  constructor(stepsMax = Infinity) {
+  constructor(stepsMax = Infinity, skippedKeySteps = SKIPPED_KEY_STEPS) {
+    this.#skippedKeySteps = skippedKeySteps;
     this.#stepsMax = stepsMax;
   }
 
@@ -16,6 +18,12 @@ export class ScanBudget {
   /** False once the limit is exceeded. The results so far must then be discarded. */
   get canContinue(): boolean {
     return this.#steps <= this.#stepsMax;
+  }
+
+  /** Counts a key that differs from a prefix after `commonBytes`. */
+  skip(commonBytes: number): boolean {
+    this.#steps += this.#skippedKeySteps * (1 + Math.floor(commonBytes / SKIPPED_BYTES));
+    return this.canContinue;
   }
 
   /** @param bytes length of the key or pattern */

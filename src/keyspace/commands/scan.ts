@@ -7,6 +7,7 @@ import { FAST_READ, NO_KEYS, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments, WholeKeyspaceView } from '../command.ts';
 import { INVALID_CURSOR, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../errors.ts';
+import { literalPrefixOf } from '../glob.ts';
 import { PATTERN_BYTES_MAX } from '../limits.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import type { ScanOptions } from './scan-options.ts';
@@ -29,7 +30,7 @@ function parseKeys(command: CommandArguments): Action {
   return readAll((view) => {
     const glob = globOf(pattern);
     const found: Reply[] = [];
-    for (const { key } of view.entriesFrom(0)) {
+    for (const { key } of view.entriesFrom(0, literalPrefixOf(pattern))) {
       if (glob && !glob.matches(key)) continue;
       if (!view.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
       found.push(bulkReply(key));

@@ -89,7 +89,7 @@ test('a script may scan as many keys as if no other script were in its entry', (
   driver.run('EVAL', "for i = 1, 20000 do redis.call('SET', 'key:' .. i, '') end", '0');
   const scan = commandOf('EVAL', "redis.call('SET', 'other', '') return #redis.call('KEYS', 'key:*')", '0');
   expect(driver.apply(...new Array<typeof scan>(12).fill(scan))).toEqual(new Array(12).fill(':20000'));
-  expect(driver.run('EVAL', "for i = 1, 12 do redis.call('KEYS', 'none') end", '0')).toMatch(
+  expect(driver.run('EVAL', "for i = 1, 12 do redis.call('KEYS', '*none') end", '0')).toMatch(
     /^-ERR too many keys to scan in a script/,
   );
 });
