@@ -104,7 +104,7 @@ export class Stage {
   }
 
   /** Runs a command and returns its output. @throws if an argument is invalid or a protocol property is violated */
-  act({ verb, words }: Step): readonly string[] {
+  act({ verb, words }: Pick<Step, 'verb' | 'words'>): readonly string[] {
     if (verb === 'members') {
       this.#group = foundGroup(this.#protocol, words);
       return [];
