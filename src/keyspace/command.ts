@@ -33,7 +33,7 @@ export interface KeyspaceView {
   /**
    * False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG and change nothing.
    *
-   * @param elements of the reply, if short ones come with this one
+   * @param elements how many elements of the reply to count; 1 by default
    */
   spendReplyBytes(bytes: number, elements?: number): boolean;
   /**

@@ -14,13 +14,15 @@ import {
   DATA_BYTES_PER_REPLY_ELEMENT,
   ELEMENTS_PER_ENTRY_MAX,
   FLOAT_DIGITS_PER_ENTRY_MAX,
-  FREE_ELEMENTS,
   FREE_BYTES,
+  FREE_ELEMENTS,
+  FREE_FLOAT_DIGITS,
   GENERATED_BYTES_PER_ENTRY_MAX,
   HEADROOM_SHARE,
   REPLY_BYTES_MAX,
   REPLY_ELEMENTS_MIN,
   SCRIPT_STEPS_TOTAL_MAX,
+  WASTED_REPLIES_MAX,
 } from './limits.ts';
 import { ReplyBudget } from './reply-budget.ts';
 
@@ -48,15 +50,15 @@ class Work {
 /** The base class of the keyspace. KeyspaceWriter describes the methods. */
 export abstract class EntryBudget {
   #dataBytesMax = Infinity;
-  #replyElementsMax = Infinity;
+  #replyElementsMax = REPLY_ELEMENTS_MIN;
   readonly #entry = new Work();
   readonly #operation = new Work();
   /** Whether the operation is a script or transaction. */
   #isCompound = false;
   /** The earlier operations of the entry have returned too much. */
   #mustReplyBriefly = false;
-  /** A read of this operation has built a reply that didn't fit. */
-  #hasWastedReply = false;
+  /** Reads of this operation whose reply didn't fit. */
+  #wastedReplies = 0;
   /** The operation is a transaction that began below the memory limit. */
   #hasHeadroom = false;
   readonly #reply = new ReplyBudget();
@@ -84,7 +86,7 @@ export abstract class EntryBudget {
     this.#operation.clear();
     this.#isCompound = false;
     this.#mustReplyBriefly = this.#hasTooManyReplies;
-    this.#hasWastedReply = false;
+    this.#wastedReplies = 0;
     this.#hasHeadroom = false;
     this.hasChanged = false;
     this.hasExceededLimit = false;
@@ -94,6 +96,11 @@ export abstract class EntryBudget {
 
   protected resetForCall(): void {
     this.#callReply.renew(this.#replyElementsMax);
+  }
+
+  /** For a reply outside of the log. A member holds only one of these at a time, so it may be longer. */
+  get readElementsMax(): number {
+    return 2 * this.#replyElementsMax;
   }
 
   /** The work that counts for the limits of the current operation. */
@@ -142,20 +149,21 @@ export abstract class EntryBudget {
   }
 
   /**
-   * Runs a read, and counts the parts of its reply that the command didn't count itself. If they don't fit, further reads of the operation
+   * Runs a read, and counts the parts of its reply that the command didn't count itself. After a few that don't fit, further reads
    * don't run, because each would build its reply in vain.
    */
   runRead<View>(action: { readonly run: (view: View) => Reply }, view: View): Reply {
     if (this.isInScript) return action.run(view);
-    if (this.#hasWastedReply) return REPLY_TOO_LONG;
+    if (this.#wastedReplies >= WASTED_REPLIES_MAX) return REPLY_TOO_LONG;
     const operation = this.#operation;
     const { replyElements, replyBytes } = operation;
     const reply = action.run(view);
-    if (!('items' in reply || 'entries' in reply)) return reply;
+    const hasParts = 'items' in reply || 'entries' in reply;
     // The outermost element is free, like a reply that is only a number.
     const counted = { elements: operation.replyElements - replyElements + 1, bytes: operation.replyBytes - replyBytes };
-    this.#hasWastedReply = !this.#spendOn(reply, counted);
-    return this.#hasWastedReply ? REPLY_TOO_LONG : reply;
+    if (hasParts ? this.#spendOn(reply, counted) : reply !== REPLY_TOO_LONG) return reply;
+    this.#wastedReplies += 1;
+    return REPLY_TOO_LONG;
   }
 
   /** @param counted what was already spent on this reply; it is used up first */
@@ -224,7 +232,7 @@ export abstract class EntryBudget {
   }
 
   spendFloatDigits(digits: number): boolean {
-    const isFree = this.#operation.floatDigits + digits <= FREE_ELEMENTS;
+    const isFree = this.#operation.floatDigits + digits <= FREE_FLOAT_DIGITS;
     if (!isFree && this.#spent.floatDigits + digits > FLOAT_DIGITS_PER_ENTRY_MAX) return false;
     this.#operation.floatDigits += digits;
     this.#entry.floatDigits += digits;

@@ -80,7 +80,7 @@ export const SKIPPED_AFTER_LIMIT = errorReply('ERR skipped, because an earlier c
 
 export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
 export const SCRIPT_WALK_TOO_LONG = errorReply(
-  'ERR too many keys to scan in a script; move its keys to a separate database, or use SCAN and continue in another call',
+  'ERR too many keys to scan in a script; give this application its own database, or use SCAN and continue in another call',
 );
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 

@@ -81,6 +81,7 @@ export const ELEMENTS_PER_ENTRY_MAX = 1024 * 1024;
 
 /** Each command may always use, generate, announce or return this much, so that ordinary ones don't fail because of other clients. */
 export const FREE_ELEMENTS = 128;
+export const FREE_FLOAT_DIGITS = 128;
 export const FREE_BYTES = 64 * KIB;
 
 /**
@@ -96,6 +97,12 @@ export const REPLY_ELEMENTS_MIN = 512 * 1024;
  */
 export const REPLY_BYTES_MAX = 48 * MIB;
 
+/** After this many replies that were too long, the further commands of a script or transaction fail without running. */
+export const WASTED_REPLIES_MAX = 4;
+
+/** Elements that all commands of a script may put into their replies, including those that they then leave out. */
+export const SCRIPT_CALL_ELEMENTS_MAX = 8 * 1024 * 1024;
+
 /** Added to the length of each key or value in a reply. */
 export const REPLY_BYTES_OVERHEAD = 16;
 
@@ -106,7 +113,7 @@ export const REPLY_BYTES_OVERHEAD = 16;
 export const WALK_STEPS_PER_ENTRY_MAX = 4 * MIB;
 export const KEY_STEPS = 16;
 
-/** The cost of a key that KEYS skips because it lacks the pattern's prefix. It is due again for every SKIPPED_BYTES that match. */
+/** The cost of a key that KEYS skips because it lacks the pattern's prefix. It is charged again for every SKIPPED_BYTES that match. */
 export const SKIPPED_KEY_STEPS = 4;
 export const SKIPPED_BYTES = 8;
 

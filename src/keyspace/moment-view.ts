@@ -40,7 +40,7 @@ export class ReadView implements WholeKeyspaceView {
     runForScript: KeyspaceView['callFromScript'],
     replyBytesMax?: number,
   ) {
-    this.#reply = new ReplyBudget(replyBytesMax);
+    this.#reply = new ReplyBudget(replyBytesMax, keyspace.readElementsMax);
     this.#keyspace = keyspace;
     this.#database = database;
     this.#walk = walk;
@@ -62,7 +62,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
-    this.#reply.renew();
+    this.#reply.renew(this.#keyspace.readElementsMax);
     return this.#runForScript(words, database, isReadOnly);
   }
 

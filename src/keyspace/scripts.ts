@@ -41,11 +41,14 @@ function scriptBytes(source: Buffer): number {
   return source.length + OVERHEAD_BYTES;
 }
 
+/** Each restore of a snapshot loads all libraries again. This limits it to about 130 million steps. */
+const LOADING_STEPS_PER_BYTE = 8;
+
 /** A short source can register any number of functions with long descriptions, so they count, too. */
-export function libraryBytes({ source, functions }: Library): number {
+export function libraryBytes({ source, functions, loadingSteps }: Library): number {
   return functions.reduce(
     (sum, { name, description }) => sum + OVERHEAD_BYTES + name.length + (description?.length ?? 0),
-    source.length,
+    source.length + Math.floor(loadingSteps / LOADING_STEPS_PER_BYTE),
   );
 }
 

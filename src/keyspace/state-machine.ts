@@ -16,6 +16,7 @@ import {
   LIMIT_ERRORS,
   OUT_OF_MEMORY,
   READING_SCRIPT_TOO_LONG,
+  REPLY_TOO_LONG,
   SCRIPT_WALK_TOO_LONG,
   SKIPPED_AFTER_LIMIT,
   TOO_MANY_WAIT,
@@ -35,6 +36,7 @@ import {
   SCRIPT_SKIPPED_KEY_STEPS,
   WALK_STEPS_PER_ELEMENT,
   WALK_STEPS_PER_ENTRY_MAX,
+  WASTED_REPLIES_MAX,
 } from './limits.ts';
 import { ReadView } from './moment-view.ts';
 import type { ReadCounts } from './moment-view.ts';
@@ -76,6 +78,8 @@ export class StateMachine extends StateFacts {
   #operation: Operation = { type: 'tick' };
   /** Null until it is needed. */
   #slot: number | null = null;
+  /** Replies to the scripts of the current operation or read that were too long. */
+  #wastedReplies = 0;
   /** Calls of scripts that would have failed with several shards. A statistic, not part of the state. */
   crossSlotCalls = 0;
 
@@ -199,6 +203,7 @@ export class StateMachine extends StateFacts {
     const { shard } = this.#keyspace;
     this.#operation = operation;
     this.#slot = null;
+    this.#wastedReplies = 0;
     return shard?.isSharded ? slotRefusal(shard, (this.#slot = slotOfOperation(operation))) : null;
   }
 
@@ -285,9 +290,11 @@ export class StateMachine extends StateFacts {
     const refusal = scriptRefusal(prepared, (this.#slot ??= slotOfOperation(this.#operation)));
     if (refusal && this.#keyspace.shard?.isSharded) return refusal;
     if (refusal) this.crossSlotCalls += 1;
+    if (this.#wastedReplies >= WASTED_REPLIES_MAX) return REPLY_TOO_LONG;
     this.#keyspace.isInScript = true;
     const reply = run(prepared);
     this.#keyspace.isInScript = false;
+    if (reply === REPLY_TOO_LONG) this.#wastedReplies += 1;
     return reply;
   }
 

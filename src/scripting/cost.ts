@@ -4,8 +4,8 @@ export const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** Each run begins with a copy of its image. */
 const IMAGE_BYTES_PER_STEP = 256;
 
-/** The memory of a compiled script or a loaded library. */
-export interface CachedImage {
+/** The cost of the saved memory of a compiled script or a loaded library. */
+export interface ImageCost {
   readonly key: string | object;
   readonly bytes: number;
   /** For creating it if it isn't in the cache. */
@@ -13,16 +13,16 @@ export interface CachedImage {
 }
 
 export interface ScriptCost {
-  /** Without those for the image. */
+  /** Excludes creating and restoring the image. */
   readonly steps: number;
-  readonly image?: CachedImage;
+  readonly image?: ImageCost;
   /** The script exceeded a limit. */
   readonly isStopped?: boolean;
 }
 
 /** Counts the steps of a series of scripts as if the cache had been empty before the first one. */
 export class ScriptSeries {
-  readonly #used = new Set<CachedImage['key']>();
+  readonly #used = new Set<ImageCost['key']>();
   #usedBytes = 0;
 
   stepsOf({ steps, image }: ScriptCost): number {

@@ -9,7 +9,7 @@ import type { Reply } from '../shared/reply.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import { CACHE_BYTES_MAX } from './cost.ts';
-import type { CachedImage, ScriptCost } from './cost.ts';
+import type { ImageCost, ScriptCost } from './cost.ts';
 import { Machine } from './machine.ts';
 import type { Image, ScriptHost, ScriptStopped } from './machine.ts';
 import { SCRIPT_FLAGS, readLibrary, readScript } from './shebang.ts';
@@ -52,6 +52,8 @@ export interface Library {
   readonly name: string;
   readonly source: Buffer;
   readonly functions: readonly LibraryFunction[];
+  /** For compiling and running its code. */
+  readonly loadingSteps: number;
 }
 
 const NO_HOST: ScriptHost = {
@@ -63,11 +65,11 @@ export class ScriptEngine {
   #machine = new Machine(REDIS_VERSION);
   readonly #base = this.#machine.save();
   /** Compiled scripts by SHA-1, and libraries by their object. The least recently used is first. */
-  readonly #images = new Map<string | Library, { readonly image: CachedImage; readonly memory: Image }>();
+  readonly #images = new Map<string | Library, { readonly image: ImageCost; readonly memory: Image }>();
   #imageBytes = 0;
   #latest: string | Library | null = null;
-  /** The steps for compiling and loading what the machine holds. */
-  #preparingSteps = 0;
+  /** The cost of compiling and loading what the machine holds. */
+  #preparing = { steps: 0, isStopped: false };
   /** The cost of the last call of `compile` or `loadLibrary`. */
   loadingCost: ScriptCost = { steps: 0 };
 
@@ -80,7 +82,7 @@ export class ScriptEngine {
     const script = readScript(source);
     if (!script.ok) return refuse(errorReply(`ERR ${script.reason}`));
     const error = this.#compile(script.value.code, false);
-    this.loadingCost = { steps: this.#preparingSteps };
+    this.loadingCost = this.#preparing;
     return error === null ? succeed({ flags: script.value.flags }) : refuse(error);
   }
 
@@ -100,7 +102,7 @@ export class ScriptEngine {
       const read = readScript(script.source);
       return read.ok ? this.#compile(read.value.code, false) : errorReply(`ERR ${read.reason}`);
     });
-    if ('type' in image) return { reply: image, steps: this.#preparingSteps };
+    if ('type' in image) return { reply: image, ...this.#preparing };
     return this.#run(image, '', script.sha, keys, values, host, options);
   }
 
@@ -110,11 +112,11 @@ export class ScriptEngine {
     const read = readLibrary(source);
     if (!read.ok) return refuse(errorReply(`ERR ${read.reason}`));
     const registered = this.#load(read.value.code, limits, host);
-    this.loadingCost = { steps: this.#preparingSteps };
+    this.loadingCost = this.#preparing;
     if (!Buffer.isBuffer(registered)) return refuse(registered);
     const functions = readFunctions(registered);
     if (functions.length === 0) return refuse(errorReply('ERR No functions registered'));
-    const library: Library = { name: read.value.name, source, functions };
+    const library: Library = { name: read.value.name, source, functions, loadingSteps: this.#preparing.steps };
     this.loadingCost = { steps: 0, image: this.#keep(library) };
     return succeed(library);
   }
@@ -133,12 +135,12 @@ export class ScriptEngine {
       const registered = read.ok ? this.#load(read.value.code, options, NO_HOST) : errorReply(`ERR ${read.reason}`);
       return Buffer.isBuffer(registered) ? null : registered;
     });
-    if ('type' in image) return { reply: image, steps: this.#preparingSteps };
+    if ('type' in image) return { reply: image, ...this.#preparing };
     return this.#run(image, name, name, keys, values, host, options);
   }
 
   #run(
-    image: CachedImage,
+    image: ImageCost,
     name: string,
     label: string,
     keys: readonly Uint8Array[],
@@ -166,10 +168,10 @@ export class ScriptEngine {
   }
 
   /** Restores the memory image of a compiled script, or compiles the script. */
-  #restore(key: string | Library, compile: () => Reply | null): CachedImage | Reply {
+  #restore(key: string | Library, compile: () => Reply | null): ImageCost | Reply {
     const cached = this.#images.get(key);
     if (cached === undefined) {
-      this.#preparingSteps = 0;
+      this.#preparing = { steps: 0, isStopped: false };
       return compile() ?? this.#keep(key);
     }
     if (this.#latest !== key) {
@@ -182,9 +184,9 @@ export class ScriptEngine {
   }
 
   /** Saves the current memory in the cache. */
-  #keep(key: string | Library): CachedImage {
+  #keep(key: string | Library): ImageCost {
     const memory = this.#machine.save();
-    const image = { key, bytes: memory.length, steps: this.#preparingSteps };
+    const image = { key, bytes: memory.length, steps: this.#preparing.steps };
     this.#images.set(key, { image, memory });
     this.#imageBytes += image.bytes;
     this.#latest = key;
@@ -197,6 +199,7 @@ export class ScriptEngine {
   }
 
   #compile(code: Buffer, library: boolean): Reply | null {
+    this.#preparing = { steps: 0, isStopped: false };
     this.#machine.restore(this.#base);
     this.#machine.limit(COMPILE_STEPS_MAX, COMPILE_BYTES_MAX);
     const what = library ? 'function' : 'script (new function)';
@@ -204,10 +207,11 @@ export class ScriptEngine {
       const error = this.#machine.compile(code, library);
       return error === null ? null : errorReply(`ERR Error compiling ${what}: ${error}`);
     } catch (error) {
+      this.#preparing.isStopped = true;
       const reason = this.#machine.stopOf(error).reason === 'steps' ? 'too many steps' : 'not enough memory';
       return errorReply(`ERR Error compiling ${what}: ${reason}`);
     } finally {
-      this.#preparingSteps = this.#machine.steps;
+      this.#preparing.steps = this.#machine.steps;
     }
   }
 
@@ -220,9 +224,10 @@ export class ScriptEngine {
       const registered = this.#machine.load(host);
       return typeof registered === 'string' ? errorReply(`ERR Error registering functions: ${registered}`) : registered;
     } catch (error) {
+      this.#preparing.isStopped = true;
       return errorReply(`ERR Error registering functions: ${stopText(this.#machine.stopOf(error), limits)}`);
     } finally {
-      this.#preparingSteps += this.#machine.steps;
+      this.#preparing.steps += this.#machine.steps;
     }
   }
 }

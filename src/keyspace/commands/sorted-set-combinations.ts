@@ -117,7 +117,7 @@ const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => nu
   MAX: Math.max,
 };
 
-/** A sorted set with more members is never packed. The clone of a smaller one might keep trees that it no longer needs. */
+/** A union clones a larger first source, which saves adding each member. The clone of a smaller one might keep trees that it doesn't need. */
 const UNCLONED_MEMBERS_MAX = 1024;
 
 function combine(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {

@@ -82,8 +82,12 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
     if (!hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
     const { nowMs } = writer;
     const { ids, idleMsMin, isForced, onlyIds, deliveries } = options;
-    const replies = ids.map((id) => claimedReply(writer, stream, id, onlyIds));
-    if (replies.includes(null)) return REPLY_TOO_LONG;
+    const replies: (Reply | undefined)[] = [];
+    for (const id of ids) {
+      const reply = claimedReply(writer, stream, id, onlyIds);
+      if (reply === null) return REPLY_TOO_LONG;
+      replies.push(reply);
+    }
     const added = isForced ? ids.filter((id, at) => replies[at] && !groups.pendingEntry(group, id)).length : 0;
     if (added > 0 && !writer.spendGeneratedBytes(added * PENDING_BYTES)) return GENERATED_BYTES_EXCEEDED;
     const givenMs = options.deliveredMs(nowMs);

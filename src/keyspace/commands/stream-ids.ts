@@ -48,7 +48,10 @@ export function idReply(id: StreamId): Reply {
 /** An entry as an array of its id and its fields; null if it doesn't fit into the reply. */
 export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Reply | null {
   for (const field of fields) if (!view.spendReplyBytes(field.length)) return null;
-  return view.spendReplyBytes(id.length) ? arrayReply([idReply(id), arrayReply(fields.map((field) => bulkReply(field)))]) : null;
+  // The id and two arrays.
+  return view.spendReplyBytes(id.length, 3)
+    ? arrayReply([idReply(id), arrayReply(fields.map((field) => bulkReply(field)))])
+    : null;
 }
 
 /** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */

@@ -88,7 +88,7 @@ export class StreamValue extends SortedRecords {
 
   entry(id: StreamId): StreamEntry | undefined {
     const fields = this.get(orderOf(id), id);
-    return fields && { id, fields: decodeFields(fields) };
+    return fields && new StoredEntry(id, fields);
   }
 
   remove(id: StreamId): boolean {
@@ -148,7 +148,7 @@ export class StreamValue extends SortedRecords {
     if (rank < 0) return;
     for (const { order, key, value } of this.from(this.rankOf(ENTRIES) + rank, isBackwards)) {
       if (order < ENTRIES) return;
-      yield { id: key, fields: decodeFields(value) };
+      yield new StoredEntry(key, value);
     }
   }
 
@@ -160,6 +160,21 @@ export class StreamValue extends SortedRecords {
     const deleted = isAfter(maxDeletedId, FIRST_ID) ? ['MAXDELETEDID', idText(maxDeletedId)] : [];
     yield ['XSETID', key, idText(lastId), 'ENTRIESADDED', String(entriesAdded), ...deleted];
     for (const group of this.groups.all()) yield* recreateGroup(this.groups, group, key, (id) => this.has(id));
+  }
+}
+
+/** Decodes its fields only when they are used. There can be 100,000 of them, and many commands only need the id. */
+class StoredEntry implements StreamEntry {
+  readonly id: StreamId;
+  readonly #encoded: Buffer;
+
+  constructor(id: StreamId, encoded: Buffer) {
+    this.id = id;
+    this.#encoded = encoded;
+  }
+
+  get fields(): StreamEntry['fields'] {
+    return decodeFields(this.#encoded);
   }
 }
 

@@ -34,6 +34,7 @@ test('positions beyond 32 bits do not reach the memory around a string', () => {
 
 test.each([
   ['of a command', `redis.call('mget'${", 'long'".repeat(7)})`],
+  ['for compiling', `local a return a${' or a'.repeat(40_000)}`],
   ['for steps', 'while true do end'],
   ['for memory', "string.rep('x', 1e8)"],
 ])('a transaction skips its writes after a script has exceeded the limit %s', (_, script) => {
@@ -59,4 +60,43 @@ test('the scripts of EVAL make room for SCRIPT LOAD and FUNCTION LOAD', () => {
   for (let script = 0; script < 16; script += 1) driver.run('EVAL', `return ${script} ${comment(1)}`, '0');
   expect(driver.run('SCRIPT', 'LOAD', comment(2))).toMatch(/^[0-9a-f]{40}$/);
   expect(driver.run('FUNCTION', 'LOAD', `#!lua name=l\nredis.register_function('f', function() end) ${comment(2)}`)).toBe('l');
+});
+
+test('a read cannot return more elements than fit into memory, with or without a script', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 200_000_000;
+  driver.line('SADD s a');
+  for (const line of ['SRANDMEMBER s -1100000', `EVAL_RO "return #redis.call('srandmember', 's', -1100000)" 0`])
+    expect(String(driver.read(line)).slice(0, 100)).toMatch(/^-ERR reply exceeds/);
+});
+
+test('a script runs no further command after it has built several replies in vain, in any database', () => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8000000 x');
+  driver.line('MOVE long 1');
+  const script = `redis.call('select', 1) for i = 1, 9 do redis.pcall('mget'${", 'long'".repeat(7)}) end return redis.call('strlen', 'long')`;
+  expect(driver.read(`EVAL_RO "${script}" 0`)).toMatch(/^-ERR reply exceeds/);
+  expect(driver.run('EVAL', script, '0')).toMatch(/^-ERR reply exceeds/);
+});
+
+test('a script cannot decode a wide entry of a stream again and again for nothing', () => {
+  const driver = new Driver();
+  driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
+  driver.line('XGROUP CREATE s g 0');
+  expect(driver.run('EVAL', "for i = 1, 100 do redis.call('xclaim', 's', 'g', 'c', 0, '1-1') end", '0')).toMatch(
+    /^-ERR reply exceeds/,
+  );
+  // Decoding the entry each time would take ten minutes.
+  expect(driver.run('EVAL', "for i = 1, 50000 do redis.call('xinfo', 'groups', 's') end return 1", '0')).toBe(':1');
+});
+
+test('the steps of loading count for the room of libraries, because each restore repeats them', () => {
+  const driver = new Driver();
+  const load = (name: string): unknown =>
+    driver.run(
+      'FUNCTION',
+      'LOAD',
+      `#!lua name=${name}\nfor i = 1, 19e6 do end redis.register_function('${name}', function() end)`,
+    );
+  expect('abcdefgh'.split('').map(load).slice(-2)).toEqual(['g', expect.stringMatching(/^-ERR no room/)]);
 });
