@@ -469,6 +469,7 @@ static void push_reply(lua_State *L, const unsigned char **at) {
 /* A table can contain another one many times, and each element becomes an object of JavaScript. */
 #define REPLY_ELEMENTS_MAX (512 * 1024)
 
+/* Restoring the image resets this. */
 static int reply_elements;
 
 static void put_reply(lua_State *L, int depth);

@@ -65,7 +65,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'same-protocol': 'the cluster already uses this replication protocol',
   'change-in-flight': 'another configuration change is not committed yet (S1)',
   'configuration-index-mismatch': 'the configuration has changed since it was read; read it again',
-  'no-commit-in-term': 'the leader has not committed an entry of its own term yet (S1); try again',
+  'no-commit-in-term': 'a majority does not have the log up to the first entry of this leader yet (S1); try again',
   'not-caught-up': 'the learner has not caught up with the leader yet; try again later',
   'unknown-member': 'no member of the configuration has this id',
   'already-member': 'a member with this ID and role already exists',

@@ -132,7 +132,7 @@ export class RunningMember implements PeerHandler {
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
-      doubted: () => this.scrubber.checkSnapshot(),
+      suspectedDamage: () => this.scrubber.checkSnapshot(),
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({

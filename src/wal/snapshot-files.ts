@@ -77,11 +77,11 @@ export class SnapshotFiles {
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #damaged: (file: string, message: string) => void;
-  /** Snapshots that this process has verified, by name. `retainNewest` and `newest` remove those that no longer exist. */
   /** The newest file that was valid. The log depends on it, so it counts as damage if it is gone. */
   #needed: string | null = null;
   /** That file, if a scrub has found it damaged. It isn't read again, because that may fail each time. */
   #lost: { readonly name: string; readonly message: string } | null = null;
+  /** Snapshots that this process has verified, by name. `retainNewest` and `newest` remove those that no longer exist. */
   readonly #verified = new Map<string, StoredSnapshot>();
   readonly #reported = new Set<string>();
   #unfinishedBytes = 0;
@@ -174,7 +174,8 @@ export class SnapshotFiles {
     const before = this.#verified.get(name);
     const message = this.#lost?.name === name ? this.#lost.message : await this.#damageOf(name, throttle);
     // The file may have been replaced meanwhile, even by one with the same name.
-    if (message === null || name !== this.#needed || (this.#verified.get(name) ?? before) !== before) return null;
+    const wasReplaced = name !== this.#needed || (this.#verified.get(name) ?? before) !== before;
+    if (message === null || wasReplaced) return null;
     this.#lost = { name, message };
     return { file: pathIn(this.#folder, name), message };
   }

@@ -100,7 +100,7 @@ function poll(state: PaxosState): void {
     beginBallot(state, false);
     return;
   }
-  const source = state.snapshotSource.forPoll(state.now);
+  const source = state.snapshotSource.nextPoll(state.now);
   const further = state.foundMembers.filter(
     ({ id, role }) => role === 'voter' && id !== state.options.id && findMember(state.configuration, id)?.role !== 'voter',
   );
@@ -112,16 +112,16 @@ function poll(state: PaxosState): void {
 export function onPoll(state: PaxosState, from: Member, { term, commit, wantsSnapshot }: Poll): void {
   const isWilling = term > state.term && !state.hasActiveLeader && !state.isHealing;
   const granted = isWilling && commit >= state.log.base.index;
-  const offersSnapshot = isWilling && !granted && (state.now >= state.nextOfferAt || state.helpedCandidates.has(from.id));
+  const offersSnapshot = isWilling && !granted && (state.now >= state.nextOfferAt || state.snapshotReceivers.has(from.id));
   state.send(from, { type: 'poll-answer', term: granted ? term : state.term, granted, offersSnapshot });
-  if (!offersSnapshot || !wantsSnapshot || state.helpedCandidates.has(from.id)) return;
-  state.helpedCandidates.add(from.id);
+  if (!offersSnapshot || !wantsSnapshot || state.snapshotReceivers.has(from.id)) return;
+  state.snapshotReceivers.add(from.id);
   state.requestSnapshot(from);
 }
 
 /** If the transfer has failed, our disk may be the cause. So we pause our offers until the candidate has chosen another source. */
-export function onCandidateHelped(state: PaxosState, candidate: MemberId, delivered: boolean): void {
-  if (!state.helpedCandidates.delete(candidate) || delivered) return;
+export function onCandidateSnapshotEnded(state: PaxosState, candidate: MemberId, delivered: boolean): void {
+  if (!state.snapshotReceivers.delete(candidate) || delivered) return;
   // Polls are less than two election timeouts apart.
   state.nextOfferAt = state.now + 2 * state.options.electionTicks * (UNANSWERED_POLLS_MAX + 1);
 }

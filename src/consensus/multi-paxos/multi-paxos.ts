@@ -18,7 +18,7 @@ import { onAccept, onHeartbeat, onChosen, onSnapshotReceived } from './accepting
 import {
   countOwnPromiseIfDurable,
   forgetLeader,
-  onCandidateHelped,
+  onCandidateSnapshotEnded,
   onPoll,
   onPollAnswer,
   onPrepare,
@@ -30,7 +30,7 @@ import { paxosCodec } from './codec.ts';
 import type { PaxosMessage } from './messages.ts';
 import {
   advanceCommit,
-  isPastOnQuorum,
+  majorityHasLogThroughNoop,
   onAccepted,
   onHeartbeatAnswer,
   onSnapshotSent,
@@ -77,7 +77,8 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       else onRequest(state, event);
       return;
     case 'change-configuration':
-      if (state.leadership && !isPastOnQuorum(state, state.leadership)) state.refuse(event.request, 'no-commit-in-term');
+      if (state.leadership && !majorityHasLogThroughNoop(state, state.leadership))
+        state.refuse(event.request, 'no-commit-in-term');
       else onRequest(state, event);
       return;
     case 'read':
@@ -95,7 +96,7 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       state.compact(event.through);
       return;
     case 'snapshot-sent':
-      onCandidateHelped(state, event.to, event.delivered);
+      onCandidateSnapshotEnded(state, event.to, event.delivered);
       if (state.leadership) onSnapshotSent(state.leadership, event.to, event.index, event.delivered);
       return;
     case 'snapshot-received':

@@ -87,7 +87,7 @@ export function advanceCommit(state: PaxosState, leadership: PaxosLeadership): v
  * Whether a majority has the leader's no-op and every slot before it. Members may only change after that (rule S1): an earlier leader may
  * have counted copies under a change that was then lost, and the majorities of two different changes need not overlap.
  */
-export function isPastOnQuorum(
+export function majorityHasLogThroughNoop(
   { configuration, options, disk, lastIndex }: PaxosState,
   { peers, noopIndex }: PaxosLeadership,
 ): boolean {

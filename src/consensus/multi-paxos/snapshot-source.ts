@@ -7,7 +7,7 @@ import type { MemberId } from '../../shared/ids.ts';
 /** After this many polls without another offer, the source may be dead. */
 export const UNANSWERED_POLLS_MAX = 3;
 
-export class SnapshotSource {
+export class SnapshotSourceChooser {
   /** Only one, because a second transfer would interrupt the first. */
   #source: { readonly id: MemberId; readonly askAt: number } | null = null;
   #unansweredPolls = 0;
@@ -19,7 +19,7 @@ export class SnapshotSource {
   }
 
   /** Call this once for each poll. Returns the member to ask, if any. */
-  forPoll(now: number): MemberId | null {
+  nextPoll(now: number): MemberId | null {
     if (this.#unansweredPolls >= UNANSWERED_POLLS_MAX) this.forget();
     this.#unansweredPolls += 1;
     return this.#source && now >= this.#source.askAt ? this.#source.id : null;

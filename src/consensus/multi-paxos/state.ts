@@ -14,7 +14,7 @@ import type { Campaign } from './campaign.ts';
 import type { PaxosMessage } from './messages.ts';
 import { PaxosPeer } from './peer.ts';
 import { ballotOf, Slots } from './slots.ts';
-import { SnapshotSource } from './snapshot-source.ts';
+import { SnapshotSourceChooser } from './snapshot-source.ts';
 
 export type PaxosLeadership = Leadership<PaxosPeer>;
 
@@ -27,9 +27,9 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
   campaign: Campaign | null = null;
   /** The members that our last ballot found in the promises. The next poll includes their voters, who may offer a snapshot. */
   foundMembers: readonly Member[] = [];
-  readonly snapshotSource = new SnapshotSource();
+  readonly snapshotSource = new SnapshotSourceChooser();
   /** The candidates to which this member is sending a snapshot. */
-  readonly helpedCandidates = new Set<MemberId>();
+  readonly snapshotReceivers = new Set<MemberId>();
   /** Candidates get no offer of a snapshot before this tick. */
   nextOfferAt = 0;
   /** Every slot up to this one is chosen, or accepted in the current leader's ballot. So the leader's commit index applies to them. */

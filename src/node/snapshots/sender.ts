@@ -40,7 +40,7 @@ export interface SnapshotSenderParts {
   /** For all transfers together. */
   readonly bytesPerSecond: number;
   /** The file could not be read, or the receiver rejected it as a whole. It may be damaged. */
-  readonly doubted?: () => void;
+  readonly suspectedDamage?: () => void;
   /** Reports the outcome to the core, with the `index` of the snapshot. */
   readonly finished: (to: MemberId, index: number, delivered: boolean) => void;
 }
@@ -68,7 +68,7 @@ export class SnapshotSender {
       await this.#begin(wanted);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.#parts.doubted?.();
+      this.#parts.suspectedDamage?.();
       const begun = [...this.#transfers.values()].find((transfer) => transfer.to.id === id);
       if (begun) this.#end(begun, false);
       else this.#parts.finished(id, 0, false);
@@ -120,7 +120,7 @@ export class SnapshotSender {
     if (!transfer || transfer.to.id !== from) return;
     transfer.progressAtMs = this.#parts.clock.monotonicMs();
     if (receipt.state === 'installed' || receipt.state === 'refused') {
-      if (receipt.state === 'refused' && transfer.sentBytes === transfer.snapshot.fileBytes) this.#parts.doubted?.();
+      if (receipt.state === 'refused' && transfer.sentBytes === transfer.snapshot.fileBytes) this.#parts.suspectedDamage?.();
       this.#end(transfer, receipt.state === 'installed');
       return;
     }
@@ -175,7 +175,7 @@ export class SnapshotSender {
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.#parts.doubted?.();
+      this.#parts.suspectedDamage?.();
       this.#end(transfer, false);
     } finally {
       transfer.reading = false;
