@@ -124,7 +124,7 @@ export class TargetWriter {
     }
   }
 
-  /** Runs a command that changes nothing, in the selected database. */
+  /** Runs a command that changes nothing, in the selected database. @throws CommandError if it fails for good */
   async ask(words: Words): Promise<ReceivedReply> {
     const [reply] = await this.askAll([words]);
     return reply ?? { type: 'null' };
@@ -134,8 +134,9 @@ export class TargetWriter {
     for (let tries = 1; ; tries += 1) {
       try {
         const connection = await this.#ready();
-        if (connection !== null) return await connection.askAll(commands);
-        return [];
+        const replies = (await connection?.askAll(commands)) ?? [];
+        for (const reply of replies) if (reply.type === 'error') throw this.#errorOf(reply.message);
+        return replies;
       } catch (error) {
         if (!isLost(error) || tries === TRIES_MAX) throw error;
         await pause(this.#parts.clock, RETRY_MS, this.#stop.signal);
@@ -180,6 +181,7 @@ export class TargetWriter {
         for (const { key } of commands) this.#report(key, `the target has no database ${this.#database}`);
         return { type: 'done' };
       }
+      await this.#watchMarker(connection);
       if (mayHaveRun && (await this.#hasRun(connection))) {
         this.#lostReplies += commands.length;
         return { type: 'done' };
@@ -199,18 +201,18 @@ export class TargetWriter {
   }
 
   /**
-   * The transaction could still be executed after we have read the marker. WATCH makes the repeated one fail in that case, and the next
-   * try finds the marker.
+   * An attempt whose connection broke can still arrive, before or after the next one. With WATCH, only the first to arrive is executed.
+   * It must be answered before the transaction is sent, because otherwise it could be delayed with it.
    */
+  async #watchMarker(connection: RespConnection): Promise<void> {
+    const reply = await connection.ask(['WATCH', this.#marker]);
+    if (reply.type === 'error') throw this.#errorOf(withAdvice(reply.message));
+  }
+
   async #hasRun(connection: RespConnection): Promise<boolean> {
-    const [watched, marker] = await connection.askAll([
-      ['WATCH', this.#marker],
-      ['GET', this.#marker],
-    ]);
-    for (const reply of [watched, marker]) {
-      if (reply?.type === 'error') throw new ConnectionLostError(reply.message, false);
-    }
-    const hasRun = marker?.type === 'bulk' && marker.bytes.toString() === String(this.#batch);
+    const marker = await connection.ask(['GET', this.#marker]);
+    if (marker.type === 'error') throw this.#errorOf(withAdvice(marker.message));
+    const hasRun = marker.type === 'bulk' && marker.bytes.toString() === String(this.#batch);
     if (hasRun) await connection.ask(['UNWATCH']);
     return hasRun;
   }
@@ -255,9 +257,12 @@ export class TargetWriter {
     if (others.length < commands.length) return { type: 'rejected', others };
     if (result.message.includes(' OOM ')) throw this.#failure(`${result.message} ${FULL_ADVICE}`);
     const [first] = replies.flatMap((reply) => (reply.type === 'error' ? [reply.message] : []));
-    const hint = first?.startsWith('NOPERM') ? `; to record its progress, the import needs the rules ${MARKER_RULES}` : '';
-    const shards = first?.startsWith('CROSSSLOT') ? '; import into a cluster with one shard, and add shards afterwards' : '';
-    throw this.#failure((first ?? result.message) + hint + shards);
+    throw this.#failure(withAdvice(first ?? result.message));
+  }
+
+  /** A temporary error is retried like a lost connection. */
+  #errorOf(message: string): Error {
+    return TRANSIENT.test(message) ? new ConnectionLostError(message, false) : this.#failure(message);
   }
 
   #rejected(words: Words, key: Buffer | null, message: string): void {
@@ -273,6 +278,11 @@ export class TargetWriter {
   #failure(reason: string): CommandError {
     return new CommandError(EXIT_FAILED, `${this.#parts.endpoint.label}: ${reason}`);
   }
+}
+
+function withAdvice(error: string): string {
+  if (error.startsWith('NOPERM')) return `${error}; to record its progress, the import needs the rules ${MARKER_RULES}`;
+  return error.startsWith('CROSSSLOT') ? `${error}; import into a cluster with one shard, and add shards afterwards` : error;
 }
 
 type Outcome =

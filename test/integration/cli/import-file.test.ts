@@ -1,7 +1,10 @@
 /** `quorate import` with small handwritten files, so that the tests need no Redis. */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -55,4 +58,50 @@ test('--verify counts the selected keys that are not in the file', async () => {
   writeFileSync(file, snapshot());
   const { out } = await runQuorate(['import', file, '--to', target.address, '--replace', '--verify', '--json', '--key', 'a*']);
   expect(JSON.parse(out)).toMatchObject({ onlyInTarget: 2, problems: 0 });
+});
+
+/** Imports through a proxy, which passes the first request that contains `word` to `intercept` instead of the target. */
+async function importThrough(
+  address: string,
+  word: string,
+  intercept: (request: Buffer, client: Socket, target: Socket) => void,
+) {
+  let isDone = false;
+  const proxy = createServer((client) => {
+    const target = connect(Number(address.split(':').at(-1)), '127.0.0.1');
+    for (const socket of [client, target]) socket.unref().on('error', () => undefined);
+    target.on('data', (reply) => client.write(reply));
+    client.on('data', (request: Buffer) => {
+      const isFirst = !isDone && request.includes(word);
+      isDone ||= isFirst;
+      if (isFirst) intercept(request, client, target);
+      else target.write(request);
+    });
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  writeFileSync(file, snapshot());
+  const to = address.replace(/\d+$/, String((proxy.address() as AddressInfo).port));
+  return runQuorate(['import', file, '--to', to, '--skip-existing']).finally(() => proxy.close());
+}
+
+test.each([
+  ['LOADING', 0],
+  ['NOPERM', 1],
+])('--skip-existing keeps a key if EXISTS fails with %s', async (error, expected) => {
+  const target = await startQuorate();
+  await target.run('SET a newer');
+  const { code } = await importThrough(target.address, 'EXISTS', (_, client) => client.write(`-${error} no\r\n`));
+  expect([code, await target.run('STRLEN a')]).toEqual([expected, '5']);
+});
+
+test('a transaction that arrives after it was repeated has no effect', async () => {
+  const target = await startQuorate();
+  const late: (() => Promise<unknown>)[] = [];
+  const { code } = await importThrough(target.address, 'EXEC', (request, client, socket) => {
+    client.destroy();
+    late.push(() => once(socket.end(request), 'close'));
+  });
+  await target.run('DEL a');
+  await late[0]?.();
+  expect([code, late.length, await target.run('EXISTS a')]).toEqual([0, 1, '0']);
 });
