@@ -45,6 +45,8 @@ export interface KeyspaceView {
   /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
   hasElementsLeft(countMax?: number): boolean;
   countElements(count: number): void;
+  /** A command that would collect more items before it builds its reply must reply REPLY_TOO_LONG. */
+  readonly collectedItemsMax: number;
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;
   /** Returns the script's reply, or an error if that is too long. */

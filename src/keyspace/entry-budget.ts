@@ -103,6 +103,10 @@ export abstract class EntryBudget {
     return 2 * this.#replyElementsMax;
   }
 
+  get collectedItemsMax(): number {
+    return this.#replyElementsMax;
+  }
+
   /** The work that counts for the limits of the current operation. */
   get #spent(): Work {
     return this.#isCompound ? this.#operation : this.#entry;

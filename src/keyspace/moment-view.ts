@@ -102,6 +102,10 @@ export class ReadView implements WholeKeyspaceView {
     return true;
   }
 
+  get collectedItemsMax(): number {
+    return this.#keyspace.collectedItemsMax;
+  }
+
   hasElementsLeft(): boolean {
     return true;
   }

@@ -119,7 +119,7 @@ export function parseCollectionScan(
       const matchSteps = glob ? name.length * Math.ceil((options.pattern?.length ?? 0) / 32) : 0;
       if (!view.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
       if (glob && !glob.matches(name)) continue;
-      if (!view.spendReplyBytes(name.length + (rest?.length ?? 0))) return REPLY_TOO_LONG;
+      if (!view.spendReplyBytes(name.length + (rest?.length ?? 0), rest ? 2 : 1)) return REPLY_TOO_LONG;
       found.push(bulkReply(name));
       if (rest) found.push(bulkReply(rest));
     }

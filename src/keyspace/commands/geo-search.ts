@@ -165,6 +165,7 @@ function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly
       const metres = distanceWithin(shape, position);
       if (metres === null) continue;
       found.push({ ...scored, position, metres });
+      if (found.length > view.collectedItemsMax) return REPLY_TOO_LONG;
       if (any && found.length === count) return ordered(found, search);
     }
   }
@@ -182,7 +183,7 @@ function ordered(found: readonly Found[], { order, any, count }: Search): readon
 function foundReply(view: KeyspaceView, found: readonly Found[], { shown, unit }: Search): Reply {
   const items: Reply[] = [];
   for (const { member, score, metres, position } of found) {
-    if (!view.spendReplyBytes(member.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(member.length, 1 + 2 * shown.size)) return REPLY_TOO_LONG;
     const details: Reply[] = [];
     if (shown.has('WITHDIST')) details.push(distanceReply(metres / unit));
     if (shown.has('WITHHASH')) details.push(integerReply(score));

@@ -114,7 +114,7 @@ function fieldReplies(
   const replies: (readonly [Reply, Reply])[] = [];
   for (const [field, value] of fields) {
     const bytes = (part === 'values' ? 0 : field.length) + (part === 'fields' ? 0 : value.length);
-    if (!view.spendReplyBytes(bytes)) return null;
+    if (!view.spendReplyBytes(bytes, 2)) return null;
     replies.push([bulkReply(field), bulkReply(value)]);
   }
   return replies;
@@ -171,6 +171,7 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
     if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
     if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
     if (count > 0 && count < hash.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
+    if (count < hash.size && count > view.collectedItemsMax) return REPLY_TOO_LONG;
     const drawn =
       count < 0
         ? repeatedly(-count, () => hash.at(view.draw(hash.size)))

@@ -5,7 +5,7 @@ import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY,
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, INTEGER_OUT_OF_RANGE, NOT_POSITIVE, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { ELEMENTS_EXCEEDED, INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
@@ -130,6 +130,7 @@ function parseSrandmember(command: CommandArguments, keys: readonly Key[]): Acti
     if (set.size === 0) return arrayReply([]);
     if (count >= set.size) return elementsReply(view, set.from());
     if (!view.spendElements(Math.max(0, count))) return ELEMENTS_EXCEEDED;
+    if (count > view.collectedItemsMax) return REPLY_TOO_LONG;
     if (count >= 0)
       return elementsReply(
         view,

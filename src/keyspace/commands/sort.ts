@@ -94,6 +94,7 @@ function elementsAt(view: KeyspaceView, key: Key, { by, get }: Options): readonl
   const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
   const bytes = value.length * (1 + get.length) + value.size * patternBytes;
   if (!view.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+  if (value.size > view.collectedItemsMax) return REPLY_TOO_LONG;
   return value instanceof SortedSetValue ? [...value.from()].map(({ member }) => member) : [...value.from()];
 }
 

@@ -133,7 +133,7 @@ function pop(writer: KeyspaceWriter, key: Key, side: Side, count: number): reado
   const popped = [...take(set.from(side === 'MIN' ? 0 : set.size - 1, side === 'MAX'), count)];
   const pairs: (readonly [Reply, Reply])[] = [];
   for (const { member, score } of popped) {
-    if (!writer.spendReplyBytes(member.length)) return null;
+    if (!writer.spendReplyBytes(member.length, 2)) return null;
     pairs.push([bulkReply(Buffer.from(member)), scoreReply(score)]);
   }
   for (const { member } of popped) set.delete(member);
@@ -230,6 +230,7 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
       );
     }
     if (count < set.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
+    if (count < set.size && count > view.collectedItemsMax) return REPLY_TOO_LONG;
     const ranks = count >= set.size ? null : drawRanks(view, set.size, count);
     return scoredReply(view, ranks ? ranks.map((rank) => set.at(rank)) : set.from(), withScores);
   });

@@ -186,7 +186,7 @@ function pendingSummary(view: KeyspaceView, { groups }: StreamValue, group: Grou
     if (!view.spendElements(1)) return ELEMENTS_EXCEEDED;
     const owned = groups.pendingCountOf(consumer);
     if (owned === 0) continue;
-    if (!view.spendReplyBytes(consumer.name.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(consumer.name.length, 3)) return REPLY_TOO_LONG;
     consumers.push(arrayReply([bulkReply(consumer.name), bulkReply(String(owned))]));
   }
   const [first, last] = groups.pendingEnds(group);
@@ -203,7 +203,7 @@ function pendingReply(view: KeyspaceView, { groups }: StreamValue, group: Group,
     const idleMs = view.nowMs - deliveredMs;
     if (range.idleMs > 0 && idleMs < range.idleMs) continue;
     const name = groups.consumerName(owner);
-    if (!view.spendReplyBytes(name.length)) return REPLY_TOO_LONG;
+    if (!view.spendReplyBytes(name.length, 5)) return REPLY_TOO_LONG;
     items.push(arrayReply([idReply(id), bulkReply(name), integerReply(Math.max(0, idleMs)), integerReply(narrow(deliveries))]));
     if (items.length === range.count) break;
   }

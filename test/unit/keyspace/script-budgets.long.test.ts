@@ -66,7 +66,14 @@ test('a read cannot return more elements than fit into memory, with or without a
   const driver = new Driver();
   driver.dataBytesMax = 200_000_000;
   driver.line('SADD s a');
-  for (const line of ['SRANDMEMBER s -1100000', `EVAL_RO "return #redis.call('srandmember', 's', -1100000)" 0`])
+  driver.line('HSET h a b');
+  for (let part = 0; part < 6; part += 1) driver.run('RPUSH', 'l', ...Array<string>(90_000).fill('1'));
+  for (const line of [
+    'SRANDMEMBER s -1100000',
+    'HRANDFIELD h -600000 WITHVALUES',
+    'SORT_RO l LIMIT 0 1',
+    `EVAL_RO "return #redis.call('srandmember', 's', -1100000)" 0`,
+  ])
     expect(String(driver.read(line)).slice(0, 100)).toMatch(/^-ERR reply exceeds/);
 });
 
