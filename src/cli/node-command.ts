@@ -8,9 +8,6 @@ import { EXIT_DONE, EXIT_FAILED, UsageError } from './command.ts';
 import type { CommandContext } from './command.ts';
 import { openLog, stopOnSignal } from './process.ts';
 
-/** With this memory limit, 100 MiB more of garbage doesn't matter. */
-const ROOMY_MEMORY_BYTES = 2 * 1024 ** 3;
-
 export function addNodeCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
     .command('node')
@@ -27,7 +24,7 @@ docs/reference/configuration.md lists them all; examples/local-three.sh starts t
       const log = openLog(config.logLevel).child({ member: config.name });
       // During the start there is nothing to shut down.
       let requestStop = (): void => process.exit(EXIT_DONE);
-      for (const flag of v8Flags(config.memoryLimitBytes ?? 0)) setFlagsFromString(flag);
+      for (const flag of v8Flags()) setFlagsFromString(flag);
       const { runNode } = await import('../node/run-node.ts');
       const running = await runNode({
         config,
@@ -46,11 +43,11 @@ docs/reference/configuration.md lists them all; examples/local-three.sh starts t
     });
 }
 
-function v8Flags(memoryLimitBytes: number): readonly string[] {
+function v8Flags(): readonly string[] {
   // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
   const flags = ['--no-allocation-site-pretenuring'];
   // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
-  if (memoryLimitBytes >= ROOMY_MEMORY_BYTES) flags.push('--heap-growing-percent=100');
+  flags.push('--heap-growing-percent=100');
   // A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
   // start the fast compiler early, and the expensive one late. Older releases of Node.js don't have the fast one.
   if (Number.parseInt(process.versions.node, 10) >= 24)
