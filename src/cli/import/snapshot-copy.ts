@@ -1,4 +1,5 @@
 /** Writes the keys of an RDB file to the target. */
+import { KEY_BYTES_MAX } from '../../keyspace/limits.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';
@@ -116,7 +117,8 @@ class SnapshotCopy {
       }
     };
     for (const event of events) {
-      if (event.type === 'key') asked.push(event);
+      // The target would answer with an error for a key that is too long, and perhaps for one that isn't selected.
+      if (event.type === 'key' && event.key.length <= KEY_BYTES_MAX && this.#parts.selection.hasKey(event.key)) asked.push(event);
       if (event.type !== 'database') continue;
       await ask();
       asked = [];

@@ -65,6 +65,7 @@ async function importThrough(
   address: string,
   word: string,
   intercept: (request: Buffer, client: Socket, target: Socket) => void,
+  ...options: string[]
 ) {
   let isDone = false;
   const proxy = createServer((client) => {
@@ -81,7 +82,7 @@ async function importThrough(
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   writeFileSync(file, snapshot());
   const to = address.replace(/\d+$/, String((proxy.address() as AddressInfo).port));
-  return runQuorate(['import', file, '--to', to, '--skip-existing']).finally(() => proxy.close());
+  return runQuorate(['import', file, '--to', to, '--skip-existing', ...options]).finally(() => proxy.close());
 }
 
 test.each([
@@ -104,4 +105,10 @@ test('a transaction that arrives after it was repeated has no effect', async () 
   await target.run('DEL a');
   await late[0]?.();
   expect([code, late.length, await target.run('EXISTS a')]).toEqual([0, 1, '0']);
+});
+
+test('--skip-existing does not ask for keys that are not selected', async () => {
+  const target = await startQuorate();
+  const { code } = await importThrough(target.address, 'EXISTS', (_, client) => client.write('-NOPERM no\r\n'), '--key', 'b*');
+  expect(code).toBe(0);
 });
