@@ -26,6 +26,9 @@ import {
 } from './limits.ts';
 import { ReplyBudget } from './reply-budget.ts';
 
+/** For building an element of the reply to a script's command. Only the entry is charged. */
+const STEPS_PER_CALL_ELEMENT = 16;
+
 /** What an entry or an operation has used so far. */
 class Work {
   elements = 0;
@@ -73,9 +76,13 @@ export abstract class EntryBudget {
 
   abstract readonly dataBytes: number;
 
+  limitReplies(dataBytesMax: number): void {
+    this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
+  }
+
   protected resetForEntry(dataBytesMax: number): void {
     this.#dataBytesMax = dataBytesMax;
-    this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
+    this.limitReplies(dataBytesMax);
     this.#entry.clear();
     this.#scriptSeries = null;
     // Keys expire before the first operation. A member that restored a snapshot doesn't know the last one of the previous entry.
@@ -183,7 +190,10 @@ export abstract class EntryBudget {
   }
 
   spendReplyBytes(bytes: number, elements = 1): boolean {
-    if (this.isInScript) return this.#callReply.spend(bytes, elements);
+    if (this.isInScript) {
+      this.#entry.scriptSteps += elements * STEPS_PER_CALL_ELEMENT;
+      return this.#callReply.spend(bytes, elements);
+    }
     const operation = this.#operation;
     const isShort = operation.replyBytes + bytes <= FREE_BYTES && operation.replyElements < FREE_ELEMENTS;
     if ((!isShort && this.#mustReplyBriefly) || !this.#reply.spend(bytes, elements)) return false;

@@ -146,11 +146,15 @@ export class Scripts {
     const before = this.#libraries.get(library.name);
     if (!this.#hasRoom(libraryBytes(library) - (before ? libraryBytes(before) : 0))) return false;
     if (before) this.#unregister(before);
+    this.#register(library);
+    this.#evict();
+    return true;
+  }
+
+  #register(library: Library): void {
     this.#bytes += libraryBytes(library);
     this.#libraries.set(library.name, library);
     for (const { name } of library.functions) this.#byFunction.set(name.toLowerCase(), library);
-    this.#evict();
-    return true;
   }
 
   deleteLibrary(name: string): boolean {
@@ -185,12 +189,12 @@ export class Scripts {
     ];
   }
 
+  /** Doesn't check for room, because all of it was acknowledged. */
   restore(kind: 'loaded' | 'evaluated' | 'library', source: Buffer): void {
-    if (kind === 'loaded') this.load(source);
-    else if (kind === 'evaluated') this.evaluated(sha1(source), source);
+    if (kind !== 'library') this.#keep(sha1(source), { source: Buffer.from(source), isLoaded: kind === 'loaded' });
     else {
       const library = scriptEngine().loadLibrary(Buffer.from(source), SCRIPT_LIMITS);
-      if (library.ok) this.addLibrary(library.value);
+      if (library.ok) this.#register(library.value);
     }
   }
 }

@@ -387,6 +387,11 @@ export class StateMachine extends StateFacts {
     return reply;
   }
 
+  /** For a restored state: the limit for data, which sizes replies until the next entry brings the leader's. */
+  limitReads(dataBytesMax: number): void {
+    this.#keyspace.limitReplies(dataBytesMax);
+  }
+
   isStream(key: Key): boolean {
     return this.#keyspace.find(key)?.type === 'stream';
   }

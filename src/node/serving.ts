@@ -101,6 +101,7 @@ export class RunningMember implements PeerHandler {
         routeFrame({ commands, reads, replicas, membership, channels, ...internal }, from, frame);
       },
     };
+    opened.state.limitReads(limits.dataBytesMax);
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.commands = new CommandHandler(this.replica, numbers, clock, limits, parts.admission);
@@ -419,6 +420,7 @@ export class RunningMember implements PeerHandler {
   }
 
   #onSnapshot(snapshot: ReceivedSnapshot): void {
+    snapshot.state.limitReads(this.#parts.config.limits.dataBytesMax);
     const installed = this.replica.offerSnapshot(snapshot);
     const { base } = snapshot;
     this.#parts.log.info(

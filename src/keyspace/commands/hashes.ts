@@ -114,8 +114,8 @@ function fieldReplies(
   const replies: (readonly [Reply, Reply])[] = [];
   for (const [field, value] of fields) {
     const bytes = (part === 'values' ? 0 : field.length) + (part === 'fields' ? 0 : value.length);
-    if (!view.spendReplyBytes(bytes, 2)) return null;
-    replies.push([bulkReply(field), bulkReply(value)]);
+    if (!view.spendReplyBytes(bytes, part === 'all' ? 2 : 1)) return null;
+    replies.push([part === 'values' ? NULL : bulkReply(field), part === 'fields' ? NULL : bulkReply(value)]);
   }
   return replies;
 }

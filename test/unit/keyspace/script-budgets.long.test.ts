@@ -1,5 +1,7 @@
 /** A script runs on every member, and again after a restart. So nothing that it does may be unbounded (rule S15). */
 import { expect, test } from '@jest/globals';
+import { Scripts } from '../../../src/keyspace/scripts.ts';
+import { commandOf } from '../../support/commands.ts';
 import { Driver } from './driver.ts';
 
 test.each([
@@ -106,4 +108,29 @@ test('the steps of loading count for the room of libraries, because each restore
       `#!lua name=${name}\nfor i = 1, 19e6 do end redis.register_function('${name}', function() end)`,
     );
   expect('abcdefgh'.split('').map(load).slice(-2)).toEqual(['g', expect.stringMatching(/^-ERR no room/)]);
+});
+
+test('a restore keeps all scripts and libraries, even if another version had more room for them', () => {
+  const scripts = new Scripts();
+  const comment = `--${'x'.repeat(6_000_000)}`;
+  for (const name of ['a', 'b', 'c']) scripts.restore('loaded', Buffer.from(comment + name));
+  scripts.restore('library', Buffer.from("#!lua name=l\nredis.register_function('f', function() end)"));
+  expect(scripts.stored()).toHaveLength(4);
+});
+
+test('the replies that scripts get count for their entry', () => {
+  const driver = new Driver();
+  driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
+  driver.line('XGROUP CREATE s g 0');
+  const slow = commandOf('EVAL', "for i = 1, 70 do redis.call('xclaim', 's', 'g', 'c', 0, '1-1') end", '0');
+  expect(driver.apply(slow, commandOf('EVAL', 'return 1', '0')).at(-1)).toMatch(/^-TRYAGAIN/);
+});
+
+test('a field without its value is one element, and a restored state has the limits of its member', () => {
+  const driver = new Driver();
+  driver.line('HSET h a b');
+  const restored = driver.state.clone();
+  expect(restored.read(commandOf('HRANDFIELD', 'h', '-600000'), 0).type).toBe('array');
+  restored.limitReads(2e9);
+  expect(restored.read(commandOf('HRANDFIELD', 'h', '-1100000'), 0).type).toBe('array');
 });
