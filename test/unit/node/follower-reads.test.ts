@@ -205,7 +205,7 @@ test('reads of the whole keyspace alternate with other work', async () => {
   for (const part of ['a', 'b', 'c', 'd']) {
     await group.run(leader, 'MSET', ...Array.from({ length: 5000 }, (_, at) => [`key:${part}:${at}`, '']).flat());
   }
-  const walks = Array.from({ length: 5 }, () => group.begin(follower, 'KEYS', 'nothing*'));
+  const walks = Array.from({ length: 5 }, () => group.begin(follower, 'KEYS', '*nothing'));
   const answered: number[] = [];
   group
     .servingOf(follower)
