@@ -23,7 +23,8 @@ export interface ReadCounts {
 
 export class ReadView implements WholeKeyspaceView {
   readonly #keyspace: Keyspace;
-  readonly #database: number;
+  /** A script can select another one. */
+  #database: number;
   readonly #walk: ScanBudget;
   readonly #reply: ReplyBudget;
   readonly nowMs: number;
@@ -62,6 +63,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
+    this.#database = database;
     this.#reply.renew(this.#keyspace.readElementsMax);
     return this.#runForScript(words, database, isReadOnly);
   }

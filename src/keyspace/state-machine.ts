@@ -304,7 +304,7 @@ export class StateMachine extends StateFacts {
         if (walk.steps > READING_SCRIPT_WALK_STEPS_MAX) return READING_SCRIPT_TOO_LONG;
         if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
         if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
-        return action.run(selected === database ? view : this.#viewOf(selected, nowMs, walk, counts));
+        return action.run(view);
       });
     const view: ReadView = new ReadView(this.#keyspace, database, nowMs, walk, counts, runForScript, replyBytesMax);
     return view;

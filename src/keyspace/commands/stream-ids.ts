@@ -47,11 +47,13 @@ export function idReply(id: StreamId): Reply {
 
 /** An entry as an array of its id and its fields; null if it doesn't fit into the reply. */
 export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Reply | null {
-  for (const field of fields) if (!view.spendReplyBytes(field.length)) return null;
+  const items: Reply[] = [];
+  for (const field of fields) {
+    if (!view.spendReplyBytes(field.length)) return null;
+    items.push(bulkReply(field));
+  }
   // The id and two arrays.
-  return view.spendReplyBytes(id.length, 3)
-    ? arrayReply([idReply(id), arrayReply(fields.map((field) => bulkReply(field)))])
-    : null;
+  return view.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), arrayReply(items)]) : null;
 }
 
 /** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */

@@ -6,7 +6,7 @@ import { parseInteger } from '../arguments.ts';
 import { finalMix, hashOf } from '../key.ts';
 import { millisecondsOf, sequenceOf, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
-import type { StreamEntry, StreamValue } from './stream.ts';
+import type { StreamValue } from './stream.ts';
 
 /** The defaults of Redis. */
 export const NODE_ENTRIES_MAX = 100;
@@ -64,7 +64,7 @@ export interface Placement {
   readonly lastNode: LastNode;
 }
 
-export function place({ id, fields }: StreamEntry, node: LastNode): Placement {
+export function place({ id, fields }: { readonly id: StreamId; readonly fields: readonly Buffer[] }, node: LastNode): Placement {
   let [length, namesHash, nameBytes, valueBytes] = [0, 0, 0, 0];
   for (const [at, field] of fields.entries()) {
     length += field.length;

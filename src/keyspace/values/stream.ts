@@ -18,7 +18,7 @@ const NODE_MARK = encodeFields([NO_KEY]);
 export interface StreamEntry {
   readonly id: StreamId;
   /** Fields, each followed by its value. */
-  readonly fields: readonly Buffer[];
+  readonly fields: Iterable<Buffer>;
 }
 
 /** The metadata of a stream. */
@@ -163,7 +163,7 @@ export class StreamValue extends SortedRecords {
   }
 }
 
-/** Decodes its fields only when they are used. There can be 100,000 of them, and many commands only need the id. */
+/** Decodes its fields only as far as they are used. There can be 100,000, and a command may need none, or have no room for them. */
 class StoredEntry implements StreamEntry {
   readonly id: StreamId;
   readonly #encoded: Buffer;
@@ -202,16 +202,14 @@ export function encodeFields(fields: readonly Buffer[]): Buffer {
   return bytes;
 }
 
-function decodeFields(bytes: Buffer): readonly Buffer[] {
-  const fields: Buffer[] = [];
-  for (let at = 0; at < bytes.length;) {
+function* decodeFields(bytes: Buffer): Generator<Buffer, void, undefined> {
+  for (let at = 0, isValue = false; at < bytes.length; isValue = !isValue) {
     const length = readLength(bytes, at);
     const start = at + lengthBytes(length);
     at = start + length;
-    fields.push(bytes.subarray(start, at));
+    const isNodeMark = !isValue && at === bytes.length;
+    if (!isNodeMark) yield bytes.subarray(start, at);
   }
-  if (fields.length % 2 !== 0) fields.pop();
-  return fields;
 }
 
 /** Fields and values come in pairs, so the mark makes the number of elements odd. */

@@ -332,3 +332,26 @@ test('S17: XCLAIM with FORCE adds no pending entries when the memory is full', (
   driver.dataBytesMax = driver.state.dataBytes;
   expect(driver.line('XCLAIM s group me 0 1-0 FORCE JUSTID')).toMatch(/^-OOM /);
 });
+
+test('an entry of a stream is only decoded as far as it fits into the reply', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 200_000_000;
+  driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
+  driver.line('XGROUP CREATE s g 0');
+  const claims = Array.from({ length: 100 }, () => commandOf('XCLAIM', 's', 'g', 'c', '0', '1-1'));
+  const prototype = Buffer.prototype as { subarray: (this: Buffer, start?: number, end?: number) => Buffer };
+  const { subarray } = prototype;
+  let decodedWords = 0;
+  // A spy would keep the arguments of millions of calls.
+  prototype.subarray = function (this: Buffer, start, end) {
+    decodedWords += 1;
+    return subarray.call(this, start, end);
+  };
+  try {
+    expect(driver.apply(...claims).at(-1)).toMatch(/^-ERR reply exceeds/);
+  } finally {
+    prototype.subarray = subarray;
+  }
+  expect(decodedWords).toBeGreaterThan(100_000);
+  expect(decodedWords).toBeLessThan(1_000_000);
+});

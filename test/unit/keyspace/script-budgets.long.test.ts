@@ -134,3 +134,22 @@ test('a field without its value is one element, and a restored state has the lim
   restored.limitReads(2e9);
   expect(restored.read(commandOf('HRANDFIELD', 'h', '-1100000'), 0).type).toBe('array');
 });
+
+test('the total of the replies that a script gets includes other databases', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 200_000_000;
+  driver.line('SETRANGE long 8000000 x');
+  driver.line('MOVE long 1');
+  // After a reply that was too long, the limit isn't renewed.
+  const script = `redis.call('select', 1) redis.pcall('mget'${", 'long'".repeat(7)}) return #redis.call('get', 'long')`;
+  expect(driver.read(`EVAL_RO "${script}" 0`)).toMatch(/^-ERR reply exceeds/);
+});
+
+test('a script that only reads draws different members in another database too', () => {
+  const driver = new Driver();
+  driver.line('SADD s a b');
+  driver.line('MOVE s 1');
+  const script =
+    "redis.call('select', 1) local all = '' for i = 1, 64 do all = all .. redis.call('srandmember', 's') end return all";
+  expect(driver.read(`EVAL_RO "${script}" 0`)).toMatch(/ab|ba/);
+});
