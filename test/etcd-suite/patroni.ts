@@ -2,7 +2,8 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts, PASSWORD } from '../support/local-cluster.ts';
+import { PASSWORD } from '../support/local-cluster.ts';
+import { freePorts } from '../support/ports.ts';
 import { eventually } from '../support/system.ts';
 import { addressesOf, killLeader, KILLS, run } from './suite.ts';
 import type { Suite } from './suite.ts';

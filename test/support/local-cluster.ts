@@ -5,7 +5,6 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,6 +16,7 @@ import { environmentOfMemory } from '../../src/api/sizing.ts';
 import { METRICS_REUSE_MS } from '../../src/node/http-backend.ts';
 import { assert, present } from '../../src/shared/assert.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
 import type { TlsFiles } from '../../src/tls/files.ts';
 import { writeTlsFiles } from './tls.ts';
@@ -308,21 +308,4 @@ export class LocalCluster {
       limits: { segmentBytes: 1024 * 1024, ...this.#options.limits },
     });
   }
-}
-
-/** Returns ports that were free a moment ago. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer();
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', () => resolve()));
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => {
-    const address = server.address();
-    return typeof address === 'object' && address ? address.port : 0;
-  });
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
-import { freePorts } from './local-cluster.ts';
+import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
 
 export const S3_SERVERS = ['SeaweedFS', 'rclone'] as const;

@@ -17,7 +17,7 @@ import { SeededRandom } from '../../../src/shared/random.ts';
 import { ByteSource } from '../../../src/system/byte-source.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { StreamingServer } from '../../../src/system/streaming-server.ts';
-import { freePorts } from '../../support/local-cluster.ts';
+import { freePorts } from '../../support/ports.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 

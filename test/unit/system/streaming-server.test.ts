@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { StreamingServer, trustConnection } from '../../../src/system/streaming-server.ts';
-import { freePorts } from '../../support/local-cluster.ts';
+import { freePorts } from '../../support/ports.ts';
 
 test('a client that has the whole body may send its next request before the response has ended', async () => {
   const server = new StreamingServer(
