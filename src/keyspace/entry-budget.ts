@@ -29,6 +29,9 @@ import { ReplyBudget } from './reply-budget.ts';
 /** For building an element of the reply to a script's command. Only the entry is charged. */
 const STEPS_PER_CALL_ELEMENT = 16;
 
+/** Effort is a rough estimate of time, in microseconds. An element counts as one. */
+const EFFORT = { slowEntry: 20_000, command: 4, scriptStep: 1 / 200 };
+
 /** What an entry or an operation has used so far. */
 class Work {
   elements = 0;
@@ -68,6 +71,9 @@ export abstract class EntryBudget {
   /** For the replies that a script gets. */
   readonly #callReply = new ReplyBudget();
   #scriptSeries: ScriptSeries | null = null;
+  #effort = 0;
+  /** Called once while an entry is applied, as soon as it turns out to be slow. */
+  onSlowEntry: (() => void) | undefined;
   isInScript = false;
   /** A command or script of the current operation has failed because of a limit. */
   hasExceededLimit = false;
@@ -84,6 +90,7 @@ export abstract class EntryBudget {
     this.#dataBytesMax = dataBytesMax;
     this.limitReplies(dataBytesMax);
     this.#entry.clear();
+    this.#effort = 0;
     this.#scriptSeries = null;
     // Keys expire before the first operation. A member that restored a snapshot doesn't know the last one of the previous entry.
     this.resetForOperation();
@@ -153,6 +160,7 @@ export abstract class EntryBudget {
 
   endScript(reply: Reply, cost: ScriptCost): Reply {
     const steps = (this.#scriptSeries ??= new ScriptSeries()).stepsOf(cost);
+    this.#addEffort(steps * EFFORT.scriptStep);
     if (cost.isStopped) this.hasExceededLimit = true;
     this.#operation.scriptSteps += steps;
     this.#entry.scriptSteps += steps;
@@ -190,6 +198,7 @@ export abstract class EntryBudget {
   }
 
   spendReplyBytes(bytes: number, elements = 1): boolean {
+    this.#addEffort(elements);
     if (this.isInScript) {
       this.#entry.scriptSteps += elements * STEPS_PER_CALL_ELEMENT;
       return this.#callReply.spend(bytes, elements);
@@ -243,6 +252,18 @@ export abstract class EntryBudget {
   countElements(count: number): void {
     this.#operation.elements += count;
     this.#entry.elements += count;
+    this.#addEffort(count);
+  }
+
+  /** Call this before a command runs. */
+  countCommand(words: number): void {
+    this.#addEffort(EFFORT.command + words);
+  }
+
+  #addEffort(effort: number): void {
+    const before = this.#effort;
+    this.#effort += effort;
+    if (before < EFFORT.slowEntry && this.#effort >= EFFORT.slowEntry) this.onSlowEntry?.();
   }
 
   spendFloatDigits(digits: number): boolean {

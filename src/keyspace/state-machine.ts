@@ -151,6 +151,11 @@ export class StateMachine extends StateFacts {
     return replies;
   }
 
+  /** The listener is called during `apply`, as soon as an entry turns out to be slow. It must not use the state. */
+  onSlowEntry(listener: () => void): void {
+    this.#keyspace.onSlowEntry = listener;
+  }
+
   /** Answers the reads that follow the last reply. */
   #answerReads(reads: InterleavedReads, replies: Reply[]): void {
     while (replies.length < reads.length) {
@@ -266,6 +271,7 @@ export class StateMachine extends StateFacts {
     if (action.type === 'invalid') return action.reply;
     const refusal = this.#keyspace.shard?.isSharded && commandRefusal(command);
     if (refusal) return refusal;
+    this.#keyspace.countCommand(command.arguments.length);
     if (action.type === 'read' && action.wholeKeyspace) return this.#runWalk(action, command);
     this.#keyspace.removeExpiredAmong(keys);
     if (!this.#keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;

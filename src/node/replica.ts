@@ -80,6 +80,7 @@ export class Replica {
     // Less than the log keeps, because a snapshot needs the last applied entry.
     this.#backlogBytesMax = parts.limits.logMemoryBytesMax / 2;
     this.#state = parts.state;
+    this.#state.onSlowEntry(() => this.#applyTogether());
     this.#appliedIndex = parts.appliedIndex;
     this.#memories = new PeerRecords(parts.peerMemory);
     this.#host = new CoreHost(parts.inForce, this.#memories);
@@ -298,6 +299,7 @@ export class Replica {
   #install({ state, base }: ReceivedSnapshot): void {
     assert(base.index >= this.#appliedIndex, 'an installed snapshot never rolls back what was applied');
     this.#state = state;
+    state.onSlowEntry(() => this.#applyTogether());
     this.#appliedIndex = base.index;
     // The snapshot contains everything that was waiting.
     this.#backlog.remove();
@@ -398,6 +400,12 @@ export class Replica {
     this.#appliedIndex = entry.index;
     if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
     for (const applied of this.#phases.applied) applied(entry, replies);
+  }
+
+  /** Followers would take a busy leader for dead, unless they are busy with the same entry: their own pauses don't count. */
+  #applyTogether(): void {
+    for (const { id } of this.#status.progress) this.step({ type: 'commit-awaited', by: id });
+    this.network.flush();
   }
 
   #awaited(entry: Entry): AwaitedEntry | null {

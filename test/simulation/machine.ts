@@ -304,6 +304,7 @@ export class Machine {
         for (let copy = 1; copy < copies; copy += 1) network.send(to, lane, frame);
         return taken;
       },
+      flush: () => network.flush(),
       dialShard: (name, events) => network.dialShard(name, events),
       supportedLevels: (id) => network.supportedLevels(id),
       setPeers: (members) => network.setPeers(members),

@@ -104,6 +104,10 @@ export class PeerConnection {
     return true;
   }
 
+  flush(): void {
+    this.#link?.flush?.();
+  }
+
   /** The peer has reconnected to us, so it is reachable now. See also STALE_CONNECTION_AGE_MS. */
   reconnectIfStale(): void {
     if (this.#state === 'waiting') {

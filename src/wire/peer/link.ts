@@ -6,6 +6,8 @@
 export interface PeerLink {
   /** The link may free the memory of `bytes` once they are sent. Bytes written after the end are silently lost. */
   write(bytes: Uint8Array): void;
+  /** For a link that collects the writes of a turn: sends them now. */
+  flush?(): void;
   /** Writes these bytes, then closes the connection. */
   end(bytes: Uint8Array): void;
   /** Closes the connection immediately; `onClosed` follows after this call has returned. */

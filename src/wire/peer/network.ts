@@ -65,6 +65,10 @@ export class MemberNetwork implements PeerNetwork {
     return !this.#closed && this.#connection(to, lane).send(frame);
   }
 
+  flush(): void {
+    for (const lane of LANES) for (const connection of this.#outbound[lane].values()) connection.flush();
+  }
+
   #connection(to: PeerAddress, lane: Lane): PeerConnection {
     const known = this.#outbound[lane].get(to.id);
     if (known) return known;

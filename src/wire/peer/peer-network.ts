@@ -20,6 +20,8 @@ export interface PeerNetwork {
    * belong to the network afterwards.
    */
   send(to: PeerAddress, lane: Lane, frame: PeerFrame): boolean;
+  /** Sends the frames of this turn now, instead of at its end. */
+  flush(): void;
   /** Feature levels that a connected member supports (rule S16); null if unknown. */
   supportedLevels(id: MemberId): { readonly min: number; readonly max: number } | null;
   /** Connects to these members before there is a frame to send, and closes the connections to all others. */

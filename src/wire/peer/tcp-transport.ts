@@ -55,14 +55,16 @@ class TcpLink implements PeerLink {
     if (!this.#corked) {
       this.#corked = true;
       socket.cork();
-      process.nextTick(() => {
-        this.#corked = false;
-        socket.uncork();
-      });
+      process.nextTick(() => this.flush());
     }
     // Long buffers would otherwise cause frequent garbage collections of the whole heap.
     if (bytes.length >= OWN_MEMORY_BYTES_MIN) socket.write(bytes, () => freeMemory(bytes));
     else socket.write(bytes);
+  }
+
+  flush(): void {
+    this.#corked = false;
+    this.#socket.uncork();
   }
 
   end(bytes: Uint8Array): void {

@@ -51,6 +51,7 @@ class Stream {
       network: () => ({
         send: (_to, _lane, frame) => this.#toReceiver(frame),
         dialShard: () => null,
+        flush: () => undefined,
         supportedLevels: () => null,
         setPeers: () => undefined,
         close: async () => undefined,

@@ -153,6 +153,18 @@ describe('the network between members', () => {
     expect(Math.abs((b.frames[0]?.sentAtMs ?? 0) - systemClock.wallMs())).toBeLessThan(60_000);
   });
 
+  test('a flushed frame leaves before the end of the turn', async () => {
+    const [a, b] = [new TestPeer('a'), new TestPeer('b')];
+    const network = await listen(a);
+    await listen(b);
+    await sendUntilTaken(a, b, protocol('first'));
+    network.send(b.self, 'control', protocol('flushed'));
+    network.flush();
+    // This discards whatever hasn't left.
+    network.setPeers([]);
+    await eventually('both frames arrived', () => b.frames.length === 2);
+  });
+
   test('S12: before the first frame, both sides learn what the other remembers of them', async () => {
     const [a, b] = [new TestPeer('a'), new TestPeer('b')];
     a.remembers.set(b.self.id, { term: 7, position: { term: 6, index: 42 } });
