@@ -38,6 +38,12 @@ const applications: Readonly<Record<string, readonly [string, ...string[]]>> = {
   'Redis Commander': [process.execPath, `${folder}/browser.mjs`],
 };
 
+/** These lose what is in flight during a kill, on Redis too. The report explains why. */
+const MAY_LOSE = new Set(['Celery: tasks', 'Sidekiq: jobs', 'socket.io: messages, pub/sub adapter']);
+/** Queues run a job at least once, but these must never exceed their limit. */
+const MUST_NOT_REPEAT = new Set(['Redlock', 'rate-limiter-flexible']);
+
+const failures: string[] = [];
 const rows: string[] = [];
 const server = await startServer(program, true);
 const service = await ServiceAddress.open(server.ports);
@@ -47,6 +53,9 @@ try {
     for (const { unit, sent, lost, repeated } of await run(command)) {
       rows.push(`| ${[name, unit, sent, lost, repeated].join(' | ')} |`);
       console.log(rows.at(-1));
+      const counted = `${name}: ${unit}`;
+      const lostMax = MAY_LOSE.has(counted) ? sent / 10 : 0;
+      if (sent === 0 || lost > lostMax || (repeated > 0 && MUST_NOT_REPEAT.has(name))) failures.push(counted);
     }
   }
 } finally {
@@ -57,6 +66,10 @@ if (only === undefined && !isRedis) {
   const [before = '', rest = ''] = readFileSync(PAGE, 'utf8').split(BEGIN);
   const head = '\n| application | counted | sent | lost | run twice |\n| --- | --- | --- | --- | --- |\n';
   writeFileSync(PAGE, `${before}${BEGIN}${head}${rows.join('\n')}\n\n${END}${rest.split(END)[1] ?? ''}`);
+}
+if (failures.length > 0) {
+  console.error(`failed: ${failures.join('; ')}`);
+  process.exitCode = 1;
 }
 
 async function run([file, ...words]: readonly [string, ...string[]]): Promise<readonly Count[]> {
