@@ -108,16 +108,17 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
       claimed.push(reply);
       hasChanged = true;
     }
-    if (hasChanged) writer.put(key, stream, deadlineMs);
+    if (hasChanged) writer.putQuietly(key, stream, deadlineMs);
     return arrayReply(claimed);
   });
 }
 
 /** Undefined if the entry was deleted, null if it doesn't fit into the reply. */
 function claimedReply(writer: KeyspaceWriter, stream: StreamValue, id: StreamId, onlyIds: boolean): Reply | null | undefined {
-  if (onlyIds) return stream.has(id) ? idReply(id) : undefined;
   const entry = stream.entry(id);
-  return entry && entryReply(writer, entry);
+  if (!entry) return undefined;
+  if (!onlyIds) return entryReply(writer, entry);
+  return writer.spendReplyBytes(id.length) ? idReply(id) : null;
 }
 
 /** The consumer that claims an entry now. */
@@ -169,8 +170,10 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
       looked += 1;
       if (!writer.spendElements(1)) return ELEMENTS_EXCEEDED;
       const isIdle = nowMs - pending.deliveredMs >= idleMsMin;
-      if (!stream.has(pending.id)) deleted.push(pending.id);
-      else if (isIdle) {
+      if (!stream.has(pending.id)) {
+        if (!writer.spendReplyBytes(pending.id.length)) return REPLY_TOO_LONG;
+        deleted.push(pending.id);
+      } else if (isIdle) {
         const reply = claimedReply(writer, stream, pending.id, onlyIds);
         if (!reply) return REPLY_TOO_LONG;
         claimed.push({ pending, reply });
@@ -185,7 +188,7 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         groups.setPending(group, { id: pending.id, consumer: consumer.number, deliveredMs: nowMs, deliveries });
       }
     }
-    if (claimed.length + deleted.length > 0) writer.put(key, stream, deadlineMs);
+    if (claimed.length + deleted.length > 0) writer.putQuietly(key, stream, deadlineMs);
     return arrayReply([idReply(next), arrayReply(claimed.map(({ reply }) => reply)), arrayReply(deleted.map(idReply))]);
   });
 }

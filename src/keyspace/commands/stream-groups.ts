@@ -79,7 +79,8 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
       if (!writer.spendElements(groups.pendingCountOf(consumer))) return ELEMENTS_EXCEEDED;
       groups.deleteConsumer(group, consumer);
     }
-    writer.put(key, stream, deadlineMs);
+    if (subcommand === 'DESTROY') writer.put(key, stream, deadlineMs);
+    else writer.putQuietly(key, stream, deadlineMs);
     writer.notify('t', `xgroup-${subcommand.toLowerCase()}`, key);
     return reply;
   };
@@ -130,7 +131,7 @@ function parseXack(command: CommandArguments, keys: readonly Key[]): Action {
     const ids = idsFrom(command, 3);
     if (!ids) return INVALID_ID;
     const acknowledged = ids.filter((id) => stream.groups.removePending(group, id)).length;
-    if (acknowledged > 0) writer.put(key, stream, deadlineMs);
+    if (acknowledged > 0) writer.putQuietly(key, stream, deadlineMs);
     return integerReply(acknowledged);
   });
 }

@@ -1,5 +1,5 @@
 /** Ids and ranges in the arguments of stream commands, and entries in replies. */
-import { arrayReply, bulkReply, errorReply } from '../../shared/reply.ts';
+import { arrayReply, bulkReply, errorReply, NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt } from '../arguments.ts';
 import type { CommandArguments, KeyspaceView } from '../command.ts';
@@ -54,6 +54,11 @@ export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Rep
   }
   // The id and two arrays.
   return view.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), arrayReply(items)]) : null;
+}
+
+/** Like `entryReply`, for a pending entry of which only the id is left. */
+export function deletedEntryReply(view: KeyspaceView, id: StreamId): Reply | null {
+  return view.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), NULL_ARRAY]) : null;
 }
 
 /** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */

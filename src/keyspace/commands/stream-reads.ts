@@ -17,7 +17,7 @@ import {
 } from '../errors.ts';
 import { entryBytes } from '../entry.ts';
 import type { Key } from '../key.ts';
-import { KEY_BYTES_MAX } from '../limits.ts';
+import { FREE_BYTES, KEY_BYTES_MAX } from '../limits.ts';
 import { idText, LAST_ID, nextId, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import type { Consumer, Group } from '../values/consumer-groups.ts';
@@ -26,7 +26,7 @@ import { StreamValue } from '../values/stream.ts';
 import type { StreamEntry } from '../values/stream.ts';
 import { keyId } from '../waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
-import { entriesReply, entryReply, idReply, INVALID_ID } from './stream-ids.ts';
+import { deletedEntryReply, entriesReply, entryReply, INVALID_ID } from './stream-ids.ts';
 
 const unbalanced = (name: string, sign: string): Reply =>
   errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
@@ -174,6 +174,9 @@ function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
 /** Approximate size of a pending entry. */
 export const PENDING_BYTES = 192;
 
+/** The work for each further stream of XREADGROUP, in elements. Long names add to it. */
+const STREAM_WORK = { elements: 4, nameBytesPerElement: 512 };
+
 /** What XREADGROUP does with one stream. Nothing is changed before all of it is known to succeed. */
 interface Delivery {
   readonly key: Key;
@@ -190,8 +193,13 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
   const ids = parseReadIds(command, options.idsAt, true);
   if ('type' in ids) return invalid(ids);
   const groupName = options.group ?? options.consumer;
+  const streamWork =
+    STREAM_WORK.elements + Math.floor((groupName.length + options.consumer.length) / STREAM_WORK.nameBytesPerElement);
   const run = (writer: KeyspaceWriter): Reply => {
+    // A blocked command runs again and again, so the limit for arguments doesn't bound this work.
+    if (keys.length > 1 && !writer.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
     const deliveries: Delivery[] = [];
+    let addedBytes = 0;
     const readKeys = new Set<string>();
     for (const [at, key] of keys.entries()) {
       const stream = collectionAt(writer, key, StreamValue);
@@ -208,14 +216,23 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
         ? readHistory(writer, key, stream, group, id, options)
         : readNew(writer, key, stream, group, options);
       if (delivery && 'type' in delivery) return delivery;
-      if (delivery) deliveries.push(delivery);
+      if (!delivery) continue;
+      deliveries.push(delivery);
+      if (!options.isAcknowledged) addedBytes += delivery.fresh.length * PENDING_BYTES;
+      if (delivery.fresh.length > 0 && !stream.groups.consumer(group, options.consumer))
+        addedBytes += consumerBytes(options.consumer);
     }
+    // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
+    const isTolerated = options.isAcknowledged && addedBytes <= FREE_BYTES && writer.hasRoom(addedBytes - FREE_BYTES);
+    if (addedBytes > 0 && !isTolerated && !writer.spendGeneratedBytes(addedBytes)) return GENERATED_BYTES_EXCEEDED;
+    // Streams without new entries only get the consumer if there is still room, so they come last.
+    for (const delivery of deliveries) if (delivery.fresh.length > 0) deliver(writer, delivery, groupName, options);
+    for (const delivery of deliveries) if (delivery.fresh.length === 0) deliver(writer, delivery, groupName, options);
     // A command that is already waiting must not change the stream, because every change makes it run again.
     const served = new Set(deliveries.map(({ key }) => key));
     for (const key of writer.isServingWaiter ? [] : keys)
       if (!served.has(key)) deliver(writer, { key, reply: NULL_ARRAY, fresh: [], repeated: [] }, groupName, options);
     if (deliveries.length === 0) return options.timeoutMs === null ? NULL_ARRAY : BLOCKED;
-    for (const delivery of deliveries) deliver(writer, delivery, groupName, options);
     return { type: 'keyed', entries: deliveries.map(({ key, reply }) => [bulkReply(key.bytes), reply]) };
   };
   const { timeoutMs } = options;
@@ -230,16 +247,21 @@ function readNew(
   key: Key,
   stream: StreamValue,
   { lastId }: Group,
-  { count, isAcknowledged }: ReadOptions,
+  { count }: ReadOptions,
 ): Delivery | Reply | null {
   const after = entriesAfter(stream, lastId);
   const wanted = Math.min(after.count, count);
   if (wanted === 0) return null;
   if (!writer.spendElements(wanted)) return ELEMENTS_EXCEEDED;
-  if (!isAcknowledged && !writer.spendGeneratedBytes(wanted * PENDING_BYTES)) return GENERATED_BYTES_EXCEEDED;
-  const entries = [...take(after.entries, wanted)];
-  const reply = entriesReply(writer, entries);
-  return reply.type === 'error' ? reply : { key, reply, fresh: entries.map(({ id }) => id), repeated: [] };
+  const items: Reply[] = [];
+  const fresh: StreamId[] = [];
+  for (const entry of take(after.entries, wanted)) {
+    const item = entryReply(writer, entry);
+    if (!item) return REPLY_TOO_LONG;
+    items.push(item);
+    fresh.push(entry.id);
+  }
+  return { key, reply: arrayReply(items), fresh, repeated: [] };
 }
 
 /** The entries after an id that the consumer has received and not acknowledged. For deleted ones, only the id is left. */
@@ -258,7 +280,7 @@ function readHistory(
   for (const pending of consumer && next ? take(stream.groups.pendingFrom(group, next, consumer), count) : []) {
     if (!writer.spendElements(1)) return ELEMENTS_EXCEEDED;
     const entry = stream.entry(pending.id);
-    const item = entry ? entryReply(writer, entry) : arrayReply([idReply(pending.id), NULL_ARRAY]);
+    const item = entry ? entryReply(writer, entry) : deletedEntryReply(writer, pending.id);
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
     if (entry) repeated.push(pending.id);
@@ -297,9 +319,14 @@ function deliver(
   writer.putQuietly(key, stream, deadlineMs);
 }
 
+/** The name is stored twice. */
+function consumerBytes(name: Buffer): number {
+  return entryBytes(name.length, name.length, false);
+}
+
 /** While the memory is full, consumers with ever new names must not add to it (rule S17). */
 export function hasRoomForConsumer(writer: KeyspaceWriter, { groups }: StreamValue, group: Group, name: Buffer): boolean {
-  return writer.hasRoom(entryBytes(name.length, name.length, false)) || groups.consumer(group, name) !== undefined;
+  return writer.hasRoom(consumerBytes(name)) || groups.consumer(group, name) !== undefined;
 }
 
 /** The consumer, which is created if it doesn't exist. */

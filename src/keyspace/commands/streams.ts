@@ -86,24 +86,27 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOption
 }
 
 /**
- * What trimming removes.
+ * What trimming removes; null if that is too much work.
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-function excessOf(stream: StreamValue, { trimming, limit }: TrimOptions, added: Placement | null): TrimmedNodes {
+function excessOf(
+  writer: KeyspaceWriter,
+  stream: StreamValue,
+  { trimming, limit }: TrimOptions,
+  added: Placement | null,
+): TrimmedNodes | null {
   const { firstNodeEntries } = stream.summary;
   if (!trimming) return { count: 0, firstNodeEntries };
   const { keep, isApproximate } = trimming;
   const size = stream.size + (added ? 1 : 0);
   const isAddedBefore = added && Buffer.isBuffer(keep) && isAfter(keep, added.id);
   const excess = Buffer.isBuffer(keep) ? stream.countBefore(keep) + (isAddedBefore ? 1 : 0) : Math.max(0, size - keep);
-  if (!isApproximate) return { count: excess, firstNodeEntries: Math.max(0, firstNodeEntries - excess) };
-  if (excess === 0 || excess < firstNodeEntries) return { count: 0, firstNodeEntries };
-  return wholeNodes(stream, limit === 0 ? excess : Math.min(excess, limit), added);
-}
-
-function spendTrim(writer: KeyspaceWriter, stream: StreamValue, excess: number): boolean {
-  return writer.spendElements(Math.min(excess, stream.count - excess));
+  if (excess === 0 || (isApproximate && excess < firstNodeEntries)) return { count: 0, firstNodeEntries };
+  if (isApproximate)
+    return wholeNodes(stream, limit === 0 ? excess : Math.min(excess, limit), added, (count) => writer.spendElements(count));
+  if (!writer.spendElements(Math.min(excess, stream.count - excess))) return null;
+  return { count: excess, firstNodeEntries: Math.max(0, firstNodeEntries - excess) };
 }
 
 /** Returns the id of a new entry; null if it would not be greater than the last one. */
@@ -146,8 +149,8 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
     const id = newId(lastId, writer.nowMs);
     if (!id) return ID_TOO_LOW;
     const placement = place({ id, fields }, lastNode);
-    const trimmed = excessOf(stream, options, placement);
-    if (!spendTrim(writer, stream, trimmed.count)) return ELEMENTS_EXCEEDED;
+    const trimmed = excessOf(writer, stream, options, placement);
+    if (!trimmed) return ELEMENTS_EXCEEDED;
     stream.add(placement, encoded);
     if (options.trimming) stream.trim(trimmed);
     writer.put(key, stream, deadlineMs);
@@ -163,12 +166,12 @@ function parseXtrim(command: CommandArguments, keys: readonly Key[]): Action {
   if ('type' in options) return invalid(options);
   return write((writer) => {
     const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
-    const trimmed = excessOf(stream, options, null);
+    const trimmed = excessOf(writer, stream, options, null);
+    if (!trimmed) return ELEMENTS_EXCEEDED;
     const { count } = trimmed;
-    if (!spendTrim(writer, stream, count)) return ELEMENTS_EXCEEDED;
     if (count > 0) {
       stream.trim(trimmed);
-      writer.put(key, stream, deadlineMs);
+      writer.putQuietly(key, stream, deadlineMs);
       writer.notify('t', 'xtrim', key);
     }
     return integerReply(count);
@@ -188,7 +191,7 @@ function parseXdel(command: CommandArguments, keys: readonly Key[]): Action {
     if (!ids) return INVALID_ID;
     const removed = ids.filter((id) => stream.remove(id)).length;
     if (removed > 0) {
-      writer.put(key, stream, deadlineMs);
+      writer.putQuietly(key, stream, deadlineMs);
       writer.notify('t', 'xdel', key);
     }
     return integerReply(removed);

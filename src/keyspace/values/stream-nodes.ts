@@ -15,6 +15,9 @@ export const NODE_BYTES_MAX = 4096;
 /** Both ends of a listpack, then two counters and the end of the first entry's fields. */
 const EMPTY_NODE_BYTES = 7 + 3 * 2;
 
+/** See `KeyspaceView.spendElements`. */
+export type SpendElements = (count: number) => boolean;
+
 export interface TrimmedNodes {
   /** The number of entries to remove. */
   readonly count: number;
@@ -23,17 +26,24 @@ export interface TrimmedNodes {
 }
 
 /**
- * The first nodes that have at most `entriesMax` entries together.
+ * The first nodes that have at most `entriesMax` entries together; null if `spend` refuses the work.
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-export function wholeNodes(stream: StreamValue, entriesMax: number, added: Placement | null): TrimmedNodes {
+export function wholeNodes(
+  stream: StreamValue,
+  entriesMax: number,
+  added: Placement | null,
+  spend: SpendElements,
+): TrimmedNodes | null {
+  if (!spend(entriesMax)) return null;
   const stored = stream.size;
   const size = stored + (added ? 1 : 0);
   let known = stream.summary.firstNodeEntries;
   let count = 0;
   while (count < size) {
-    let length = known > 0 ? known : stream.nodeLength(count);
+    let length = known > 0 ? known : stream.nodeLength(count, spend);
+    if (length === null) return null;
     if (added && count + length === stored && (length === 0 || !added.startsNode)) length += 1;
     // Later entries may still join the last node.
     if (count + length > entriesMax) return { count, firstNodeEntries: count + length < size ? length : 0 };

@@ -7,13 +7,15 @@ import type { StreamId } from '../stream-id.ts';
 import { ConsumerGroups, KIND_ORDERS, recreateGroup } from './consumer-groups.ts';
 import { SortedRecords } from './sorted-records.ts';
 import { NO_NODE } from './stream-nodes.ts';
-import type { LastNode, Placement, TrimmedNodes } from './stream-nodes.ts';
+import type { LastNode, Placement, SpendElements, TrimmedNodes } from './stream-nodes.ts';
 
 /** The first order of the entries, which come after all other records. Their order also contains the milliseconds of the id. */
 const ENTRIES = SORT_KEYS - KIND_ORDERS;
 const NO_KEY = Buffer.alloc(0);
 /** An empty element after the fields of an entry that starts a node (stream-nodes.ts). */
 const NODE_MARK = encodeFields([NO_KEY]);
+/** Skipping this many words of an entry is as much work as scanning an element. */
+const WORDS_PER_ELEMENT = 64;
 
 export interface StreamEntry {
   readonly id: StreamId;
@@ -110,11 +112,13 @@ export class StreamValue extends SortedRecords {
     return true;
   }
 
-  /** The number of entries from this rank to the end of its node. */
-  nodeLength(rank: number): number {
+  /** The number of entries from this rank to the end of its node; null if `spend` refuses the work. */
+  nodeLength(rank: number, spend: SpendElements): number | null {
     let length = 0;
     for (const { value } of this.from(this.rankOf(ENTRIES) + rank)) {
-      if (length > 0 && hasNodeMark(value)) break;
+      const isNextNode = length > 0 && hasNodeMark(value, spend);
+      if (isNextNode === null) return null;
+      if (isNextNode) break;
       length += 1;
     }
     return length;
@@ -212,12 +216,15 @@ function* decodeFields(bytes: Buffer): Generator<Buffer, void, undefined> {
   }
 }
 
-/** Fields and values come in pairs, so the mark makes the number of elements odd. */
-function hasNodeMark(bytes: Buffer): boolean {
-  let isOdd = false;
-  for (let at = 0; at < bytes.length; isOdd = !isOdd) {
+/** Fields and values come in pairs, so the mark makes the number of words odd. Null if `spend` refuses to count them. */
+function hasNodeMark(bytes: Buffer, spend: SpendElements = () => true): boolean | null {
+  if (bytes.at(-1) !== NODE_MARK[0]) return false;
+  let words = 0;
+  for (let at = 0; at < bytes.length;) {
     const length = readLength(bytes, at);
     at += lengthBytes(length) + length;
+    words += 1;
+    if (words % WORDS_PER_ELEMENT === 0 && !spend(1)) return null;
   }
-  return isOdd;
+  return words % 2 !== 0;
 }
