@@ -49,6 +49,8 @@ export interface KeyspaceView {
   readonly collectedItemsMax: number;
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;
+  /** The current script has computed for a while. This counts for no limit. */
+  onSlowScript?(): void;
   /** Returns the script's reply, or an error if that is too long. */
   endScript(reply: Reply, cost: ScriptCost): Reply;
 }

@@ -30,7 +30,7 @@ import { ReplyBudget } from './reply-budget.ts';
 const STEPS_PER_CALL_ELEMENT = 16;
 
 /** Effort is a rough estimate of time, in microseconds. An element counts as one. */
-const EFFORT = { slowEntry: 20_000, command: 4, scriptStep: 1 / 200 };
+const EFFORT = { slowEntry: 20_000, command: 4, scriptStep: 1 / 200, byte: 1 / 2000 };
 
 /** What an entry or an operation has used so far. */
 class Work {
@@ -158,6 +158,10 @@ export abstract class EntryBudget {
     return this.#operation.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
   }
 
+  onSlowScript(): void {
+    this.#addEffort(EFFORT.slowEntry);
+  }
+
   endScript(reply: Reply, cost: ScriptCost): Reply {
     const steps = (this.#scriptSeries ??= new ScriptSeries()).stepsOf(cost);
     this.#addEffort(steps * EFFORT.scriptStep);
@@ -198,7 +202,7 @@ export abstract class EntryBudget {
   }
 
   spendReplyBytes(bytes: number, elements = 1): boolean {
-    this.#addEffort(elements);
+    this.#addEffort(elements + bytes * EFFORT.byte);
     if (this.isInScript) {
       this.#entry.scriptSteps += elements * STEPS_PER_CALL_ELEMENT;
       return this.#callReply.spend(bytes, elements);

@@ -19,6 +19,8 @@ export interface ScriptHost {
   log(level: number, message: string): void;
   /** For `redis.acl_check_cmd`: null if there is no such command. Without this method, everything is permitted. */
   permits?(command: readonly Buffer[]): boolean | null;
+  /** Called once if the script has computed for some tens of milliseconds. */
+  onSlow?(): void;
 }
 
 /** The memory of the program at some moment, from the first variable to the end of what is in use. */
@@ -83,6 +85,8 @@ const LENGTH_BYTES = 4;
 
 /** Ordinary code uses less fuel than this for a step, so only slow library functions run out of it. */
 const FUEL_PER_STEP = 8;
+/** A script that needs more than this is slow. */
+const FIRST_FUEL = 3_000_000;
 const LINE_SEARCH_FUEL = 100_000;
 
 let compiled: object | null = null;
@@ -92,6 +96,8 @@ export class Machine {
   readonly #stackTop: number;
   #memory: Buffer;
   #fuelMax = 0;
+  /** The part of `#fuelMax` that the program hasn't got yet. */
+  #spareFuel = 0;
   #host: ScriptHost | null = null;
 
   /** @param version of Redis that scripts see, such as `7.2.6` */
@@ -102,6 +108,7 @@ export class Machine {
     // The C library imports functions for files, which Lua only calls to report a fatal error.
     for (const { module, name } of Module.imports(compiled)) (imports[module] ??= {})[name] = fail;
     imports['host'] = {
+      refuel: () => this.#refuel(),
       stop: (reason = 0, line = 0) => stop(reason, line),
       call: (at = 0, length = 0) => this.#call(at, length),
       permits: (at = 0, length = 0) => this.#permits(at, length),
@@ -137,12 +144,24 @@ export class Machine {
   limit(stepsMax: number, bytesMax: number): void {
     this.#program.limit(stepsMax, bytesMax);
     this.#fuelMax = Math.min(2 ** 31 - 1, stepsMax * FUEL_PER_STEP);
-    this.#program.fuel.value = this.#fuelMax;
+    this.#spareFuel = Math.max(0, this.#fuelMax - FIRST_FUEL);
+    this.#program.fuel.value = this.#fuelMax - this.#spareFuel;
+  }
+
+  get #fuelLeft(): number {
+    return this.#program.fuel.value + this.#spareFuel;
+  }
+
+  #refuel(): void {
+    if (this.#spareFuel === 0) return;
+    this.#program.fuel.value = this.#fuelLeft;
+    this.#spareFuel = 0;
+    this.#host?.onSlow?.();
   }
 
   /** Steps since `limit`. */
   get steps(): number {
-    const usedFuel = this.#fuelMax - Math.max(0, this.#program.fuel.value);
+    const usedFuel = this.#fuelMax - Math.max(0, this.#fuelLeft);
     return Math.max(this.#program.steps(), Math.floor(usedFuel / FUEL_PER_STEP));
   }
 
@@ -153,11 +172,12 @@ export class Machine {
   stopOf(error: unknown): ScriptStopped {
     if (error instanceof ScriptStopped) return error;
     if (!isTrap(error)) throw error;
-    return this.#program.fuel.value < 0 ? new ScriptStopped('steps', this.#lineWithoutFuel()) : new ScriptStopped('failure', 0);
+    return this.#fuelLeft < 0 ? new ScriptStopped('steps', this.#lineWithoutFuel()) : new ScriptStopped('failure', 0);
   }
 
   /** 0 if the search traps, because Lua was stopped while it changed its stack. */
   #lineWithoutFuel(): number {
+    this.#spareFuel = 0;
     this.#program.fuel.value = LINE_SEARCH_FUEL;
     try {
       return this.#program.line();

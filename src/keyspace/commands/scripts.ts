@@ -112,6 +112,10 @@ class Host implements ScriptHost {
     }
   }
 
+  onSlow(): void {
+    this.#view.onSlowScript?.();
+  }
+
   log(): void {
     // Scripts run on every member, and may run again after a restart, so their log messages would be duplicated.
   }

@@ -153,3 +153,17 @@ test('a script that only reads draws different members in another database too',
     "redis.call('select', 1) local all = '' for i = 1, 64 do all = all .. redis.call('srandmember', 's') end return all";
   expect(driver.read(`EVAL_RO "${script}" 0`)).toMatch(/ab|ba/);
 });
+
+test.each([
+  ['instructions', 'for i = 1, 9e6 do end'],
+  ['library functions', 'for i = 1, 20000 do cjson.decode(cjson.encode({ i / 3, i / 7 })) end'],
+  ['long values', "for i = 1, 10 do redis.call('get', 'long') end"],
+])('a slow script is reported before its end: %s', (_, work) => {
+  const driver = new Driver();
+  driver.line('SETRANGE long 8000000 x');
+  const before = driver.state.dataBytes;
+  const sizesWhenReported: number[] = [];
+  driver.state.onSlowEntry(() => sizesWhenReported.push(driver.state.dataBytes));
+  expect(driver.run('EVAL', `${work} return redis.call('del', 'long')`, '0')).toBe(':1');
+  expect(sizesWhenReported.map((size) => size >= before)).toEqual([true]);
+});
