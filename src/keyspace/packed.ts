@@ -49,19 +49,41 @@ export class Packed {
     }
   }
 
+  /** Views of the elements from an index, or from the last one if there are fewer, to the first. */
+  *backFrom(index: number): Generator<Buffer, void, undefined> {
+    const { bytes } = this;
+    const offsets: number[] = [];
+    for (let offset = COUNT_BYTES; offsets.length <= index && offset < bytes.length; offset = endOf(bytes, offset))
+      offsets.push(offset);
+    for (let offset = offsets.pop(); offset !== undefined; offset = offsets.pop()) yield viewAt(bytes, offset);
+  }
+
+  /** Pairs of elements from the one with this rank on, forwards or backwards. */
+  *pairsFrom<Pair>(
+    rank: number,
+    isBackwards: boolean,
+    pairOf: (first: Buffer, second: Buffer) => Pair,
+  ): Generator<Pair, void, undefined> {
+    let previous: Buffer | null = null;
+    for (const element of isBackwards ? this.backFrom(2 * rank + 1) : this.from(2 * rank)) {
+      if (previous) yield isBackwards ? pairOf(element, previous) : pairOf(previous, element);
+      previous = previous ? null : element;
+    }
+  }
+
   /**
    * The index of an element; -1 if there is none.
    *
    * @param step 2 compares only every other element: the fields of a hash, without their values
    */
-  indexOf(element: Buffer, step = 1): number {
+  indexOf(element: Buffer, step: 1 | 2 = 1): number {
     const { bytes, count } = this;
     let offset = COUNT_BYTES;
-    for (let at = 0; at < count; at += 1) {
+    for (let at = 0; at < count; at += step) {
       const length = readLength(bytes, offset);
       const start = offset + lengthBytes(length);
-      if (at % step === 0 && length === element.length && isEqual(bytes, start, element)) return at;
-      offset = start + length;
+      if (length === element.length && isEqual(bytes, start, element)) return at;
+      offset = step === 1 ? start + length : endOf(bytes, start + length);
     }
     return -1;
   }
@@ -73,8 +95,23 @@ export class Packed {
     for (let at = 0; at < count; at += 2) {
       const length = readLength(bytes, offset);
       const start = offset + lengthBytes(length);
-      if (!isLess(bytes, start, length, first)) return at / 2;
+      if (compare(bytes, start, length, first) >= 0) return at / 2;
       offset = endOf(bytes, start + length);
+    }
+    return count / 2;
+  }
+
+  /** Like `pairsBefore`, for pairs that are sorted by their second element, and then by their first. */
+  pairsBeforeBySecond(first: Buffer, second: Buffer): number {
+    const { bytes, count } = this;
+    let offset = COUNT_BYTES;
+    for (let at = 0; at < count; at += 2) {
+      const firstLength = readLength(bytes, offset);
+      const firstStart = offset + lengthBytes(firstLength);
+      const length = readLength(bytes, firstStart + firstLength);
+      const start = firstStart + firstLength + lengthBytes(length);
+      if ((compare(bytes, start, length, second) || compare(bytes, firstStart, firstLength, first)) >= 0) return at / 2;
+      offset = start + length;
     }
     return count / 2;
   }
@@ -122,15 +159,16 @@ function viewAt(bytes: Buffer, offset: number): Buffer {
   return bytes.subarray(start, start + length);
 }
 
-function isLess(bytes: Buffer, start: number, length: number, element: Buffer): boolean {
+function compare(bytes: Buffer, start: number, length: number, element: Buffer): number {
   for (let at = 0; at < length && at < element.length; at += 1) {
     const difference = (bytes[start + at] ?? 0) - (element[at] ?? 0);
-    if (difference !== 0) return difference < 0;
+    if (difference !== 0) return difference;
   }
-  return length < element.length;
+  return length - element.length;
 }
 
+/** Starts at the end, because names and ids tend to have the same beginning. */
 function isEqual(bytes: Buffer, start: number, element: Buffer): boolean {
-  for (let at = 0; at < element.length; at += 1) if (bytes[start + at] !== element[at]) return false;
+  for (let at = element.length - 1; at >= 0; at -= 1) if (bytes[start + at] !== element[at]) return false;
   return true;
 }

@@ -43,6 +43,8 @@ export function previousId(id: StreamId): StreamId | null {
 }
 
 export function idText(id: StreamId): string {
+  // Numbers are much faster than bigints, and large enough for most ids.
+  if (id.readUInt16BE(0) === 0 && id.readUInt32BE(8) === 0) return `${id.readUIntBE(2, 6)}-${id.readUInt32BE(12)}`;
   return `${millisecondsOf(id)}-${sequenceOf(id)}`;
 }
 

@@ -40,7 +40,7 @@ export class ListValue extends Collection {
   *from(index = 0, isBackwards = false): Generator<Buffer, void, undefined> {
     if (!this.packed) for (const { value } of this.#tree.from(index, isBackwards)) yield value;
     else if (!isBackwards) yield* this.packed.from(index);
-    else yield* [...this.packed.from()].slice(0, index + 1).toReversed();
+    else yield* this.packed.backFrom(index);
   }
 
   push(end: End, element: Buffer): void {

@@ -21,7 +21,7 @@ export abstract class SortedRecords extends Collection {
 
   protected unpack(packed: Packed): readonly ElementTree[] {
     const tree = new ElementTree();
-    for (const { order, key, value } of recordsIn(packed, 0)) tree.set(order, key, value);
+    for (const { order, key, value } of packed.pairsFrom(0, false, recordOf)) tree.set(order, key, value);
     return [tree];
   }
 
@@ -67,10 +67,8 @@ export abstract class SortedRecords extends Collection {
   }
 
   /** Records from a rank on, forwards or backwards. Don't change any during the iteration. */
-  *from(rank: number, isBackwards = false): Generator<Element, void, undefined> {
-    if (!this.packed) yield* this.#tree.from(rank, isBackwards);
-    else if (!isBackwards) yield* recordsIn(this.packed, rank);
-    else yield* [...recordsIn(this.packed, 0)].slice(0, rank + 1).toReversed();
+  from(rank: number, isBackwards = false): Iterable<Element> {
+    return this.packed ? this.packed.pairsFrom(rank, isBackwards, recordOf) : this.#tree.from(rank, isBackwards);
   }
 
   /** Removes `count` records from a rank on. Takes time for those, or for the others if they are fewer. */
@@ -105,10 +103,6 @@ function placeOf(order: number, key: Buffer): Buffer {
   return place;
 }
 
-function* recordsIn(packed: Packed, rank: number): Generator<Element, void, undefined> {
-  let place: Buffer | null = null;
-  for (const element of packed.from(2 * rank)) {
-    if (place) yield { order: place.readUIntBE(0, ORDER_BYTES), key: place.subarray(ORDER_BYTES), value: element };
-    place = place ? null : element;
-  }
+function recordOf(place: Buffer, value: Buffer): Element {
+  return { order: place.readUIntBE(0, ORDER_BYTES), key: place.subarray(ORDER_BYTES), value };
 }

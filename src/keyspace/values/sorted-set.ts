@@ -60,16 +60,21 @@ export class SortedSetValue extends Collection {
 
   /** Returns the member's previous score; undefined if the member is new. */
   set(member: Buffer, score: number): number | undefined {
+    if (this.packed) return this.#setPacked(this.packed, member, score);
     const before = this.score(member);
     if (before === score) return before;
-    if (this.packed) {
-      if (before !== undefined) this.delete(member);
-      const at = 2 * this.rankAfter(score, member);
-      this.repack(this.packed.splice(at, 0, [member, encodeScore(score)]));
-    } else {
-      if (before !== undefined) this.#deleteScore(before, member);
-      addTo([this.#scores, this.#members], { member, score });
-    }
+    if (before !== undefined) this.#deleteScore(before, member);
+    addTo([this.#scores, this.#members], { member, score });
+    return before;
+  }
+
+  #setPacked(packed: Packed, member: Buffer, score: number): number | undefined {
+    const at = packed.indexOf(member, 2);
+    const before = at < 0 ? undefined : decodeScore(packed.at(at + 1));
+    if (before === score) return before;
+    const others = at < 0 ? packed : packed.splice(at, 2);
+    const encoded = encodeScore(score);
+    this.repack(others.splice(2 * others.pairsBeforeBySecond(member, encoded), 0, [member, encoded]));
     return before;
   }
 
@@ -119,16 +124,9 @@ export class SortedSetValue extends Collection {
 
   /** The number of members that come before (score, member). Without a member, those with a lower score. */
   rankAfter(score: number, member = NO_MEMBER): number {
-    if (!this.packed) {
-      const { order, key } = placeOf(score, member);
-      return this.#scores.rankOf(order, key);
-    }
-    let rank = 0;
-    for (const each of scoredIn(this.packed, 0)) {
-      if (each.score > score || (each.score === score && Buffer.compare(each.member, member) >= 0)) break;
-      rank += 1;
-    }
-    return rank;
+    if (this.packed) return this.packed.pairsBeforeBySecond(member, encodeScore(score));
+    const { order, key } = placeOf(score, member);
+    return this.#scores.rankOf(order, key);
   }
 
   /** The rank of the first member for which `isAfter` is true; it must be true for all members after that one. */
@@ -151,8 +149,7 @@ export class SortedSetValue extends Collection {
   /** Members from a rank on, forwards or backwards. Don't change the set during the iteration. */
   *from(rank = 0, isBackwards = false): Generator<Scored, void, undefined> {
     if (!this.packed) for (const element of this.#scores.from(rank, isBackwards)) yield scoredOf(element);
-    else if (!isBackwards) yield* scoredIn(this.packed, rank);
-    else yield* [...scoredIn(this.packed, 0)].slice(0, rank + 1).toReversed();
+    else yield* scoredIn(this.packed, rank, isBackwards);
   }
 
   /** For ZSCAN: members by hash, starting at `position`. Small sets have no positions. */
@@ -215,10 +212,6 @@ function scoredOf({ order, key }: Element): Scored {
   return { member: key.subarray(PREFIX_BYTES), score: decodeScore(scratchScore) };
 }
 
-function* scoredIn(packed: Packed, rank: number): Generator<Scored, void, undefined> {
-  let member: Buffer | null = null;
-  for (const element of packed.from(2 * rank)) {
-    if (member) yield { member, score: decodeScore(element) };
-    member = member ? null : element;
-  }
+function scoredIn(packed: Packed, rank: number, isBackwards = false): Generator<Scored, void, undefined> {
+  return packed.pairsFrom(rank, isBackwards, (member, score) => ({ member, score: decodeScore(score) }));
 }
