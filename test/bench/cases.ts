@@ -6,6 +6,8 @@ export interface Case {
   /** Operations in flight on each connection. */
   readonly depth?: number;
   readonly valueBytes?: number;
+  /** How many different values {key} has; `keysOf` by default. */
+  readonly keys?: number | undefined;
   /** Operations per second; as many as possible if left out. */
   readonly rate?: number;
   /** Makes each round this many times as long, so that a low rate has enough samples for its percentiles. */
@@ -51,6 +53,21 @@ const types: readonly (readonly [command: string, preparation?: string])[] = [
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}"],
   ['PUBLISH channel {value}'],
 ];
+/** Cases with more work for each command. Collections of 250 elements are about the largest that are still packed. */
+const heavierTypes: readonly Pick<Case, 'name' | 'command' | 'preparation' | 'keys'>[] = [
+  { name: 'ZADD among 250', keys: 250, command: 'ZADD board {number} {key}' },
+  { name: 'ZREVRANGE 10 of 250', keys: 250, command: 'ZREVRANGE board 0 9', preparation: 'ZADD board {number} {key}' },
+  { name: 'XADD that trims', command: 'XADD trimmed MAXLEN ~ 100 * field {number}' },
+  { name: 'XRANGE 10 of 10,000', command: 'XRANGE history - + COUNT 10', preparation: 'XADD history * field {number}' },
+  {
+    name: 'EVAL with XADD, XREADGROUP and XACK',
+    keys: 10,
+    command:
+      "EVAL redis.call('XACK',KEYS[1],'g',redis.call('XADD',KEYS[1],'MAXLEN','~',1000,'*','job',ARGV[1])and(" +
+      "redis.call('XREADGROUP','GROUP','g','c','STREAMS',KEYS[1],'>')[1][2][1][1]))return(1) 1 jobs:{key} {number}",
+    preparation: 'XGROUP CREATE jobs:{key} g 0 MKSTREAM',
+  },
+];
 const DATA_BYTES_MAX = 32 * KIB * KIB;
 
 export const VALUE_BYTES = 256;
@@ -76,6 +93,7 @@ export const CASES: readonly Case[] = [
     const name = `${command.split(' ')[0]}, 50 connections`;
     return { name, operation: 'set', connections: 50, command, preparation };
   }),
+  ...heavierTypes.map((each): Case => ({ ...each, name: `${each.name}, 50 connections`, operation: 'set', connections: 50 })),
   { name: 'SET at 500 per second, 50 connections', operation: 'set', connections: 50, rate: 500, stretch: 4 },
   { name: 'SET during a backup, 50 connections', operation: 'set', connections: 50, event: 'backup' },
   { name: 'SET while a member catches up, 50 connections', operation: 'set', connections: 50, event: 'catch-up' },

@@ -188,8 +188,8 @@ ${Object.entries(machine)
   connection, because its protocol has no pipelines.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
-  \`LRANGE\` and \`ZRANGE\` return ten elements, and \`HGETALL\` one field. No stream gets long enough to be trimmed, and
-  \`PUBLISH\` has no subscriber.
+  \`LRANGE\` and \`ZRANGE\` return ten elements, \`HGETALL\` one field and \`XRANGE\` one entry. \`XADD\` doesn't trim and \`BLMOVE\`
+  doesn't wait. The name of a case says if it differs. \`PUBLISH\` has no subscriber, and no system stores its messages.
 - The rounds at a fixed rate are four times as long as the others.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured: after each measurement, all members catch up and finish their work.

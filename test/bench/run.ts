@@ -96,12 +96,12 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
         ),
       );
     }
-    for (const { preparation: command } of system.protocol === 'resp' ? group.map((result) => result.case as Case) : []) {
+    for (const { preparation: command, keys } of system.protocol === 'resp' ? group.map((result) => result.case as Case) : []) {
       if (command === undefined) continue;
       await load(
         plan,
         system,
-        { name: 'fill', operation: 'fill', connections: 50, command },
+        { name: 'fill', operation: 'fill', connections: 50, command, keys },
         (await system.members()).slice(0, 1),
       );
     }
@@ -194,7 +194,7 @@ async function load(
     connections: each.connections,
     depth: each.depth ?? 1,
     'value-bytes': valueBytes,
-    keys: keysOf(valueBytes),
+    keys: each.keys ?? keysOf(valueBytes),
     rate: each.rate ?? 0,
     'warm-up': `${WARM_UP_SECONDS}s`,
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,
