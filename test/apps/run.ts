@@ -39,7 +39,11 @@ const applications: Readonly<Record<string, readonly [string, ...string[]]>> = {
 };
 
 /** These lose what is in flight during a kill, on Redis too. The report explains why. */
-const MAY_LOSE = new Set(['Celery: tasks', 'Sidekiq: jobs', 'socket.io: messages, pub/sub adapter']);
+const LOST_PER_KILL_MAX: Readonly<Record<string, number>> = {
+  'Celery: tasks': 1,
+  'Sidekiq: jobs': 1,
+  'socket.io: messages, pub/sub adapter': 10,
+};
 /** Queues run a job at least once, but these must never exceed their limit. */
 const MUST_NOT_REPEAT = new Set(['Redlock', 'rate-limiter-flexible']);
 
@@ -54,7 +58,7 @@ try {
       rows.push(`| ${[name, unit, sent, lost, repeated].join(' | ')} |`);
       console.log(rows.at(-1));
       const counted = `${name}: ${unit}`;
-      const lostMax = MAY_LOSE.has(counted) ? sent / 10 : 0;
+      const lostMax = times * (LOST_PER_KILL_MAX[counted] ?? 0);
       if (sent === 0 || lost > lostMax || (repeated > 0 && MUST_NOT_REPEAT.has(name))) failures.push(counted);
     }
   }
