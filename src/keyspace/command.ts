@@ -49,7 +49,7 @@ export interface KeyspaceView {
   readonly collectedItemsMax: number;
   /** Returns the reply if the script must not start. */
   beginScript(): Reply | null;
-  /** The current script has computed for a while. This counts for no limit. */
+  /** The current script has computed for a while. This doesn't count towards any limit. */
   onSlowScript?(): void;
   /** Returns the script's reply, or an error if that is too long. */
   endScript(reply: Reply, cost: ScriptCost): Reply;
@@ -146,6 +146,8 @@ export interface Wait {
   readonly timeoutMs: number;
   /** The consumer group. If one command finds nothing for its group, the later ones can't either. */
   readonly group?: string;
+  /** Whether the wait ends because of this changed key. It saves running a command that looks at many keys. */
+  readonly endsAt?: (view: KeyspaceView, key: Key) => boolean;
   /** The keys that it waits for, if that isn't all of them. */
   readonly keys?: readonly Key[];
   /**

@@ -102,7 +102,7 @@ export class Packed {
   }
 
   /** Like `pairsBefore`, for pairs that are sorted by their second element, and then by their first. */
-  pairsBeforeBySecond(first: Buffer, second: Buffer): number {
+  rankBySecond(first: Buffer, second: Buffer): number {
     const { bytes, count } = this;
     let offset = COUNT_BYTES;
     for (let at = 0; at < count; at += 2) {

@@ -244,7 +244,8 @@ export class StateMachine extends StateFacts {
     this.#keyspace.waiters.serveChanged(this.#tryWaiter);
   }
 
-  readonly #tryWaiter = (waiter: Waiter): boolean => {
+  readonly #tryWaiter = (waiter: Waiter, changed: Key): boolean => {
+    if (waitOf(waiter.command).endsAt?.(this.#keyspace, changed) === false) return false;
     this.#keyspace.beginOperation(true);
     const reply = this.#runCommand(waiter.command, true);
     if (reply !== BLOCKED) this.#serve(waiter, reply);

@@ -6,7 +6,7 @@ import type { WaiterId } from './announcement.ts';
 import type { ValueType } from './collections.ts';
 import { waitOf } from './command.ts';
 import type { Command } from './command.ts';
-import type { Key } from './key.ts';
+import { Key } from './key.ts';
 import { keyId, WaitingByKey } from './waiting-by-key.ts';
 
 export interface Waiter {
@@ -25,7 +25,7 @@ export class Waiters {
   readonly #all = new Map<string, Waiter>();
   readonly #byKey = new WaitingByKey<Waiter>();
   /** Keys with waiters that changed since the last call of `serveChanged`, in order. */
-  #changed = new Map<string, ValueType | null>();
+  #changed = new Map<string, { readonly key: Key; readonly type: ValueType | null }>();
 
   get size(): number {
     return this.#all.size;
@@ -75,7 +75,9 @@ export class Waiters {
   keyChanged(key: Key, type: ValueType | null): void {
     if (this.#all.size === 0) return;
     const place = keyId(key);
-    if (this.#byKey.get(place)) this.#changed.set(place, type);
+    // The key's bytes may be part of a page that changes.
+    if (this.#byKey.get(place))
+      this.#changed.set(place, { key: new Key(Buffer.from(key.bytes), key.database, key.position), type });
   }
 
   /** The keys of a database that commands wait for. */
@@ -89,20 +91,17 @@ export class Waiters {
    *
    * @param run returns false if the command has to wait longer
    */
-  serveChanged(run: (waiter: Waiter) => boolean): void {
+  serveChanged(run: (waiter: Waiter, changed: Key) => boolean): void {
     while (this.#changed.size > 0) {
       const changed = this.#changed;
       this.#changed = new Map();
-      // XREADGROUP looks at all its streams, so once is enough.
-      const haveRun = new Set<Waiter>();
-      for (const [place, type] of changed) {
+      for (const [place, { key, type }] of changed) {
         // Once a waiter finds nothing, the key is empty for its group, so skip the others.
         const emptyFor = new Set<string | undefined>();
         for (const waiter of this.#byKey.get(place) ?? []) {
           const { type: waitsFor, group } = waitOf(waiter.command);
-          if (emptyFor.has(group) || (waitsFor === 'stream' ? haveRun.has(waiter) : waitsFor !== type)) continue;
-          haveRun.add(waiter);
-          if (!run(waiter)) emptyFor.add(group);
+          if (emptyFor.has(group) || (waitsFor !== 'stream' && waitsFor !== type)) continue;
+          if (!run(waiter, key)) emptyFor.add(group);
         }
       }
     }

@@ -19,7 +19,7 @@ export interface ScriptHost {
   log(level: number, message: string): void;
   /** For `redis.acl_check_cmd`: null if there is no such command. Without this method, everything is permitted. */
   permits?(command: readonly Buffer[]): boolean | null;
-  /** Called once if the script has computed for some tens of milliseconds. */
+  /** Called once if the script has used SLOW_SCRIPT_FUEL. */
   onSlow?(): void;
 }
 
@@ -85,8 +85,8 @@ const LENGTH_BYTES = 4;
 
 /** Ordinary code uses less fuel than this for a step, so only slow library functions run out of it. */
 const FUEL_PER_STEP = 8;
-/** A script that needs more than this is slow. */
-const FIRST_FUEL = 3_000_000;
+/** Enough for about 20 ms. */
+const SLOW_SCRIPT_FUEL = 3_000_000;
 const LINE_SEARCH_FUEL = 100_000;
 
 let compiled: object | null = null;
@@ -144,7 +144,7 @@ export class Machine {
   limit(stepsMax: number, bytesMax: number): void {
     this.#program.limit(stepsMax, bytesMax);
     this.#fuelMax = Math.min(2 ** 31 - 1, stepsMax * FUEL_PER_STEP);
-    this.#spareFuel = Math.max(0, this.#fuelMax - FIRST_FUEL);
+    this.#spareFuel = Math.max(0, this.#fuelMax - SLOW_SCRIPT_FUEL);
     this.#program.fuel.value = this.#fuelMax - this.#spareFuel;
   }
 

@@ -174,7 +174,7 @@ function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
 /** Approximate size of a pending entry. */
 export const PENDING_BYTES = 192;
 
-/** The work for each further stream of XREADGROUP, in elements. Long names add to it. */
+/** The work for each further stream of XREADGROUP, in elements. Long names of the group and the consumer add to it. */
 const STREAM_WORK = { elements: 4, nameBytesPerElement: 512 };
 
 /** What XREADGROUP does with one stream. Nothing is changed before all of it is known to succeed. */
@@ -196,10 +196,9 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
   const streamWork =
     STREAM_WORK.elements + Math.floor((groupName.length + options.consumer.length) / STREAM_WORK.nameBytesPerElement);
   const run = (writer: KeyspaceWriter): Reply => {
-    // A blocked command runs again and again, so the limit for arguments doesn't bound this work.
     if (keys.length > 1 && !writer.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
     const deliveries: Delivery[] = [];
-    let addedBytes = 0;
+    const growth = { bytes: 0 };
     const readKeys = new Set<string>();
     for (const [at, key] of keys.entries()) {
       const stream = collectionAt(writer, key, StreamValue);
@@ -214,45 +213,63 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
       }
       const delivery = Buffer.isBuffer(id)
         ? readHistory(writer, key, stream, group, id, options)
-        : readNew(writer, key, stream, group, options);
+        : readNew(writer, key, stream, group, options, growth);
       if (delivery && 'type' in delivery) return delivery;
-      if (!delivery) continue;
-      deliveries.push(delivery);
-      if (!options.isAcknowledged) addedBytes += delivery.fresh.length * PENDING_BYTES;
-      if (delivery.fresh.length > 0 && !stream.groups.consumer(group, options.consumer))
-        addedBytes += consumerBytes(options.consumer);
+      if (delivery) deliveries.push(delivery);
     }
-    // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
-    const isTolerated = options.isAcknowledged && addedBytes <= FREE_BYTES && writer.hasRoom(addedBytes - FREE_BYTES);
-    if (addedBytes > 0 && !isTolerated && !writer.spendGeneratedBytes(addedBytes)) return GENERATED_BYTES_EXCEEDED;
-    // Streams without new entries only get the consumer if there is still room, so they come last.
-    for (const delivery of deliveries) if (delivery.fresh.length > 0) deliver(writer, delivery, groupName, options);
-    for (const delivery of deliveries) if (delivery.fresh.length === 0) deliver(writer, delivery, groupName, options);
-    // A command that is already waiting must not change the stream, because every change makes it run again.
+    // Streams without entries only get the consumer if there is still room, so they come last.
+    for (const delivery of deliveries) if (!isEmpty(delivery)) deliver(writer, delivery, groupName, options);
+    for (const delivery of deliveries) if (isEmpty(delivery)) deliver(writer, delivery, groupName, options);
+    // A waiting command has done this when it began to wait.
     const served = new Set(deliveries.map(({ key }) => key));
     for (const key of writer.isServingWaiter ? [] : keys)
       if (!served.has(key)) deliver(writer, { key, reply: NULL_ARRAY, fresh: [], repeated: [] }, groupName, options);
     if (deliveries.length === 0) return options.timeoutMs === null ? NULL_ARRAY : BLOCKED;
     return { type: 'keyed', entries: deliveries.map(({ key, reply }) => [bulkReply(key.bytes), reply]) };
   };
+  const endsAt = (view: KeyspaceView, key: Key): boolean => {
+    const stream = view.find(key)?.type === 'stream' ? collectionAt(view, key, StreamValue) : null;
+    const group = stream?.groups.find(groupName);
+    return !stream || !group || entriesAfter(stream, group.lastId).count > 0;
+  };
   const { timeoutMs } = options;
   return timeoutMs === null
     ? write(run)
-    : blocking({ type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), nothing: NULL_ARRAY }, false, run);
+    : blocking(
+        { type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), endsAt, nothing: NULL_ARRAY },
+        false,
+        run,
+      );
 }
 
-/** Null if there are no new entries. */
+function isEmpty({ fresh, repeated }: Delivery): boolean {
+  return fresh.length + repeated.length === 0;
+}
+
+/**
+ * Null if there are no new entries.
+ *
+ * @param growth what the command will add to its earlier streams. This stream's share is added.
+ */
 function readNew(
   writer: KeyspaceWriter,
   key: Key,
   stream: StreamValue,
-  { lastId }: Group,
-  { count }: ReadOptions,
+  group: Group,
+  { count, consumer, isAcknowledged }: ReadOptions,
+  growth: { bytes: number },
 ): Delivery | Reply | null {
-  const after = entriesAfter(stream, lastId);
+  const after = entriesAfter(stream, group.lastId);
   const wanted = Math.min(after.count, count);
   if (wanted === 0) return null;
   if (!writer.spendElements(wanted)) return ELEMENTS_EXCEEDED;
+  const bytes =
+    (isAcknowledged ? 0 : wanted * PENDING_BYTES) + (stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer));
+  growth.bytes += bytes;
+  // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
+  const isTolerated = isAcknowledged && growth.bytes <= FREE_BYTES && writer.hasRoom(growth.bytes - FREE_BYTES);
+  if (bytes > 0 && !isTolerated && !(writer.hasRoom(growth.bytes) && writer.spendGeneratedBytes(bytes)))
+    return GENERATED_BYTES_EXCEEDED;
   const items: Reply[] = [];
   const fresh: StreamId[] = [];
   for (const entry of take(after.entries, wanted)) {
@@ -290,15 +307,15 @@ function readHistory(
 
 function deliver(
   writer: KeyspaceWriter,
-  { key, fresh, repeated }: Delivery,
+  delivery: Delivery,
   groupName: Buffer,
   { consumer: name, isAcknowledged }: ReadOptions,
 ): void {
+  const { key, fresh, repeated } = delivery;
   const before = collectionAt(writer, key, StreamValue);
   const group = before.groups.find(groupName);
   if (!group) return;
-  const isIdle = fresh.length + repeated.length === 0;
-  if (isIdle && !hasRoomForConsumer(writer, before, group, name)) return;
+  if (isEmpty(delivery) && !hasRoomForConsumer(writer, before, group, name)) return;
   const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
   const { groups } = stream;
   const consumer = seenConsumer(writer, key, stream, group, name);

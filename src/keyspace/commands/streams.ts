@@ -90,7 +90,7 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOption
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-function excessOf(
+function planTrim(
   writer: KeyspaceWriter,
   stream: StreamValue,
   { trimming, limit }: TrimOptions,
@@ -149,7 +149,7 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
     const id = newId(lastId, writer.nowMs);
     if (!id) return ID_TOO_LOW;
     const placement = place({ id, fields }, lastNode);
-    const trimmed = excessOf(writer, stream, options, placement);
+    const trimmed = planTrim(writer, stream, options, placement);
     if (!trimmed) return ELEMENTS_EXCEEDED;
     stream.add(placement, encoded);
     if (options.trimming) stream.trim(trimmed);
@@ -166,7 +166,7 @@ function parseXtrim(command: CommandArguments, keys: readonly Key[]): Action {
   if ('type' in options) return invalid(options);
   return write((writer) => {
     const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
-    const trimmed = excessOf(writer, stream, options, null);
+    const trimmed = planTrim(writer, stream, options, null);
     if (!trimmed) return ELEMENTS_EXCEEDED;
     const { count } = trimmed;
     if (count > 0) {

@@ -74,7 +74,7 @@ export class SortedSetValue extends Collection {
     if (before === score) return before;
     const others = at < 0 ? packed : packed.splice(at, 2);
     const encoded = encodeScore(score);
-    this.repack(others.splice(2 * others.pairsBeforeBySecond(member, encoded), 0, [member, encoded]));
+    this.repack(others.splice(2 * others.rankBySecond(member, encoded), 0, [member, encoded]));
     return before;
   }
 
@@ -124,7 +124,7 @@ export class SortedSetValue extends Collection {
 
   /** The number of members that come before (score, member). Without a member, those with a lower score. */
   rankAfter(score: number, member = NO_MEMBER): number {
-    if (this.packed) return this.packed.pairsBeforeBySecond(member, encodeScore(score));
+    if (this.packed) return this.packed.rankBySecond(member, encodeScore(score));
     const { order, key } = placeOf(score, member);
     return this.#scores.rankOf(order, key);
   }

@@ -26,27 +26,23 @@ export interface TrimmedNodes {
 }
 
 /**
- * The first nodes that have at most `entriesMax` entries together; null if `spend` refuses the work.
+ * The first nodes that have at most `entriesMax` entries together, or fewer if `spend` refuses the work.
  *
  * @param added an entry that is added before trimming; null if there is none
  */
-export function wholeNodes(
-  stream: StreamValue,
-  entriesMax: number,
-  added: Placement | null,
-  spend: SpendElements,
-): TrimmedNodes | null {
-  if (!spend(entriesMax)) return null;
+export function wholeNodes(stream: StreamValue, entriesMax: number, added: Placement | null, spend: SpendElements): TrimmedNodes {
   const stored = stream.size;
   const size = stored + (added ? 1 : 0);
-  let known = stream.summary.firstNodeEntries;
+  const { firstNodeEntries, lastNode } = stream.summary;
+  const lastNodeRank = lastNode.length > 0 ? stream.countBefore(lastNode.subarray(0, STREAM_ID_BYTES)) : stored;
+  let known = firstNodeEntries;
   let count = 0;
   while (count < size) {
-    let length = known > 0 ? known : stream.nodeLength(count, spend);
-    if (length === null) return null;
+    let length = known > 0 ? known : count === lastNodeRank ? stored - count : stream.nodeLength(count, spend);
+    if (length === null) break;
     if (added && count + length === stored && (length === 0 || !added.startsNode)) length += 1;
     // Later entries may still join the last node.
-    if (count + length > entriesMax) return { count, firstNodeEntries: count + length < size ? length : 0 };
+    if (count + length > entriesMax || !spend(length)) return { count, firstNodeEntries: count + length < size ? length : 0 };
     count += length;
     known = 0;
   }

@@ -12,7 +12,7 @@ import type { LastNode, Placement, SpendElements, TrimmedNodes } from './stream-
 /** The first order of the entries, which come after all other records. Their order also contains the milliseconds of the id. */
 const ENTRIES = SORT_KEYS - KIND_ORDERS;
 const NO_KEY = Buffer.alloc(0);
-/** An empty element after the fields of an entry that starts a node (stream-nodes.ts). */
+/** An empty word after the fields of an entry that starts a node (stream-nodes.ts). */
 const NODE_MARK = encodeFields([NO_KEY]);
 /** Skipping this many words of an entry is as much work as scanning an element. */
 const WORDS_PER_ELEMENT = 64;

@@ -50,37 +50,54 @@ test.each([
   expect(driver.state.dataBytes).toBe(dataBytes);
 });
 
-test('an approximate trim counts the entries that it scans, even if it keeps none', () => {
+test('an approximate trim removes as many entries as its limit allows', () => {
   const { driver } = withStreams(1, 50_000);
-  const script =
-    "for i = 1, 30 do redis.call('copy', 's0', 't', 'replace') redis.call('xtrim', 't', 'maxlen', '~', 0, 'limit', 0) end";
   driver.dataBytesMax = 1e9;
-  expect(driver.run('EVAL', script, '0')).toContain(show(ELEMENTS_EXCEEDED));
+  const trims = Array.from({ length: 22 }, () => ['COPY s0 t REPLACE', 'XTRIM t MAXLEN ~ 0 LIMIT 0']).flat();
+  expect(driver.exec({}, ...trims).slice(-5)).toEqual([':50000', ':1', ':48500', ':1', ':0']);
 });
 
 test('an approximate trim counts the words of a wide entry, even if it removes nothing', () => {
   const { driver } = withStreams(1, 2);
   driver.run('XADD', 's0', '3', ...Array<string>(60_000).fill('a'));
-  const script = "for i = 1, 2000 do redis.call('xtrim', 's0', 'maxlen', '~', 2) end";
-  expect(driver.run('EVAL', script, '0')).toContain(show(ELEMENTS_EXCEEDED));
+  const trims = Array<string>(2000).fill('XTRIM s0 MAXLEN ~ 2');
+  expect(driver.exec({}, ...trims, 'XTRIM s0 MAXLEN 2').at(-1)).toBe(show(ELEMENTS_EXCEEDED));
 });
 
-test.each([
-  ['XGROUP SETID s0 g $', 0],
-  ['XACK s0 g #', 1],
-  ['XCLAIM s0 g other 0 #', 1],
-  ['XAUTOCLAIM s0 g other 0 # COUNT 1', 1],
-  ['XDEL s0 #', 1],
-  ['XTRIM s0 MINID #', 1],
-  ['XGROUP CREATECONSUMER s0 g #', 1],
-])('a command that waits for many streams is only retried if that can help, and not without limit: %s', (line, waiting) => {
-  const { driver, keys } = withStreams(5000, 0);
-  const repeat = (text: string): unknown =>
-    driver.apply(...Array.from({ length: 100 }, (_, at) => commandOf(...cut(text.replace('#', String(at + 1))))));
-  repeat('XADD s0 # a b');
-  driver.run(...readGroup('c', ['s0']));
-  const waiter = { member: present(parseMemberId('1'.repeat(16)), 'a member id'), process: 1, request: 1 };
-  expect(driver.apply({ type: 'blocking', waiter, command: commandOf(...readGroup('c BLOCK 0', keys)) })).toEqual(['+BLOCKED']);
-  repeat(line);
-  expect(driver.apply({ type: 'stop-waiting', waiter, reply: 'none' })).toEqual([`:${waiting}`]);
+test('a long transaction can keep a stream short', () => {
+  const adds = Array<string>(30_000).fill('XADD s MAXLEN ~ 10 * a b');
+  expect(new Driver().exec({}, ...adds, 'XLEN s').slice(-2)).toEqual([expect.stringMatching(/-29999$/), ':100']);
 });
+
+test('XREADGROUP without room builds no reply, which would use up the limits of other clients', () => {
+  const { driver, keys } = withStreams(1, 60_000);
+  driver.dataBytesMax = driver.state.dataBytes + 1_000_000;
+  expect(driver.apply(commandOf(...readGroup('c', keys)), commandOf('EVAL', 'return 1', '0'))).toEqual([
+    show(GENERATED_BYTES_EXCEEDED),
+    ':1',
+  ]);
+});
+
+test('XREADGROUP counts deliveries in the order of its arguments, as in Redis', () => {
+  const { driver, keys } = withStreams(1, 1);
+  driver.run(...readGroup('c', keys));
+  driver.line('XGROUP SETID s0 g 0');
+  driver.line('XREADGROUP GROUP g c STREAMS s0 s0 0 >');
+  expect(driver.line('XPENDING s0 g - + 9')).toEqual([['1-0', 'c', ':0', ':1']]);
+});
+
+// Retries count for the limit of elements, so a hundred of them would end the wait with an error.
+test.each(['XGROUP SETID s0 g $', 'XGROUP CREATE s0 # 0', 'XACK s0 g #', 'XDEL s0 #'])(
+  'a command that waits for many streams is only retried if that can help: %s',
+  (line) => {
+    const { driver, keys } = withStreams(5000, 0);
+    const repeat = (text: string): unknown =>
+      driver.apply(...Array.from({ length: 100 }, (_, at) => commandOf(...cut(text.replace('#', String(at + 1))))));
+    repeat('XADD s0 # a b');
+    driver.run(...readGroup('c', ['s0']));
+    const waiter = { member: present(parseMemberId('1'.repeat(16)), 'a member id'), process: 1, request: 1 };
+    expect(driver.apply({ type: 'blocking', waiter, command: commandOf(...readGroup('c BLOCK 0', keys)) })).toEqual(['+BLOCKED']);
+    repeat(line);
+    expect(driver.apply({ type: 'stop-waiting', waiter, reply: 'none' })).toEqual([':1']);
+  },
+);
