@@ -161,7 +161,7 @@ test('the code of libraries counts like scripts', () => {
   expect(new Driver().apply(...loads).at(-1)).toMatch(EXHAUSTED);
 });
 
-test('a new entry of a stream only wakes the consumers of a group until one finds nothing', () => {
+test('a new entry of a stream only wakes the consumer of a group that gets it', () => {
   const driver = new Driver();
   driver.line('XGROUP CREATE stream group $ MKSTREAM');
   for (let request = 1; request <= 100; request += 1) {
@@ -172,7 +172,7 @@ test('a new entry of a stream only wakes the consumers of a group until one find
   driver.line('XADD stream * job 1');
   driver.line('SET probe x');
   // Two for each entry, and one for each run of a waiter.
-  expect(driver.touch('probe') - before).toBe(6);
+  expect(driver.touch('probe') - before).toBe(5);
 });
 
 test('SORT checks its limits before it builds the result', () => {
