@@ -189,7 +189,7 @@ release-tools: go
 	@scripts/release-tools.sh >/dev/null
 
 .PHONY: release
-release: install release-tools ## build all files of a release: VERSION=0.1.0; REGISTRY=HOST/PATH also pushes the image and the chart
+release: install release-tools ## build all files of a release: VERSION=0.3.0; REGISTRY=HOST/PATH also pushes the image and the chart
 	scripts/release.sh $(or $(VERSION),$(error VERSION= is missing)) $(or $(OUT),dist/release)
 
 .PHONY: client-programs
@@ -299,7 +299,7 @@ e2e-up: install ## create a kind cluster with three workers and load the images
 	test/e2e/kind/up.sh $(CLUSTER) 3
 	CLUSTER=$(CLUSTER) test/e2e/kind/images.sh both
 
-e2e-load-second-build: ## rebuild and load the image of version 0.2.0, which tests use for upgrades
+e2e-load-second-build: ## rebuild and load the image of version 0.4.0, which tests use for upgrades
 	CLUSTER=$(CLUSTER) test/e2e/kind/images.sh second
 
 # Helm installs the CRD before the first test, so the tests of its validation rules check the CRD that users get.

@@ -8,6 +8,7 @@ import { field } from '../support/model-api.ts';
 import { eventually } from '../support/system.ts';
 import { Reading } from './reading.ts';
 import type { Shell } from './shell.ts';
+import { NEXT_VERSION } from '../support/versions.ts';
 
 const readyWithinMs = 300_000;
 
@@ -88,7 +89,7 @@ export async function readTour(reader: ClusterReader): Promise<void> {
 }
 
 /**
- * The guides for operating a cluster. Requires `orders` to be Ready with three members of version 0.1.0, on storage that can be expanded.
+ * The guides for operating a cluster. Requires `orders` to be Ready with three members of this version, on storage that can be expanded.
  */
 export async function readOperations(reader: ClusterReader): Promise<void> {
   const { shell } = reader;
@@ -99,10 +100,10 @@ export async function readOperations(reader: ClusterReader): Promise<void> {
   const failures = new Reading('failures');
   await run(scaling, '--replicas=5');
   await reader.ready(5);
-  await run(upgrading, '"version":"0.2.0"');
-  await reader.ready(5, '0.2.0');
+  await run(upgrading, `"version":"${NEXT_VERSION}"`);
+  await reader.ready(5, NEXT_VERSION);
   await run(upgrading, 'restart orders');
-  await reader.ready(5, '0.2.0');
+  await reader.ready(5, NEXT_VERSION);
   await run(maintenance, 'promote orders-shard-0-1');
   await run(scaling, '"size":"20Gi"');
   await eventually(
@@ -115,7 +116,7 @@ export async function readOperations(reader: ClusterReader): Promise<void> {
     },
     readyWithinMs,
   );
-  await reader.ready(5, '0.2.0');
+  await reader.ready(5, NEXT_VERSION);
   const idOf = async (): Promise<unknown> => {
     const members = field(await reader.stc(), 'status.configuration.members');
     const all = Array.isArray(members) ? (members as readonly unknown[]) : [];
@@ -134,7 +135,7 @@ export async function readOperations(reader: ClusterReader): Promise<void> {
     },
     readyWithinMs,
   );
-  await reader.ready(5, '0.2.0');
+  await reader.ready(5, NEXT_VERSION);
   expect(await run(failures, 'kubectl get pods')).toContain('orders-shard-0-4');
   await run(maintenance, '"hibernate":true');
   await reader.without('pods');

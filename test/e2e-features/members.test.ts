@@ -15,6 +15,7 @@ import {
   waitFor,
 } from '../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../scenarios/load.ts';
+import { VERSION } from '../support/versions.ts';
 
 jest.setTimeout(900_000);
 
@@ -26,7 +27,7 @@ const REPLACE = 'quorate.io/replace';
 const tools = new TestCluster(NAMESPACE, 'tools');
 const spec = {
   replicas: 3,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };

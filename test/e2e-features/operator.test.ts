@@ -10,6 +10,7 @@ import {
   TestCluster,
   waitFor,
 } from '../e2e/support/kubernetes.ts';
+import { NEXT_VERSION, VERSION } from '../support/versions.ts';
 
 jest.setTimeout(600_000);
 
@@ -18,7 +19,7 @@ const BLUE = 'e2e-blue';
 const PROTECTION = 'quorate.io/deletion-protection';
 const spec = {
   replicas: 1,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };
@@ -95,7 +96,7 @@ test('upgrading or downgrading the operator restarts no pods of any cluster', as
       [red, blue].map((cluster) => cluster.kubectl('get', 'statefulset', '--output=jsonpath={.items[*].metadata.generation}')),
     );
   const before = [await pods(), await sets()];
-  for (const values of [['--set', 'image.tag=0.2.0'], []]) {
+  for (const values of [['--set', `image.tag=${NEXT_VERSION}`], []]) {
     await upgrade(...values);
     await waitFor('the upgraded operator has reconciled both clusters', async () => {
       const metrics = await newestOperatorMetrics();

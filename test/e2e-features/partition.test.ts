@@ -4,6 +4,7 @@ import { present } from '../../src/shared/assert.ts';
 import { describeOutcome, RespClient } from '../support/resp-client.ts';
 import { command, createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../scenarios/load.ts';
+import { VERSION } from '../support/versions.ts';
 
 jest.setTimeout(600_000);
 
@@ -11,7 +12,7 @@ const NAMESPACE = 'e2e-partition';
 const isle = new TestCluster(NAMESPACE, 'isle');
 const spec = {
   replicas: 3,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };

@@ -16,6 +16,7 @@ import {
   TestCluster,
   waitFor,
 } from '../e2e/support/kubernetes.ts';
+import { VERSION } from '../support/versions.ts';
 
 jest.setTimeout(600_000);
 
@@ -86,7 +87,7 @@ async function startSource(name: string, { namespace, labels }: (typeof sources)
     capabilities: { drop: ['ALL'] },
     seccompProfile: { type: 'RuntimeDefault' },
   };
-  const containers = [{ name: 'shell', image: 'quorate:0.1.0', command: ['sleep', 'infinity'], securityContext }];
+  const containers = [{ name: 'shell', image: `quorate:${VERSION}`, command: ['sleep', 'infinity'], securityContext }];
   await apply({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -115,7 +116,7 @@ beforeAll(async () => {
   await installOperator();
   for (const namespace of [VICTIM, HOSTILE]) await createNamespace(namespace);
   await cluster.create({
-    version: '0.1.0',
+    version: VERSION,
     storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
     podTemplate: {
       spec: {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { sha256 } from '../e2e/support/interface-load.ts';
 import { createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../e2e/support/kubernetes.ts';
 import { S3Client } from '../support/s3-client.ts';
+import { VERSION } from '../support/versions.ts';
 
 jest.setTimeout(600_000);
 
@@ -25,7 +26,7 @@ beforeAll(async () => {
   await installOperator();
   await createNamespace(NAMESPACE);
   await cluster.create({
-    ...{ version: '0.1.0', replicas: 1, shards: 2, storage: { size: '2Gi' }, service: { type: 'NodePort' } },
+    ...{ version: VERSION, replicas: 1, shards: 2, storage: { size: '2Gi' }, service: { type: 'NodePort' } },
     ...{ interfaces: { s3: { enabled: true } }, tls: { members: 'Require' } },
   });
   await cluster.kubectl('wait', 'stc/wide', '--for=condition=Ready', '--timeout=5m');

@@ -2,19 +2,18 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../scenarios/load.ts';
+import { NEXT_VERSION, VERSION } from '../support/versions.ts';
 
 jest.setTimeout(600_000);
 
 const NAMESPACE = 'e2e-updates';
-const FIRST = '0.1.0';
-const SECOND = '0.2.0';
 /** No image has this version. */
 const MISSING = '9.9.9';
 
 const paper = new TestCluster(NAMESPACE, 'paper');
 const spec = {
   replicas: 3,
-  version: FIRST,
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   update: { canary: { steadySeconds: 5, deadlineSeconds: 30 }, featureLevel: { soakSeconds: 0 } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
@@ -45,7 +44,7 @@ beforeAll(async () => {
   await installOperator();
   await createNamespace(NAMESPACE);
   await paper.create(spec);
-  await paper.ready(3, FIRST);
+  await paper.ready(3, VERSION);
   loaded = await LoadedCluster.connect(paper, 500);
 }, 300_000);
 
@@ -64,7 +63,7 @@ describe('the first updated follower is a canary', () => {
       await untilCondition('Updated', 'False RolledBack');
       await waitFor('all members run the previous version again', async () => {
         const { status } = await paper.get();
-        return status?.ready === '3/3' && status.version === FIRST && status.updatedReplicas === 3 ? true : null;
+        return status?.ready === '3/3' && status.version === VERSION && status.updatedReplicas === 3 ? true : null;
       });
       const { spec: asked, status } = await paper.get();
       expect(asked.version).toBe(MISSING);
@@ -78,8 +77,8 @@ describe('the first updated follower is a canary', () => {
 
   test('the next generation tries again, and a working update reaches every member', async () => {
     await loaded.underLoad('working-update', async () => {
-      await paper.patch({ version: SECOND });
-      await paper.ready(3, SECOND);
+      await paper.patch({ version: NEXT_VERSION });
+      await paper.ready(3, NEXT_VERSION);
       expect(await gates()).toEqual([]);
     });
   });

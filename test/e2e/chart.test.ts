@@ -4,6 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import { HELM_ARGUMENTS, objectsOf } from '../../scripts/chart-manifests.mjs';
 import chart from '../../src/devcluster/session/chart-manifests.json' with { type: 'json' };
+import { VERSION } from '../support/versions.ts';
 
 const CHART = 'charts/quorate';
 const HELM_TIMEOUT_MS = 60_000;
@@ -175,7 +176,7 @@ describe('rendered objects', () => {
   });
 
   test('the image has the version of the chart, unless a tag is set', () => {
-    expect(podOf(find(render(), 'Deployment')).containers[0]).toMatchObject({ image: 'quorate:0.1.0', args: ['operator'] });
+    expect(podOf(find(render(), 'Deployment')).containers[0]).toMatchObject({ image: `quorate:${VERSION}`, args: ['operator'] });
     expect(podOf(find(render('image.tag=9.9.9'), 'Deployment')).containers[0]!.image).toBe('quorate:9.9.9');
     const digest = `sha256:${'0a'.repeat(32)}`;
     expect(podOf(find(render(`image.digest=${digest}`), 'Deployment')).containers[0]!.image).toBe(`quorate@${digest}`);

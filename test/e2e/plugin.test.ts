@@ -9,6 +9,7 @@ import { present } from '../../src/shared/assert.ts';
 import { buildProgram } from '../support/program.ts';
 import { describeOutcome, RespClient } from '../support/resp-client.ts';
 import { apply, createNamespace, installOperator, kubectl, TestCluster } from './support/kubernetes.ts';
+import { VERSION } from '../support/versions.ts';
 
 const NAMESPACE = 'e2e-plugin';
 const orders = new TestCluster(NAMESPACE, 'orders');
@@ -16,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), 'quorate-plugin-'));
 const env = { ...process.env, PATH: `${folder}${delimiter}${process.env['PATH'] ?? ''}` };
 const spec = {
   replicas: 3,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };

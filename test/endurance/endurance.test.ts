@@ -14,6 +14,7 @@ import type { WorkloadReport } from '../support/history/workload.ts';
 import type { RespAddress } from '../support/resp-client.ts';
 import { describeRounds } from './report.ts';
 import type { Round } from './report.ts';
+import { VERSION } from '../support/versions.ts';
 
 jest.setTimeout(3 * 60 * 60_000);
 
@@ -25,7 +26,7 @@ const counts = scaled({ rolls: 10, leaderKills: 10, nodeKills: 5, scaleCycles: 5
 const ledger = new TestCluster(NAMESPACE, 'ledger');
 const spec = {
   replicas: 3,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi' },
   podTemplate: {
     metadata: { annotations: { 'endurance.example/roll': '0' } },

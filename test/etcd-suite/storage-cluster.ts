@@ -8,6 +8,7 @@ import { eventually } from '../support/system.ts';
 import { secretData } from '../support/tls.ts';
 import { run } from './suite.ts';
 import type { Suite } from './suite.ts';
+import { VERSION } from '../support/versions.ts';
 
 const USER = 'kube-apiserver-etcd-client';
 export const MEMBERS = ['orders-shard-0-0', 'orders-shard-0-1', 'orders-shard-0-2'];
@@ -39,7 +40,7 @@ export async function startStorageCluster(suite: Suite) {
     data: secretData({ 'ca.crt': authority.certificate }),
   });
   await cluster.create({
-    version: '0.1.0',
+    version: VERSION,
     interfaces: { etcd: { enabled: true, clientCASecretName: metadata.name } },
     tls: { clients: 'Require' },
     users: [{ name: USER, rules: '~* +get +set +del' }],

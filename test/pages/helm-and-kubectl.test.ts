@@ -6,6 +6,7 @@ import { DevclusterFixture } from '../support/devcluster.ts';
 import { buildProgram } from '../support/program.ts';
 import { RespClient } from '../support/resp-client.ts';
 import { eventually } from '../support/system.ts';
+import { VERSION } from '../support/versions.ts';
 
 const run = promisify(execFile);
 const NAMESPACE = 'quorate-system';
@@ -15,7 +16,7 @@ let cluster: DevclusterFixture;
 let env: NodeJS.ProcessEnv;
 beforeAll(async () => {
   const program = buildProgram();
-  const image = (name: string) => (name === 'quorate:0.1.0' ? { entrypoint: [process.execPath, program] } : null);
+  const image = (name: string) => (name === `quorate:${VERSION}` ? { entrypoint: [process.execPath, program] } : null);
   cluster = await DevclusterFixture.start({ nodes: 3, image });
   env = { ...process.env, KUBECONFIG: cluster.devcluster.kubeconfigFile };
 });

@@ -11,11 +11,12 @@ import { TestCluster } from './test-cluster.ts';
 import { S3_KEYS, S3Client } from '../support/s3-client.ts';
 import { BUCKET, S3_ENVIRONMENT, startS3Server } from '../support/s3-server.ts';
 import type { S3Server } from '../support/s3-server.ts';
+import { VERSION } from '../support/versions.ts';
 
 const namespace = 'e2e-backups';
 const PHOTO = 'a photo'.repeat(1000);
 const SMALL = {
-  version: '0.1.0',
+  version: VERSION,
   interfaces: { s3: { enabled: true } },
   storage: { size: '1Gi' },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },

@@ -12,12 +12,13 @@ import type { RespAddress } from '../support/resp-client.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { TestCluster } from './test-cluster.ts';
+import { VERSION } from '../support/versions.ts';
 
 const NAMESPACE = 'e2e-guards';
 const POD = 'vault-shard-0-0';
 const spec = {
   replicas: 1,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };

@@ -14,6 +14,7 @@ import type { RespAddress } from '../support/resp-client.ts';
 import { createNamespace, deleteNamespace, OPERATOR_NAMESPACE, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { TestCluster } from './test-cluster.ts';
+import { NEXT_VERSION, VERSION } from '../support/versions.ts';
 
 export interface LifecycleOptions {
   /** The minimum number of acknowledged writes for a meaningful result. */
@@ -25,8 +26,6 @@ export interface LifecycleOptions {
 const NAMESPACE = 'e2e-lifecycle';
 /** Only reached if something hangs. */
 const GAP_MS_MAX = 30_000;
-const FIRST = '0.1.0';
-const SECOND = '0.2.0';
 
 interface StatefulSet {
   readonly spec: { readonly replicas: number };
@@ -34,7 +33,7 @@ interface StatefulSet {
 
 const spec = {
   replicas: 3,
-  version: FIRST,
+  version: VERSION,
   storage: { size: '1Gi' },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };
@@ -81,7 +80,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
     });
 
     test('becomes ready, and kubectl shows READY 3/3, LEADER, TERM, QUORUM, VERSION and PHASE Ready', async () => {
-      const { status } = await orders.ready(3, FIRST);
+      const { status } = await orders.ready(3, VERSION);
       const table = (await orders.kubectl('get', 'stc', 'orders')).trim().split('\n');
       expect(table[0]?.split(/\s+/)).toEqual([
         'NAME',
@@ -96,7 +95,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       ]);
       const row = present(table[1], 'a row').split(/\s+/);
       expect(row.slice(0, 2)).toEqual(['orders', '3/3']);
-      expect(row.slice(4, 7)).toEqual(['3/3', FIRST, 'Ready']);
+      expect(row.slice(4, 7)).toEqual(['3/3', VERSION, 'Ready']);
       expect(row[2]).toMatch(/^orders-shard-0-[012]$/);
       expect(status?.clusterId).toBe((await orders.get()).metadata.uid);
       password = await orders.password();
@@ -132,43 +131,43 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
         const leader = await orders.leader();
         await orders.kubectl('delete', 'pod', leader, '--grace-period=0', '--force');
         await load.acknowledgeMore(300);
-        await orders.ready(3, FIRST);
+        await orders.ready(3, VERSION);
       });
     });
 
     test('S1, S3: 3 → 5 → 3 → 5 under load; members that return have new ids', async () => {
       await underLoad('scale', async (load) => {
         await orders.kubectl('scale', 'stc/orders', '--replicas=5');
-        const five = await orders.ready(5, FIRST);
+        const five = await orders.ready(5, VERSION);
         const idsBefore = present(five.status?.members, 'members')
           .filter(({ name }) => /-[34]$/.test(name))
           .map(({ memberId }) => memberId);
         await load.acknowledgeMore(100);
         await orders.kubectl('scale', 'stc/orders', '--replicas=3');
-        await orders.ready(3, FIRST);
+        await orders.ready(3, VERSION);
         await orders.kubectl('scale', 'stc/orders', '--replicas=5');
-        const again = await orders.ready(5, FIRST);
+        const again = await orders.ready(5, VERSION);
         const idsAfter = present(again.status?.members, 'members').map(({ memberId }) => memberId);
         expect(idsAfter).toHaveLength(5);
         for (const id of idsBefore) expect(idsAfter).not.toContain(id);
         await orders.kubectl('scale', 'stc/orders', '--replicas=3');
-        await orders.ready(3, FIRST);
+        await orders.ready(3, VERSION);
       });
     });
 
     test('S8, S16: a rolling update can be reverted midway and repeated; mixed versions keep serving', async () => {
       await underLoad('roll', async (load) => {
-        await orders.patch({ version: SECOND });
+        await orders.patch({ version: NEXT_VERSION });
         await waitFor('the first member of the second build is ready', async () => {
           const members = (await orders.get()).status?.members ?? [];
-          return members.some(({ version, ready }) => version === SECOND && ready) ? true : null;
+          return members.some(({ version, ready }) => version === NEXT_VERSION && ready) ? true : null;
         });
         await load.acknowledgeMore(50);
-        await orders.patch({ version: FIRST });
-        const back = await orders.ready(3, FIRST);
+        await orders.patch({ version: VERSION });
+        const back = await orders.ready(3, VERSION);
         expect(back.status?.featureLevel).toBe(1);
-        await orders.patch({ version: SECOND, update: { featureLevel: { soakSeconds: 5 } } });
-        await orders.ready(3, SECOND);
+        await orders.patch({ version: NEXT_VERSION, update: { featureLevel: { soakSeconds: 5 } } });
+        await orders.ready(3, NEXT_VERSION);
         await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === 2 ? true : null));
         for (const ordinal of [0, 1, 2]) {
           // Status has the leader's level. A follower applies that entry later.
@@ -176,7 +175,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
             const seen = await orders.nodeStatus(`orders-shard-0-${ordinal}`);
             return seen.featureLevel === 1 ? null : seen;
           });
-          expect(status).toMatchObject({ version: SECOND, featureLevelMax: 2, featureLevel: 2 });
+          expect(status).toMatchObject({ version: NEXT_VERSION, featureLevelMax: 2, featureLevel: 2 });
         }
       });
     });
@@ -194,7 +193,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       } finally {
         await kubernetes.kubectl('--namespace', OPERATOR_NAMESPACE, 'scale', 'deployment/quorate', '--replicas=1');
       }
-      await orders.ready(3, SECOND);
+      await orders.ready(3, NEXT_VERSION);
     });
 
     test('S4, S7: a StatefulSet scaled to 0 by hand is scaled up at once, and no volume is deleted', async () => {
@@ -203,7 +202,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       await waitFor('it is scaled up again', async () =>
         (await orders.object<StatefulSet>('statefulset', 'orders-shard-0')).spec.replicas === 3 ? true : null,
       );
-      await orders.ready(3, SECOND);
+      await orders.ready(3, NEXT_VERSION);
       expect(await orders.kubectl('get', 'pvc', '--output=name')).toBe(claims);
     });
 
@@ -218,7 +217,7 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       client.disconnect();
       await kubernetes.installOperator();
       await kubernetes.testOperator();
-      await orders.ready(3, SECOND);
+      await orders.ready(3, NEXT_VERSION);
       expect(await orders.uids('pods')).toEqual(uids);
     });
 
@@ -231,14 +230,14 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       );
       expect((await orders.kubectl('get', 'pvc', '--output=name')).trim().split('\n').length).toBeGreaterThanOrEqual(3);
 
-      await orders.create({ ...spec, version: SECOND });
+      await orders.create({ ...spec, version: NEXT_VERSION });
       const blocked = await waitFor('status names the cluster id of the existing volumes', async () => {
         const { status } = await orders.get();
         return status?.blockedBy?.find(({ unblock }) => unblock.includes('adoptClusterId')) ?? null;
       });
       expect(`${blocked.message} ${blocked.unblock}`).toContain(clusterId);
       await orders.patch({ adoptClusterId: clusterId });
-      const adopted = await orders.ready(3, SECOND, 300_000);
+      const adopted = await orders.ready(3, NEXT_VERSION, 300_000);
       expect(adopted.status?.clusterId).toBe(clusterId);
       password = await orders.password();
       const client = new Redis({ host, port, password, retryStrategy: () => 200 });

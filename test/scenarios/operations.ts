@@ -9,6 +9,7 @@ import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { LoadedCluster } from './load.ts';
 import { TestCluster } from './test-cluster.ts';
+import { VERSION } from '../support/versions.ts';
 
 export interface OperationsOptions {
   /** The minimum number of acknowledged writes for a meaningful result. */
@@ -22,7 +23,7 @@ const STOCK_SELECTOR = '--selector=quorate.io/cluster=stock';
 
 const spec = {
   replicas: 3,
-  version: '0.1.0',
+  version: VERSION,
   storage: { size: '1Gi', storageClassName: CLASS, retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
 };

@@ -7,9 +7,8 @@ import { createNamespace, deleteNamespace } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { LoadedCluster } from './load.ts';
 import { TestCluster } from './test-cluster.ts';
+import { NEXT_VERSION, VERSION } from '../support/versions.ts';
 
-const FIRST = '0.1.0';
-const SECOND = '0.2.0';
 const WRITES_MIN = 300;
 
 /** Defines the tests. Call this in a test file. All other scenarios use Raft. */
@@ -33,7 +32,7 @@ function testProtocol(kubernetes: Kubernetes, protocol: ProtocolName): void {
     await createNamespace(kubernetes, namespace);
     await orders.create({
       replicas: 3,
-      version: FIRST,
+      version: VERSION,
       replication,
       storage: { size: '1Gi' },
       podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
@@ -43,7 +42,7 @@ function testProtocol(kubernetes: Kubernetes, protocol: ProtocolName): void {
   afterAll(() => deleteNamespace(kubernetes, namespace));
 
   test('its members report this protocol', async () => {
-    const { status } = await orders.ready(3, FIRST);
+    const { status } = await orders.ready(3, VERSION);
     expect(status?.protocol).toBe(protocol);
   });
 
@@ -52,18 +51,18 @@ function testProtocol(kubernetes: Kubernetes, protocol: ProtocolName): void {
     await loaded.underLoad(protocol, async (load) => {
       await orders.kubectl('delete', 'pod', await orders.leader(), '--grace-period=0', '--force');
       await load.acknowledgeMore(100);
-      await orders.ready(3, FIRST);
+      await orders.ready(3, VERSION);
       await orders.kubectl('scale', 'stc/orders', '--replicas=5');
-      await orders.ready(5, FIRST);
+      await orders.ready(5, VERSION);
       await orders.kubectl('scale', 'stc/orders', '--replicas=3');
-      await orders.ready(3, FIRST);
-      await orders.patch({ version: SECOND });
-      await orders.ready(3, SECOND);
+      await orders.ready(3, VERSION);
+      await orders.patch({ version: NEXT_VERSION });
+      await orders.ready(3, NEXT_VERSION);
       await orders.patch({ replication: { protocol: 'Raft', minReplicasToAck: null } });
-      const { status } = await orders.ready(3, SECOND);
+      const { status } = await orders.ready(3, NEXT_VERSION);
       expect(status?.protocol).toBe('Raft');
       await orders.patch({ replication });
-      expect((await orders.ready(3, SECOND)).status?.protocol).toBe(protocol);
+      expect((await orders.ready(3, NEXT_VERSION)).status?.protocol).toBe(protocol);
     });
   });
 }

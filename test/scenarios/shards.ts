@@ -8,6 +8,7 @@ import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { LoadedCluster } from './load.ts';
 import { TestCluster } from './test-cluster.ts';
+import { VERSION } from '../support/versions.ts';
 
 const NAMESPACE = 'e2e-shards';
 const WRITES_MIN = 300;
@@ -22,7 +23,7 @@ export function shards(kubernetes: Kubernetes): void {
       await kubernetes.installOperator();
       await createNamespace(kubernetes, NAMESPACE);
       await orders.create({
-        version: '0.1.0',
+        version: VERSION,
         storage: { size: '1Gi', retention: { whenScaled: 'Delete' } },
         podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },
       });

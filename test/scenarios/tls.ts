@@ -7,6 +7,7 @@ import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { LoadedCluster } from './load.ts';
 import { TestCluster } from './test-cluster.ts';
+import { VERSION } from '../support/versions.ts';
 
 const NAMESPACE = 'e2e-tls';
 /** A real kubelet needs a minute or two for each change of a Secret. */
@@ -28,7 +29,7 @@ function testTls(kubernetes: Kubernetes): void {
     await kubernetes.installOperator();
     await createNamespace(kubernetes, NAMESPACE);
     await orders.create({
-      version: '0.1.0',
+      version: VERSION,
       tls: { clients: 'Disabled', members: 'Disabled', http: 'Disabled', caOverlapSeconds: 0 },
       storage: { size: '1Gi' },
       podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } } },

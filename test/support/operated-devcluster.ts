@@ -13,6 +13,7 @@ import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { systemRandom } from '../../src/system/random.ts';
 import { buildProgram, devProgramOf } from './program.ts';
+import { NEXT_VERSION, VERSION } from './versions.ts';
 
 const run = promisify(execFile);
 const nodes = 3;
@@ -30,8 +31,8 @@ export interface OperatedDevcluster {
 
 export async function operatedDevcluster(): Promise<OperatedDevcluster> {
   const programs = new Map([
-    ['0.1.0', buildProgram()],
-    ['0.2.0', buildProgram('0.2.0', 2)],
+    [VERSION, buildProgram()],
+    [NEXT_VERSION, buildProgram(NEXT_VERSION, 2)],
   ]);
   const [program = ''] = programs.values();
   const devcluster = await startDevcluster({

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { VERSION } from './versions.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
@@ -9,7 +10,7 @@ const root = resolve(import.meta.dirname, '../..');
  * Returns the path of `quorate.cjs` for this version and feature level. The second build for rule S16 has the next version and the next
  * feature level.
  */
-export function buildProgram(version = '0.1.0', featureLevel = 1): string {
+export function buildProgram(version = VERSION, featureLevel = 1): string {
   const name = `${version}-${featureLevel}-${process.env['JEST_WORKER_ID'] ?? '0'}`;
   const folder = join(root, 'node_modules', '.cache', 'quorate-test', name);
   // A build takes seconds, so each worker makes it once for each run of Jest.

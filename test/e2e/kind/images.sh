@@ -8,7 +8,7 @@ set -euo pipefail
 export PATH=$bin:$PATH
 repository=${IMAGE_REPOSITORY:-quorate}
 first_version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$root/package.json")
-second_version=${SECOND_VERSION:-0.2.0}
+second_version=${SECOND_VERSION:-$(awk -F. '{ print $1 "." $2 + 1 ".0" }' <<<"$first_version")}
 feature_level=$(sed -n "s/.*typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : \([0-9]*\);.*/\1/p" "$root/src/shared/build.ts")
 base=${NODE_IMAGE:-}
 if [ -z "$base" ]; then

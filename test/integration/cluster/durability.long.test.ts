@@ -16,6 +16,7 @@ import { Workload } from '../../support/history/workload.ts';
 import type { WorkloadReport } from '../../support/history/workload.ts';
 import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
+import { NEXT_VERSION } from '../../support/versions.ts';
 
 const program = buildProgram();
 
@@ -293,7 +294,7 @@ test('a member that was down longer than the log reaches back gets a snapshot an
 
 describe('S16: a second version with the next feature level', () => {
   test('mixed versions serve, the level rises when all support it, and then a downgrade is rejected', async () => {
-    const next = buildProgram('0.2.0', 2);
+    const next = buildProgram(NEXT_VERSION, 2);
     await withCluster({}, async (cluster) => {
       const [first, second, third] = cluster.members;
       const roll = async (member: LocalMember | undefined, build: string): Promise<void> => {
@@ -309,7 +310,7 @@ describe('S16: a second version with the next feature level', () => {
       const client = connect(present(third, 'a member'));
       expect(await client.set('mixed', 'works')).toBe('OK');
       expect(await cluster.status(present(first, 'a member'))).toMatchObject({
-        version: '0.2.0',
+        version: NEXT_VERSION,
         featureLevelMax: 2,
         featureLevel: 1,
       });

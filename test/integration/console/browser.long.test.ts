@@ -23,6 +23,7 @@ import { EtcdClient } from '../../support/etcd-client.ts';
 import { S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles, writeTlsFiles } from '../../support/tls.ts';
+import { VERSION } from '../../support/versions.ts';
 
 const ORDERS = { namespace: 'shop', name: 'orders' };
 const MARKUP = '<img/src=x/onerror=alert(1)><script>alert(2)</script>';
@@ -120,7 +121,7 @@ test('a new cluster, its members and its plan appear without a reload', async ()
   await see('No clusters');
   await create(CLAIMS, 'archive', { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } });
   const backup = { storage: { volume: { claimName: 'archive' } } };
-  await create(STORAGE_CLUSTERS, 'orders', { spec: { version: '0.1.0', replicas: 3, backup, tls: { clients: 'Require' } } });
+  await create(STORAGE_CLUSTERS, 'orders', { spec: { version: VERSION, replicas: 3, backup, tls: { clients: 'Require' } } });
   await follow('orders');
   await see('Ready', page.locator('h1'));
   const { data } = await world.api.get(SECRETS, { namespace: 'shop', name: 'orders-client' });
@@ -209,7 +210,7 @@ test('a cluster with the S3 API and the etcd API has pages that list its objects
   expect(await page.getByRole('link', { name: 'S3 API' }).count()).toBe(0);
   const files = { namespace: 'shop', name: 'files' };
   const interfaces = { s3: { enabled: true }, etcd: { enabled: true } };
-  await create(STORAGE_CLUSTERS, 'files', { spec: { version: '0.1.0', replicas: 1, interfaces } });
+  await create(STORAGE_CLUSTERS, 'files', { spec: { version: VERSION, replicas: 1, interfaces } });
   await open(`${plugin.line}/clusters/shop/files`);
   await see('Ready', page.locator('h1'));
   const { data } = await world.api.get(SECRETS, { ...files, name: 'files-binding' });
@@ -335,7 +336,7 @@ test("the shared console shows what the user's roles allow, although it runs as 
   expect([await statusOf('members'), await statusOf('slow')]).toEqual([200, 403]);
 
   await grant('password', '', ['secrets'], ['orders-client']);
-  await create(STORAGE_CLUSTERS, 'open', { spec: { version: '0.1.0', paused: true, auth: { enabled: false } } });
+  await create(STORAGE_CLUSTERS, 'open', { spec: { version: VERSION, paused: true, auth: { enabled: false } } });
   expect([await statusOf('keys'), await statusOf('keys', 'open'), await statusOf('slow', 'open')]).toEqual([200, 403, 403]);
   expect([await statusOf('objects', 'files'), await statusOf('etcd', 'files')]).toEqual([403, 403]);
   await follow('Slow commands');

@@ -10,6 +10,7 @@ import { PythonWriter, pythonWithRedis, verifyWritten } from '../../support/pyth
 import { CLIENT_SESSIONS } from '../../support/real-clients.ts';
 import type { ClientTarget } from '../../support/real-clients.ts';
 import { eventually } from '../../support/system.ts';
+import { VERSION } from '../../support/versions.ts';
 
 const namespace = 'default';
 const readyWithinMs = 120_000;
@@ -28,7 +29,7 @@ async function untilReady({ api }: OperatedDevcluster): Promise<void> {
 beforeAll(async () => {
   world = await operatedDevcluster();
   const { api } = world;
-  const spec = { version: '0.1.0', replicas: 3 };
+  const spec = { version: VERSION, replicas: 3 };
   await api.create(STORAGE_CLUSTERS, { metadata: { name: 'orders', namespace }, spec } as never);
   await untilReady(world);
   const { spec: own } = (await api.get(SERVICES, { namespace, name: 'orders' })) as { spec?: object };

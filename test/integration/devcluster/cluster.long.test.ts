@@ -10,6 +10,7 @@ import { buildProgram } from '../../support/program.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import type { RespReply } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
+import { VERSION } from '../../support/versions.ts';
 
 const CLUSTERS = '/apis/quorate.io/v1alpha1/namespaces/default/storageclusters';
 const WAIT_MS = 60_000;
@@ -23,13 +24,13 @@ let cluster: DevclusterFixture;
 afterEach(() => cluster.devcluster.stop());
 
 async function start(options: Partial<DevclusterOptions>): Promise<void> {
-  const image = (name: string) => (name === 'quorate:0.1.0' ? { entrypoint: [process.execPath, program] } : null);
+  const image = (name: string) => (name === `quorate:${VERSION}` ? { entrypoint: [process.execPath, program] } : null);
   cluster = await DevclusterFixture.start({ nodes: 3, image, ...options });
   for (const { object } of operatorManifests()) cluster.install(object);
   await eventually('the CRD is installed', () => cluster.answer('GET', CLUSTERS).code === 200);
   cluster.call('POST', CLUSTERS, {
     metadata: { name: 'orders' },
-    spec: { version: '0.1.0', storage: { size: '1Gi' } },
+    spec: { version: VERSION, storage: { size: '1Gi' } },
   });
 }
 

@@ -17,6 +17,7 @@ import { field, statefulSet } from '../../support/model-api.ts';
 import { ClusterFixture } from '../../support/model-cluster.ts';
 import { eventually } from '../../support/virtual-time.ts';
 import { kubeConfigFor } from '../../unit/operator/runtime/fixture.ts';
+import { VERSION } from '../../support/versions.ts';
 
 const maps = '/api/v1/namespaces/shop/configmaps';
 const asTable = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json' };
@@ -63,7 +64,7 @@ describe('discovery', () => {
     model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
     model.call('POST', '/apis/quorate.io/v1alpha1/namespaces/shop/storageclusters', {
       metadata: { name: 'orders' },
-      spec: { version: '0.1.0' },
+      spec: { version: VERSION },
     });
     expect(await get('/apis/quorate.io/v1alpha1')).toMatchObject({
       resources: [{ name: 'storageclusters', shortNames: ['stc'] }, {}, {}],

@@ -4,6 +4,7 @@ import { createClient } from 'redis';
 import { createNamespace, waitFor } from '../kubernetes.ts';
 import { TestCluster } from '../test-cluster.ts';
 import { startedDevcluster } from './kubernetes.ts';
+import { VERSION } from '../../support/versions.ts';
 
 const kubernetes = startedDevcluster();
 const shop = new TestCluster(kubernetes, 'e2e-users', 'shop');
@@ -15,7 +16,7 @@ async function binding(): Promise<Record<string, string>> {
 
 test('a user is added, gets a new password and is removed, and no pod restarts', async () => {
   await createNamespace(kubernetes, shop.namespace);
-  await shop.create({ replicas: 3, version: '0.1.0', storage: { size: '1Gi' } });
+  await shop.create({ replicas: 3, version: VERSION, storage: { size: '1Gi' } });
   const { status } = await shop.ready(3);
   expect(status?.binding).toEqual({ name: 'shop-binding' });
   const pods = await shop.uids('pods');
