@@ -9,7 +9,6 @@ import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { VERSION } from '../../support/versions.ts';
 
 let model: OperatorModel;
 let operator: ReturnType<OperatorModel['run']>;
@@ -21,7 +20,7 @@ beforeEach(async () => {
   model = new OperatorModel();
   operator = model.run('one');
   const metadata = { name: 'orders', namespace: 'shop' };
-  const body = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata, spec: { version: VERSION, replicas: 3 } };
+  const body = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata, spec: { version: '0.1.0', replicas: 3 } };
   model.apply(`${clusters}/orders`, body, 'kubectl');
   await model.untilReady(3);
   server = new ApiHttpServer({ api: model.api, clock: model.clock });
@@ -48,7 +47,7 @@ test('status shows the cluster, and Unknown if its status is older than ten minu
     return JSON.parse(out) as ClusterView;
   };
   const ready = await status();
-  expect(ready).toMatchObject({ phase: 'Ready', ready: '3/3', quorum: '3/3', version: VERSION, blockedBy: [], stale: false });
+  expect(ready).toMatchObject({ phase: 'Ready', ready: '3/3', quorum: '3/3', version: '0.1.0', blockedBy: [], stale: false });
   expect(ready.members.map(({ role, lag }) => [role, lag]).sort()).toEqual([
     ['Follower', 0],
     ['Follower', 0],
