@@ -5,6 +5,7 @@ import { addArchiveCommands } from './archive/archive-commands.ts';
 import type { CommandContext } from './command.ts';
 import { addCompletionCommands } from './completion/completion-commands.ts';
 import { addConsoleCommand, addConsoleServerCommand } from './console/console-commands.ts';
+import { addDevAliases } from './dev-aliases.ts';
 import { addHelpCommand } from './help-command.ts';
 import { addNodeCommand } from './node-command.ts';
 import { addOperatorCommand } from './operator-command.ts';
@@ -70,6 +71,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addSnapshotRestoreCommand(snapshot, context);
   addArchiveCommands(program, context);
   addProbeCommand(program, context);
+  addDevAliases(program);
 
   program.commandsGroup('Server commands:');
   addNodeCommand(program, context);
