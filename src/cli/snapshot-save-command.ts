@@ -9,6 +9,7 @@ import * as z from 'zod';
 import { ADMIN_PATHS } from '../api/admin-calls.ts';
 import { readSaved } from '../recovery/saved-file.ts';
 import type { ReadSnapshot } from '../recovery/saved-file.ts';
+import { addressText } from '../shared/address-book.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
@@ -115,7 +116,7 @@ async function askLeader(addresses: readonly Address[], token: string): Promise<
   for (const address of addresses) {
     const answer = await ask(address, token);
     if (answer.ok) return answer.value;
-    said.push(`${address.host}:${address.port}: ${answer.reason}`);
+    said.push(`${addressText(address)}: ${answer.reason}`);
   }
   throw new Error(`no member sent a snapshot\n  ${said.join('\n  ')}`);
 }

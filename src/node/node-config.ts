@@ -4,6 +4,7 @@ import { NODE_SETTINGS, nodeSettings } from '../api/node-settings.ts';
 import type { NodeLimits, NodeSettingKey, NodeSettings } from '../api/node-settings.ts';
 import { issuesText, settingsIn, variableOf } from '../api/settings.ts';
 import type { Environment } from '../api/settings.ts';
+import { ALL_ADDRESSES } from '../shared/address-book.ts';
 import type { Address } from '../shared/address-book.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { refuse, succeed } from '../shared/result.ts';
@@ -37,9 +38,9 @@ const SECRET_FILES: readonly NodeSettingKey[] = ['peerSecretFile', 'adminTokenFi
 
 /** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
 export function nodeConfigFromEnvironment(environment: Environment): Result<NodeConfig, string> {
-  const given = { host: '0.0.0.0', ...settingsIn(environment, Object.keys(NODE_SETTINGS), SECRET_FILES) };
+  const given = settingsIn(environment, Object.keys(NODE_SETTINGS), SECRET_FILES);
   const parsed = nodeSettings.safeParse(given);
-  if (parsed.success) return succeed(configOf(parsed.data));
+  if (parsed.success) return succeed(configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES }));
   const issues = issuesText(parsed.error, given, NODE_SETTINGS, variableOf);
   return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
 }

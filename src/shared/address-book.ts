@@ -12,6 +12,9 @@ export interface Address {
   readonly port: number;
 }
 
+/** As the host of a server, it makes Node.js listen on all IPv6 and IPv4 addresses, or only on IPv4 if the system has no IPv6. */
+export const ALL_ADDRESSES = '';
+
 /** Translates an address to one on this machine; unknown addresses are returned unchanged. */
 export type ResolveAddress = (address: Address) => Address;
 

@@ -10,6 +10,7 @@ import { variableOf, wholeNumber } from '../../api/settings.ts';
 import { Archiver } from '../../archive/archiver.ts';
 import { MemberClient } from '../../archive/member-client.ts';
 import { Restorer } from '../../archive/restorer.ts';
+import { ALL_ADDRESSES } from '../../shared/address-book.ts';
 import { PROTOCOL_NAMES } from '../../shared/protocol-name.ts';
 import { systemClock } from '../../system/clock.ts';
 import { systemRandom } from '../../system/random.ts';
@@ -109,7 +110,7 @@ async function serve(
   { env }: CommandContext,
 ): Promise<void> {
   const { serveReports } = await import('../../archive/server.ts');
-  const host = env[variableOf('host')] ?? '0.0.0.0';
+  const host = env[variableOf('host')] ?? ALL_ADDRESSES;
   const server =
     port === undefined ? null : await serveReports(task, () => readToken(tokenFile), addressesFrom(env)({ host, port }));
   const aborter = new AbortController();

@@ -8,6 +8,7 @@ import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Address } from '../../shared/address-book.ts';
 import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { localAddressOf, remoteAddressOf } from '../../system/socket-addresses.ts';
 import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
@@ -178,7 +179,7 @@ export class ClientServer {
   }
 
   #accept(socket: Socket): void {
-    const address = `${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0}`;
+    const address = remoteAddressOf(socket);
     const { clientsMax } = this.#environment.limits;
     if (this.#closing) {
       socket.destroy();
@@ -273,8 +274,7 @@ class Connection implements UnauthenticatedClient {
     this.#turns = turns;
     const { registry } = environment;
     this.#registry = registry;
-    const localAddress = `${socket.localAddress ?? '?'}:${socket.localPort ?? 0}`;
-    const client = registry.open(address, localAddress, environment.passwords() === null);
+    const client = registry.open(address, localAddressOf(socket), environment.passwords() === null);
     this.#isAuthenticated = client.authenticated;
     this.#session = new ClientSession(client, environment, {
       ready: () => events.ready(),

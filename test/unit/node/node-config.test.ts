@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_SETTINGS } from '../../../src/api/node-settings.ts';
 import { nodeConfigFromEnvironment, parseNodeConfig } from '../../../src/node/node-config.ts';
+import { ALL_ADDRESSES } from '../../../src/shared/address-book.ts';
 
 function linesOf(parsed: ReturnType<typeof parseNodeConfig>): readonly string[] {
   return parsed.ok ? [] : parsed.reason.split('\n');
@@ -89,7 +90,7 @@ describe('the environment of a pod', () => {
       ok: true,
       value: {
         name: 'orders-shard-0-1',
-        host: '0.0.0.0',
+        host: ALL_ADDRESSES,
         peers: '{name}.orders-members.default.svc',
         limits: { dataBytesMax: Math.floor(536870912 * 0.4) },
       },
