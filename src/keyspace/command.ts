@@ -20,6 +20,7 @@ export type CommandArguments = readonly Buffer[];
 export interface KeyspaceView {
   /** The current time for TTL and similar commands. */
   readonly nowMs: number;
+  readonly isInScript: boolean;
   find(key: Key): Entry | undefined;
   /** The value's bytes. Later changes of the value don't affect them. */
   bytesOf(value: StringValue): Buffer;

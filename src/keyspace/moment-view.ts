@@ -22,6 +22,7 @@ export interface ReadCounts {
 }
 
 export class ReadView implements WholeKeyspaceView {
+  readonly isInScript = false;
   readonly #keyspace: Keyspace;
   /** A script can select another one. */
   #database: number;

@@ -100,9 +100,9 @@ function streamReply(view: KeyspaceView, stream: StreamValue): Reply {
   });
 }
 
-function progressFields(progress: GroupProgress, group: Group): Readonly<Record<string, Reply>> {
+function progressFields(view: KeyspaceView, progress: GroupProgress, group: Group): Readonly<Record<string, Reply>> {
   const { entriesRead } = group;
-  const lag = progress.lag(group);
+  const lag = view.isInScript ? progress.lagByCounters(group) : progress.lag(group);
   return {
     'last-delivered-id': idReply(group.lastId),
     'entries-read': entriesRead === UNKNOWN_COUNT ? NULL : integerReply(narrow(entriesRead)),
@@ -121,7 +121,7 @@ function groupsReply(view: KeyspaceView, stream: StreamValue): Reply {
       consumers: integerReply(groups.consumerCount(group)),
       pending: integerReply(groups.pendingCount(group)),
     };
-    items.push(mapReply({ ...counts, ...progressFields(progress, group) }));
+    items.push(mapReply({ ...counts, ...progressFields(view, progress, group) }));
   }
   return arrayReply(items);
 }
@@ -171,7 +171,7 @@ function fullReply(view: KeyspaceView, stream: StreamValue, count: number): Repl
     items.push(
       mapReply({
         name: bulkReply(group.name),
-        ...progressFields(progress, group),
+        ...progressFields(view, progress, group),
         'pel-count': integerReply(groups.pendingCount(group)),
         pending: arrayReply(pending),
         consumers: arrayReply(consumers),

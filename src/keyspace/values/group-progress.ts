@@ -10,11 +10,13 @@ import { countAfter } from './stream.ts';
 import type { StreamSummary, StreamValue } from './stream.ts';
 
 export class GroupProgress {
+  readonly #stream: StreamValue;
   readonly #summary: StreamSummary;
   readonly #size: number;
   readonly #firstId: StreamId;
 
   constructor(stream: StreamValue) {
+    this.#stream = stream;
     this.#summary = stream.summary;
     this.#size = stream.size;
     this.#firstId = stream.first?.id ?? FIRST_ID;
@@ -27,8 +29,18 @@ export class GroupProgress {
     group.lastId = id;
   }
 
-  /** The number of entries that the group has not read; null if unknown. */
-  lag({ lastId, entriesRead }: Group): bigint | null {
+  /**
+   * The number of entries that the group has not read; null where Redis doesn't know it. The entries are counted, because `entriesRead`
+   * falls behind when unread entries are deleted or trimmed.
+   */
+  lag(group: Group): bigint | null {
+    if (this.lagByCounters(group) === null) return null;
+    const { lastId } = group;
+    return BigInt(this.#size - this.#stream.countBefore(lastId) - (this.#stream.has(lastId) ? 1 : 0));
+  }
+
+  /** For scripts. They can store the result, so it must be the same in every version (rule S16). */
+  lagByCounters({ lastId, entriesRead }: Group): bigint | null {
     const { entriesAdded } = this.#summary;
     if (entriesAdded === 0n) return 0n;
     const read = entriesRead !== UNKNOWN_COUNT && !this.#hasDeletedFrom(lastId) ? entriesRead : this.#entriesUntil(lastId);

@@ -143,6 +143,18 @@ describe('a stream', () => {
     }
   });
 
+  test('reports the lag of a group after unread entries were deleted or trimmed, but scripts get what version 0.2 gave them', () => {
+    const driver = new Driver();
+    const lag = (): unknown => /lag,([^,]*)$/.exec(String(driver.line('XINFO GROUPS s')))?.[1];
+    for (let id = 1; id <= 6; id += 1) driver.line(`XADD s ${id}-1 a 1`);
+    for (const line of ['XGROUP CREATE s g 0', 'XREADGROUP GROUP g c COUNT 2 STREAMS s >', 'XDEL s 3-1 4-1']) driver.line(line);
+    driver.line('XREADGROUP GROUP g c STREAMS s >');
+    expect(lag()).toBe(':0');
+    expect(driver.run('EVAL', "return redis.call('XINFO', 'GROUPS', 's')[1][12]", '0')).toBe(':2');
+    for (let id = 7; id <= 12; id += 1) driver.line(`XADD s MAXLEN 3 ${id}-1 a 1`);
+    expect(lag()).toBe(':3');
+  });
+
   test('takes entries and fields of any length up to the limit', () => {
     const driver = new Driver();
     const [long, longer] = ['x'.repeat(100_000), 'y'.repeat(5 * 1024 * 1024)];
