@@ -21,12 +21,18 @@ export type ValuePart =
   | { readonly kind: 'set'; readonly members: readonly Buffer[] }
   | { readonly kind: 'sorted-set'; readonly members: readonly ScoredMember[] }
   | { readonly kind: 'hash'; readonly fields: readonly HashField[] }
+  | StreamPart
+  /** The value of a module, such as RedisJSON, or of ARRAY_TYPE. It is skipped. */
+  | { readonly kind: 'module'; readonly module: string };
+
+/** What TYPE calls the arrays of Redis 8.8. */
+export const ARRAY_TYPE = 'array';
+
+export type StreamPart =
   | { readonly kind: 'messages'; readonly messages: readonly StreamMessage[] }
   | StreamState
   | StreamGroup
-  | StreamConsumer
-  /** The value of a module, such as RedisJSON. It is skipped. */
-  | { readonly kind: 'module'; readonly module: string };
+  | StreamConsumer;
 
 export interface ScoredMember {
   readonly member: Buffer;
@@ -68,6 +74,9 @@ export interface StreamConsumer {
   readonly consumer: Buffer;
   readonly pending: readonly PendingMessage[];
 }
+
+/** Higher counts are reduced to this. Redis marks a message as failed for good with the highest 64-bit number. */
+export const DELIVERIES_MAX = Number.MAX_SAFE_INTEGER;
 
 export interface PendingMessage {
   readonly id: string;

@@ -75,6 +75,10 @@ export class RdbParser {
   #signature(): null {
     const text = this.#input.raw(9).toString('latin1');
     const [, server, version] = /^(REDIS|VALKEY)(\d+)$/.exec(text) ?? [];
+    if (/^(\*\d|#TS:|file )/.test(text))
+      throw new MalformedBytesError(
+        'this is a part of an AOF; import from the running server, or run BGSAVE there and import dump.rdb',
+      );
     if (server === undefined)
       throw new MalformedBytesError('this is not an RDB file: it must begin with REDIS or VALKEY; unpack it if it is compressed');
     this.#isValkey = server === 'VALKEY';

@@ -1,6 +1,8 @@
 /** Turns the parts of a value into the Redis commands that create it. Large collections become several commands of bounded size. */
 import { assertNever } from '../shared/assert.ts';
-import type { HashField, StreamConsumer, StreamGroup, StreamMessage, StreamState, ValuePart } from './events.ts';
+import { ARRAY_TYPE } from './events.ts';
+import type { HashField, ValuePart } from './events.ts';
+import { StreamRestorer } from './restore-stream.ts';
 
 export type Word = string | Buffer;
 export type Words = readonly Word[];
@@ -13,7 +15,7 @@ export const COMMAND_BYTES_MAX = 512 * 1024;
 export class KeyRestorer {
   readonly #key: Buffer;
   readonly #deadlineMs: number | null;
-  #hasMessages = false;
+  #stream: StreamRestorer | null = null;
   #hasDeadline = false;
   #isEmpty = true;
 
@@ -22,7 +24,7 @@ export class KeyRestorer {
     this.#deadlineMs = deadlineMs;
   }
 
-  /** Null if the value belongs to a module. */
+  /** Null if Quorate doesn't have the type. */
   part(part: ValuePart): readonly Words[] | null {
     const key = this.#key;
     this.#isEmpty = false;
@@ -42,14 +44,10 @@ export class KeyRestorer {
           ...part.fields.flatMap((field) => this.#fieldDeadline(field)),
         ];
       case 'messages':
-        this.#hasMessages ||= part.messages.length > 0;
-        return part.messages.map(({ id, fields }: StreamMessage) => ['XADD', key, id, ...fields]);
       case 'stream':
-        return this.#streamState(part);
       case 'group':
-        return [this.#group(part)];
       case 'consumer':
-        return this.#consumer(part);
+        return (this.#stream ??= new StreamRestorer(key)).part(part);
       case 'module':
         return null;
       default:
@@ -59,34 +57,20 @@ export class KeyRestorer {
 
   /** The commands after the last part. */
   end(): readonly Words[] {
-    if (this.#deadlineMs === null || this.#hasDeadline || this.#isEmpty) return [];
-    return [['PEXPIREAT', this.#key, String(this.#deadlineMs)]];
+    const held = this.#stream?.end() ?? [];
+    if (this.#deadlineMs === null || this.#hasDeadline || this.#isEmpty) return held;
+    return [...held, ['PEXPIREAT', this.#key, String(this.#deadlineMs)]];
   }
 
   #fieldDeadline({ field, deadlineMs }: HashField): readonly Words[] {
     return deadlineMs === null ? [] : [['HPEXPIREAT', this.#key, String(deadlineMs), 'FIELDS', '1', field]];
   }
+}
 
-  #streamState({ lastId, counters }: StreamState): readonly Words[] {
-    // Only adding an entry creates a stream, and no entry can have the ID 0-0.
-    const firstId = lastId === '0-0' ? '0-1' : lastId;
-    const created = this.#hasMessages ? [] : [['XADD', this.#key, 'MAXLEN', '0', firstId, '-', '-']];
-    const added = counters === null ? [] : ['ENTRIESADDED', String(counters.entriesAdded), 'MAXDELETEDID', counters.maxDeletedId];
-    return [...created, ['XSETID', this.#key, lastId, ...added]];
-  }
-
-  #group({ group, lastId, entriesRead }: StreamGroup): Words {
-    const read = entriesRead === null ? [] : ['ENTRIESREAD', String(entriesRead)];
-    return ['XGROUP', 'CREATE', this.#key, group, lastId, ...read];
-  }
-
-  #consumer({ group, consumer, pending }: StreamConsumer): readonly Words[] {
-    if (pending.length === 0) return [['XGROUP', 'CREATECONSUMER', this.#key, group, consumer]];
-    return pending.map(({ id, deliveredMs, deliveries }) => [
-      ...['XCLAIM', this.#key, group, consumer, '0', id],
-      ...['TIME', String(deliveredMs), 'RETRYCOUNT', String(deliveries), 'FORCE', 'JUSTID'],
-    ]);
-  }
+/** Why `KeyRestorer.part` returned null. */
+export function unknownTypeReason(part: ValuePart): string {
+  const module = part.kind === 'module' ? part.module : '';
+  return module === ARRAY_TYPE ? 'Quorate has no arrays' : `its type belongs to the module ${module}`;
 }
 
 /**

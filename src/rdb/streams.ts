@@ -1,5 +1,6 @@
 /** Reads streams: packed entries, then counters, then consumer groups with their pending entries. */
 import { MalformedBytesError } from '../shared/bytes.ts';
+import { DELIVERIES_MAX } from './events.ts';
 import type { PendingMessage, StreamMessage, ValuePart } from './events.ts';
 import type { RdbInput } from './input.ts';
 import { readListpack } from './packed.ts';
@@ -19,8 +20,11 @@ interface Delivery {
   readonly deliveries: number;
 }
 
-/** @param version of the encoding: version 2 added counters, version 3 added the time when a consumer was last active */
-export function streamReader(version: 1 | 2 | 3): ValueReader {
+/**
+ * @param version of the encoding. 2 added counters, 3 the time when a consumer was last active, 4 idempotent producers, and 5 pending
+ * messages without a consumer.
+ */
+export function streamReader(version: 1 | 2 | 3 | 4 | 5): ValueReader {
   const reader = new StreamReader(version);
   return (input) => reader.next(input);
 }
@@ -85,7 +89,7 @@ class StreamReader {
 
   #nextGroup(input: RdbInput): ValuePart | null {
     if (this.#groupsLeft === 0) {
-      this.#step = null;
+      this.#step = this.#version >= 4 ? (from) => this.#idempotence(from) : null;
       return null;
     }
     const group = input.string();
@@ -106,7 +110,7 @@ class StreamReader {
       return null;
     }
     const id = rawId(input.raw(ID_BYTES));
-    const delivery = { deliveredMs: input.time(), deliveries: input.length() };
+    const delivery = { deliveredMs: input.time(), deliveries: Math.min(Number(input.number()), DELIVERIES_MAX) };
     this.#deliveries.set(id, delivery);
     this.#pendingLeft -= 1;
     return null;
@@ -114,7 +118,7 @@ class StreamReader {
 
   #nextConsumer(input: RdbInput): ValuePart | null {
     if (this.#consumersLeft === 0) {
-      this.#step = (from) => this.#nextGroup(from);
+      this.#step = (from) => (this.#version >= 5 ? this.#released(from) : this.#nextGroup(from));
       return null;
     }
     const consumer = input.string();
@@ -123,13 +127,46 @@ class StreamReader {
     this.#pendingLeft = input.length();
     this.#consumersLeft -= 1;
     this.#consumer = consumer;
-    this.#step = (from) => this.#pending(from);
+    this.#step = (from) => this.#pending(from, (next) => this.#nextConsumer(next));
     return { kind: 'consumer', group: this.#group, consumer, pending: [] };
   }
 
-  #pending(input: RdbInput): ValuePart | null {
+  /** Messages that XNACK has released. XPENDING shows an empty name as their consumer. */
+  #released(input: RdbInput): null {
+    this.#pendingLeft = input.length();
+    this.#consumer = Buffer.alloc(0);
+    this.#step = (from) => this.#pending(from, (next) => this.#nextGroup(next));
+    return null;
+  }
+
+  /** Skips two settings, then what each idempotent producer has sent recently, then two counters. */
+  #idempotence(input: RdbInput): null {
+    input.number();
+    input.number();
+    let producersLeft = input.length();
+    let sentLeft = 0;
+    this.#step = (from) => {
+      if (sentLeft > 0) {
+        from.string();
+        idFrom(from);
+        sentLeft -= 1;
+      } else if (producersLeft > 0) {
+        from.string();
+        sentLeft = from.length();
+        producersLeft -= 1;
+      } else {
+        from.number();
+        from.number();
+        this.#step = null;
+      }
+      return null;
+    };
+    return null;
+  }
+
+  #pending(input: RdbInput, afterwards: Step): ValuePart | null {
     if (this.#pendingLeft === 0) {
-      this.#step = (from) => this.#nextConsumer(from);
+      this.#step = afterwards;
       return null;
     }
     const count = Math.min(this.#pendingLeft, PENDING_PART_MAX);

@@ -1,5 +1,6 @@
 /** Reads the value of a key in parts, so that a large collection never has to fit into memory. */
 import { MalformedBytesError } from '../shared/bytes.ts';
+import { ARRAY_TYPE } from './events.ts';
 import type { HashField, ScoredMember, ValuePart } from './events.ts';
 import { MISSING_BYTES } from './input.ts';
 import type { RdbInput } from './input.ts';
@@ -22,9 +23,12 @@ const PART_BYTES_MAX = 256 * 1024;
 /** The kinds of nodes in a list since Redis 7.0. */
 const PLAIN_NODE = 1;
 const PACKED_NODE = 2;
+/** Valkey and Redis number their newer types independently. */
+const VALKEY_TYPE_MAX = 22;
 
 /** The type numbers are those of `rdb.h` in Redis and Valkey. @throws MalformedBytesError if the type is unknown */
 export function valueReader(type: number, { isValkey }: FileFormat): ValueReader {
+  if (isValkey && type > VALKEY_TYPE_MAX) throw unknownType(type);
   switch (type) {
     case 0:
       return once((input) => ({ kind: 'string', value: input.string() }));
@@ -78,9 +82,42 @@ export function valueReader(type: number, { isValkey }: FileFormat): ValueReader
         input.time();
         return hashPart(expiringFieldsOf(readListpack(input.string())));
       });
+    case 26:
+      return streamReader(4);
+    case 27:
+      return streamReader(5);
+    case 28:
+      return skipArray();
     default:
-      throw new MalformedBytesError(`the file has a value of the unknown type ${type}`);
+      throw unknownType(type);
   }
+}
+
+function unknownType(type: number): MalformedBytesError {
+  return new MalformedBytesError(
+    `the file has a value of the unknown type ${type}; the import knows those of Redis 8.8 and Valkey 9.1`,
+  );
+}
+
+/** A count and an optional position for inserts, then each element: its index, its kind, and a string or a number of eight bytes. */
+function skipArray(): ValueReader {
+  let left: number | null = null;
+  return (input) => {
+    if (left === null) {
+      const count = input.length();
+      if (input.length() !== 0) input.number();
+      left = count;
+      return { kind: 'module', module: ARRAY_TYPE };
+    }
+    for (; left > 0; left -= 1) {
+      input.number();
+      const kind = input.length();
+      if (kind === 1 || kind === 2) input.raw(8);
+      else input.string();
+      input.mark();
+    }
+    return null;
+  };
 }
 
 const listPart = (list: readonly Buffer[]): ValuePart => ({ kind: 'list', items: list });

@@ -3,6 +3,7 @@
  * of all elements are combined with XOR. So their order doesn't matter, except where an element contains its position.
  */
 import { createHash } from 'node:crypto';
+import { DELIVERIES_MAX } from '../../rdb/events.ts';
 import type { ValuePart } from '../../rdb/events.ts';
 import type { Word } from '../../rdb/restore.ts';
 import { scoreText } from '../../rdb/restore.ts';
@@ -52,7 +53,7 @@ export class Digest {
         return;
       case 'consumer':
         for (const { id, deliveries } of part.pending) {
-          this.add('pending', part.group, part.consumer, id, String(deliveries));
+          this.add('pending', part.group, part.consumer, id, String(Math.min(deliveries, DELIVERIES_MAX)));
         }
         return;
       case 'module':

@@ -1,10 +1,11 @@
 /** Applies the commands that the source executes after its snapshot. */
 import { partsOfDump } from '../../rdb/dump.ts';
-import { KeyRestorer } from '../../rdb/restore.ts';
+import { KeyRestorer, unknownTypeReason } from '../../rdb/restore.ts';
 import type { Words } from '../../rdb/restore.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { RespReplyParser } from '../../wire/resp/reply-parser.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
+import { inOlderForm } from './newer-commands.ts';
 import type { TtlPause } from './paused-ttls.ts';
 import type { Problems } from './problems.ts';
 import type { Replica } from './replica.ts';
@@ -89,21 +90,20 @@ class Follower {
   }
 
   async #handle(words: readonly Buffer[]): Promise<void> {
-    const name = words[0]?.toString('latin1').toUpperCase() ?? '';
+    const name = nameOf(words);
     if (name === 'SELECT') await this.select(numberIn(words[1]));
     else if (name === 'MULTI' || name === 'EXEC') this.#isInTransaction = name === 'MULTI';
     else if (name === 'REPLCONF') this.#parts.replica.acknowledge();
     if (NOT_DATA.has(name)) return;
-    const selected = await this.#selected(name, words);
-    if (selected === null) return;
     const { target, ttlPause, clock, totals } = this.#parts;
-    totals.commands += 1;
-    if (name === 'RESTORE') this.#restore(words);
-    else
-      target.add(
-        ttlPause.command(name, name === 'SET' ? withoutComparison(selected) : selected, clock.wallMs()),
-        words[1] ?? null,
-      );
+    for (const command of inOlderForm(name, words)) {
+      const olderName = nameOf(command);
+      const selected = await this.#selected(olderName, command);
+      if (selected === null) continue;
+      totals.commands += 1;
+      if (olderName === 'RESTORE' || olderName === 'RESTORE-ASKING') this.#restore(command);
+      else target.add(ttlPause.command(olderName, selected, clock.wallMs()), command[olderName === 'EVAL' ? 3 : 1] ?? null);
+    }
   }
 
   /** The target may not support the format of the payload, which depends on the source's version. */
@@ -116,7 +116,7 @@ class Follower {
     if (names.includes('REPLACE')) target.add(['DEL', key], key);
     for (const part of partsOfDump(payload)) {
       const commands = restorer.part(part);
-      if (commands === null) this.#refuse(key, 'its type belongs to a module');
+      if (commands === null) this.#refuse(key, unknownTypeReason(part));
       for (const words of commands ?? []) target.add(words, key);
     }
     for (const words of restorer.end()) target.add(words, key);
@@ -171,10 +171,8 @@ function destinationOf(name: string, words: readonly Buffer[]): { readonly datab
   return at < 0 ? null : { database: numberIn(words[at + 1]), key: words[2] ?? NOTHING };
 }
 
-/** The target doesn't support Valkey's SET with IFEQ. The source sends it only if the comparison was true. */
-function withoutComparison(set: Words): Words {
-  const at = set.findIndex((word, index) => index > 2 && String(word).toUpperCase() === 'IFEQ');
-  return at < 0 ? set : [...set.slice(0, at), ...set.slice(at + 2)];
+function nameOf([name]: readonly Buffer[]): string {
+  return name?.toString('latin1').toUpperCase() ?? '';
 }
 
 function numberIn(word: Buffer | undefined): number {

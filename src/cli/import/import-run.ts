@@ -44,6 +44,7 @@ export interface ImportPlan {
   readonly compare: number;
   /** Copy nothing. */
   readonly compareOnly: boolean;
+  readonly dropsFieldTtls: boolean;
   readonly report: string | null;
 }
 
@@ -125,6 +126,7 @@ class ImportRun {
         clock: environment.clock,
         problems: this.#problems,
         id: `${id}-${index}`,
+        dropsFieldTtls: plan.dropsFieldTtls,
         trailer: () => this.#ttlPause?.record ?? [],
         warn: (text) => environment.progress.say(text),
       });

@@ -3,7 +3,8 @@ import { KEY_BYTES_MAX } from '../../keyspace/limits.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';
-import { KeyRestorer } from '../../rdb/restore.ts';
+import { KeyRestorer, unknownTypeReason } from '../../rdb/restore.ts';
+import type { Words } from '../../rdb/restore.ts';
 import type { TtlPause } from './paused-ttls.ts';
 import type { Problems } from './problems.ts';
 import type { Selection } from './selection.ts';
@@ -90,7 +91,7 @@ class SnapshotCopy {
           if (this.#current !== null) await this.#part(this.#current, event.part);
           break;
         case 'key-end':
-          if (this.#current !== null) this.#end(this.#current);
+          if (this.#current !== null) await this.#end(this.#current);
           this.#current = null;
           break;
         case 'fact':
@@ -157,25 +158,29 @@ class SnapshotCopy {
     const { name, writer, restorer } = current;
     const commands = restorer.part(part);
     if (commands === null) {
-      this.#report(name, `its type belongs to ${part.kind === 'module' ? `the module ${part.module}` : 'a module'}`);
+      this.#report(name, unknownTypeReason(part));
       this.#current = null;
       return;
     }
     if (current.mustDelete) writer.add(['DEL', name], name);
     current.mustDelete = false;
-    for (const words of commands) {
-      writer.add(words, name);
-      if (writer.isFull) await writer.flush();
-    }
+    await write(current, commands);
   }
 
-  #end({ name, writer, restorer }: CurrentKey): void {
-    for (const words of restorer.end()) writer.add(words, name);
+  async #end(current: CurrentKey): Promise<void> {
+    await write(current, current.restorer.end());
     this.#parts.totals.keys += 1;
   }
 
   #report(key: Buffer | null, reason: string): void {
     this.#parts.problems.add({ database: this.#database, key, reason });
+  }
+}
+
+async function write({ name, writer }: CurrentKey, commands: readonly Words[]): Promise<void> {
+  for (const words of commands) {
+    writer.add(words, name);
+    if (writer.isFull) await writer.flush();
   }
 }
 

@@ -89,13 +89,13 @@ test('TTLs that an import could not restore are reported until --restore-ttls re
   expect(await runQuorate(verify)).toMatchObject({ code: 0, err: expect.not.stringContaining('--restore-ttls') });
 });
 
-test('a pending message that was trimmed from its stream is reported', async () => {
+test('a pending message that was trimmed from its stream stays pending', async () => {
   const [source, target] = await Promise.all([startRedis(), startQuorate()]);
   await runAll(source, 'XADD jobs 1-1 a b', 'XADD jobs 2-2 a b', 'XGROUP CREATE jobs workers 0');
   await runAll(source, 'XREADGROUP GROUP workers ann STREAMS jobs >', 'XTRIM jobs MAXLEN 1');
-  const { code, out } = await runQuorate(['import', source.address, '--to', target.address, '--once']);
-  expect([code, out]).toEqual([1, expect.stringMatching(/"jobs": .*1-1/)]);
-  expect(out).not.toContain('2-2');
+  expect(await runQuorate(['import', source.address, '--to', target.address, '--once', '--verify'])).toMatchObject({ code: 0 });
+  for (const read of ['XPENDING jobs workers', 'XRANGE jobs - +', 'XINFO GROUPS jobs'])
+    expect(await target.run(read)).toBe(await source.run(read));
 });
 
 test('HyperLogLogs are equal if only their cached counts differ', async () => {
