@@ -56,9 +56,10 @@ export class EtcdClient {
     path: string,
     request: MessageType<Request>,
     response: MessageType<Response>,
+    signal?: AbortSignal,
   ) {
     const headers = { ':method': 'POST', ':path': `/etcdserverpb.${path}`, 'content-type': 'application/grpc', ...this.headers };
-    return new GrpcCall(this.session.request(headers), request, response);
+    return new GrpcCall(this.session.request(headers, signal && { signal }), request, response);
   }
 
   async call<Request extends object, Response extends object>(

@@ -37,6 +37,9 @@ const HTTP2_OPTIONS = {
   settings: { maxConcurrentStreams: STREAMS_PER_CONNECTION_MAX, maxHeaderListSize: 16 * 1024 },
   // In MB. Node.js counts unread responses towards it, which `ServerCall` limits for all connections together.
   maxSessionMemory: 256,
+  // By default, Node.js ends a connection after 1,000 cancelled calls. For clients without credentials, ANONYMOUS_CALLS_MAX is the limit.
+  streamResetBurst: 2 ** 31,
+  streamResetRate: 2 ** 31,
 };
 const CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
 const CODE_NAMES = new Map<number, string>(Object.entries(CODES).map(([name, code]) => [code, name]));
@@ -232,6 +235,7 @@ class EtcdServer implements RunningInterface {
     session.on('stream', (stream: ServerHttp2Stream, headers) => {
       // The stream is closed after an error, which ends its call.
       stream.on('error', () => undefined);
+      this.#countAnonymous(connection, stream);
       if (stream.closed || stream.destroyed) return;
       this.#serve(connection, {
         verb: headers[':method'] ?? '',
@@ -249,6 +253,7 @@ class EtcdServer implements RunningInterface {
     const connection = this.#connections.get(request.socket);
     if (!connection) return;
     response.on('error', () => undefined);
+    this.#countAnonymous(connection, response);
     this.#serve(connection, {
       verb: request.method ?? '',
       path: request.url ?? '',
@@ -262,7 +267,6 @@ class EtcdServer implements RunningInterface {
 
   #serve(connection: Connection, exchange: Exchange): void {
     const { verb, headers, input, output, respond, grpc } = exchange;
-    this.#countAnonymous(connection, output);
     if (connection.socket.destroyed) return;
     const [path = ''] = exchange.path.split('?', 1);
     if (verb === 'GET' && (path === '/version' || path === '/health')) {

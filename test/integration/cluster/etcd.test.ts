@@ -106,6 +106,18 @@ test('open calls of unauthenticated clients are limited, and do not affect other
   for (const { stream } of calls) stream.destroy();
 });
 
+test('a client that cancels thousands of watches keeps its connection', async () => {
+  const client = await clientOf();
+  for (let round = 0; round < 15; round += 1) {
+    const stops = Array.from({ length: 100 }, () => new AbortController());
+    const calls = stops.map(({ signal }) => client.open('Watch/Watch', api.WatchRequest, api.WatchResponse, signal));
+    for (const call of calls) call.send({ createRequest: { key: Buffer.from('greeting') } });
+    await Promise.all(calls.map(({ stream, ended }) => Promise.race([once(stream, 'data'), ended])));
+    for (const stop of stops) stop.abort();
+  }
+  expect((await client.range('greeting')).count).toBe(1);
+});
+
 test('a user can only use the keys that its rules allow', async () => {
   const app = await anonymous().logIn('app', 'secret');
   await app.put('/app/a', '1');
