@@ -1,17 +1,19 @@
 /**
- * Ensures that only one process uses a data folder. A `lock` file identifies its holder by host name, boot, process id and start
- * time of the process. If the holder ran on this machine and is gone, the lock is stale and can be taken. The process id alone
- * would not be enough, because in a container the main process always has id 1. A holder on another host can't be checked from
- * here: the folder stays locked, and the message names the file to remove.
+ * Ensures that only one process uses a data folder. On one machine, the kernel decides (kernel-lock.ts). For other machines, for
+ * systems without that lock, and for version 0.2, a `lock` file identifies the holder by host name, boot, process id and start time of
+ * the process. If the holder ran on this machine and is gone, the file is stale and can be replaced. A holder on another machine can't
+ * be checked from here: the folder stays locked, and the message names the file to remove.
  */
 import { createHash } from 'node:crypto';
-import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { link, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import { DiskError } from './disk.ts';
 import { errnoOf } from './errno.ts';
+import { lockInKernel } from './kernel-lock.ts';
+import type { KernelLock } from './kernel-lock.ts';
 
 export const LOCK_FILE = 'lock';
 const TAKEOVERS_MAX = 8;
@@ -27,10 +29,13 @@ export interface LockHolder {
   readonly pid: number;
   /** In units of the system; null if it does not provide this. */
   readonly startTime: string | null;
+  /** Set if it holds the lock of the kernel. */
+  readonly inode?: string;
 }
 
 export interface LockRefusal {
-  readonly holder: LockHolder;
+  /** Null if it hasn't written the file. */
+  readonly holder: LockHolder | null;
   readonly message: string;
 }
 
@@ -41,24 +46,53 @@ export interface FolderLock {
 /** @throws DiskError if the folder can't be read or written */
 export async function lockFolder(folder: string): Promise<Result<FolderLock, LockRefusal>> {
   const path = join(folder, LOCK_FILE);
+  let kernel: KernelLock | null = null;
   try {
-    const own = await describeProcess(process.pid);
-    const text = JSON.stringify(own);
-    drafts += 1;
-    const draft = `${path}.${process.pid}.${drafts}`;
-    try {
-      await writeFile(draft, text, { mode: 0o600 });
-      const holder = await take(path, { own, draft });
-      if (holder === null) return succeed({ release: () => release(path, text) });
-      return refuse({ holder, message: refusalMessage(holder, own, path) });
-    } finally {
-      await rm(draft, { force: true });
-    }
+    kernel = lockInKernel(folder);
+    const own = await describeOwnProcess(kernel);
+    const holder = kernel.state === 'busy' ? await readHolder(path) : await record(path, own);
+    if (kernel.state === 'busy' || holder !== null) return refuse(refusalOf(holder, own, kernel, path));
+    const held = kernel;
+    kernel = null;
+    return succeed({ release: () => release(path, JSON.stringify(own)).finally(() => held.release()) });
   } catch (error) {
     if (error instanceof DiskError) throw error;
     throw new DiskError(errnoOf(error) ?? 'UNKNOWN', `lock ${folder}: ${String(error)}`, { cause: error });
+  } finally {
+    kernel?.release();
   }
 }
+
+/** Returns null if the folder is ours now; otherwise its holder. */
+async function record(path: string, own: LockHolder): Promise<LockHolder | null> {
+  drafts += 1;
+  const draft = `${path}.${process.pid}.${drafts}`;
+  try {
+    await writeFile(draft, JSON.stringify(own), { mode: 0o600 });
+    return await take(path, { own, draft });
+  } catch (error) {
+    if (!isNoSpace(error) || own.inode === undefined) throw error;
+    return await recordOnFullDisk(path, own);
+  } finally {
+    await rm(draft, { force: true });
+  }
+}
+
+/** The lock of the kernel protects the folder. A stale file already has its space, so it can still be made to name us. */
+async function recordOnFullDisk(path: string, own: LockHolder): Promise<LockHolder | null> {
+  const holder = await readHolder(path);
+  if (holder && !(await isGone(holder, own))) return holder;
+  const text = JSON.stringify(own);
+  try {
+    await writeFile(path, text, { flag: 'r+' });
+    await truncate(path, Buffer.byteLength(text));
+  } catch (error) {
+    if (!isNoSpace(error) && errnoOf(error) !== 'ENOENT') throw error;
+  }
+  return null;
+}
+
+const isNoSpace = (error: unknown): boolean => errnoOf(error) === 'ENOSPC' || errnoOf(error) === 'EDQUOT';
 
 interface Taker {
   readonly own: LockHolder;
@@ -108,14 +142,20 @@ async function replace(path: string, staleText: string, { draft }: Taker): Promi
 export async function findLockHolder(folder: string): Promise<LockRefusal | null> {
   const path = join(folder, LOCK_FILE);
   try {
-    const text = await readIfExists(path);
-    const holder = text === null ? null : parseHolder(text);
-    if (!holder) return null;
-    const own = await describeProcess(process.pid);
-    return (await isGone(holder, own)) ? null : { holder, message: refusalMessage(holder, own, path) };
+    const kernel = lockInKernel(folder);
+    kernel.release();
+    const [holder, own] = [await readHolder(path), await describeOwnProcess(kernel)];
+    const isFree = kernel.state !== 'busy' && (!holder || (await isGone(holder, own)));
+    return isFree ? null : refusalOf(holder, own, kernel, path);
   } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return null;
     throw new DiskError(errnoOf(error) ?? 'UNKNOWN', `read ${path}: ${String(error)}`, { cause: error });
   }
+}
+
+async function readHolder(path: string): Promise<LockHolder | null> {
+  const text = await readIfExists(path);
+  return text === null ? null : parseHolder(text);
 }
 
 /** Creating a link is atomic, so the lock file never exists without its content. */
@@ -134,21 +174,36 @@ async function release(path: string, ownText: string): Promise<void> {
 }
 
 async function isGone(holder: LockHolder, own: LockHolder): Promise<boolean> {
+  // It had the lock of the kernel that we have now.
+  if (own.inode !== undefined && holder.inode === own.inode && own.boot !== null && holder.boot === own.boot) return true;
   if (holder.host !== own.host) return false;
   if (holder.boot !== own.boot) return true;
-  if (!isAlive(holder.pid)) return true;
-  return (await readStartTime(holder.pid)) !== holder.startTime;
+  if (isAlive(holder.pid) && (await readStartTime(holder.pid)) === holder.startTime) return false;
+  return !(await runsInContainer(holder));
 }
 
-function refusalMessage(holder: LockHolder, own: LockHolder, path: string): string {
-  const who = `process ${holder.pid} on host ${holder.host}`;
-  if (holder.host === own.host) return `the data folder is in use by ${who}`;
-  return `the data folder is marked as in use by ${who}, which cannot be checked from ${own.host}. If that process has ended, remove ${path}`;
+/** Whether we can see the holder under another process id. From one container, those of others can't be seen. */
+async function runsInContainer({ pid, startTime }: LockHolder): Promise<boolean> {
+  if (startTime === null) return false;
+  for (const name of await readdir('/proc')) {
+    // The system may hide the processes of other users.
+    if (!/^\d+$/.test(name) || (await readStartTime(Number(name)).catch(() => null)) !== startTime) continue;
+    if (new RegExp(`^NSpid:.*\\s${pid}$`, 'm').test((await readIfExists(`/proc/${name}/status`)) ?? '')) return true;
+  }
+  return false;
 }
 
-async function describeProcess(pid: number): Promise<LockHolder> {
-  const boot = await readIfExists('/proc/sys/kernel/random/boot_id');
-  return { host: hostname(), boot: boot?.trim() ?? null, pid, startTime: await readStartTime(pid) };
+function refusalOf(holder: LockHolder | null, own: LockHolder, { state }: KernelLock, path: string): LockRefusal {
+  const who = holder ? `process ${holder.pid} on host ${holder.host}` : 'another process';
+  if (state === 'busy' || holder?.host === own.host) return { holder, message: `the data folder is in use by ${who}` };
+  const message = `the data folder is marked as in use by ${who}, which cannot be checked from ${own.host}. If that process has ended, remove ${path}`;
+  return { holder, message };
+}
+
+async function describeOwnProcess({ state, inode }: KernelLock): Promise<LockHolder> {
+  const { pid } = process;
+  const boot = (await readIfExists('/proc/sys/kernel/random/boot_id'))?.trim() ?? null;
+  return { host: hostname(), boot, pid, startTime: await readStartTime(pid), ...(state === 'held' && { inode }) };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Durability: repeated kill -9 of all members; damaged, foreign and full disks; more data than fits. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
@@ -189,7 +189,7 @@ describe('bad disks', () => {
     });
   });
 
-  test('S17: a full disk rejects writes with a clear error, and they work again when there is space', async () => {
+  test('S17: a full disk rejects writes with a clear error, allows a start, and writes work again when there is space', async () => {
     const cluster = await LocalCluster.prepare({ program, members: 1, limits: { segmentBytes: 1024 * 1024 } });
     const member = present(cluster.members[0], 'a member');
     mkdirSync(member.folder);
@@ -204,6 +204,12 @@ describe('bad disks', () => {
       await eventually('the node noticed', async () => (await cluster.status(member))?.full === 'disk');
       await expect(client.set('more', '2')).rejects.toThrow(/^OOM .*disk/);
       expect(await client.get('before')).toBe('1');
+      for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+        await cluster.kill(member, signal);
+        expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
+        await cluster.start(member);
+        await eventually('it serves reads again', async () => (await client.get('before').catch(() => null)) === '1');
+      }
       expect(await client.del('before')).toBe(1);
       rmSync(join(member.folder, 'something-else'));
       await eventually('writes return', async () =>

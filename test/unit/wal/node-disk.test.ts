@@ -155,7 +155,9 @@ describe('the lock of a data folder', () => {
   beforeEach(async () => {
     const lock = await lockFolder(folder);
     if (!lock.ok) throw new Error('an empty folder is free');
-    await writeFile(join(folder, 'mine'), await readFile(join(folder, LOCK_FILE)));
+    // Like the file of a process without the lock of the kernel.
+    const own = JSON.parse(await readFile(join(folder, LOCK_FILE), 'utf8')) as object;
+    await writeFile(join(folder, 'mine'), JSON.stringify({ ...own, inode: undefined }));
     await lock.value.release();
   });
 
@@ -183,7 +185,28 @@ describe('the lock of a data folder', () => {
     await holder({ startTime: '1' });
     const first = await lockFolder(folder);
     expect(first.ok).toBe(true);
+    if (first.ok) await first.value.release();
     await holder({ boot: 'before' });
+    expect((await lockFolder(folder)).ok).toBe(true);
+  });
+
+  test('is respected if its holder seems to be gone, as it does from another container', async () => {
+    const lock = await lockFolder(folder);
+    await holder({ startTime: '1' });
+    expect(await lockFolder(folder)).toMatchObject({ ok: false, reason: { message: expect.stringContaining('is in use') } });
+    await rm(join(folder, LOCK_FILE));
+    expect(await findLockHolder(folder)).toMatchObject({ holder: null });
+    if (lock.ok) await lock.value.release();
+    expect((await lockFolder(folder)).ok).toBe(true);
+  });
+
+  test('is taken over from a crashed container of this machine that had another host name', async () => {
+    const lock = await lockFolder(folder);
+    const left = { ...(JSON.parse(await readFile(join(folder, LOCK_FILE), 'utf8')) as object), host: 'container' };
+    if (lock.ok) await lock.value.release();
+    await writeFile(join(folder, LOCK_FILE), JSON.stringify({ ...left, boot: 'of another machine' }));
+    expect((await lockFolder(folder)).ok).toBe(false);
+    await writeFile(join(folder, LOCK_FILE), JSON.stringify(left));
     expect((await lockFolder(folder)).ok).toBe(true);
   });
 
