@@ -1,5 +1,5 @@
 /** Gives access to the chunks of this member and of the other members. */
-import { connect } from 'node:net';
+import { dialMember } from '../../wire/peer/tcp-transport.ts';
 import { PORTS } from '../../api/constants.ts';
 import { volumeBytesMin } from '../../api/sizing.ts';
 import { BLOCK_BYTES, ChunkError, chunksOf, nameOf } from '../../chunks/blocks.ts';
@@ -56,7 +56,7 @@ export class ChunkCopies {
     this.#secret = secretReader(node.config.peerSecretFile, log);
     const dial = (name: string) => {
       const address = this.#addressOf(name);
-      return address && (tls?.dial(name, address) ?? connect(address));
+      return address && dialMember(name, address, tls);
     };
     this.client = new ChunkClient({ clock, random, secret: this.#secret, dial });
   }

@@ -5,6 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../shared/free-memory.ts';
 import { readBorrowed } from '../../system/socket-input.ts';
 import type { MemberTls } from '../../tls/member-tls.ts';
+import { lookupMember } from './host-lookup.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 
 const KEEP_ALIVE_DELAY_MS = 5000;
@@ -14,6 +15,11 @@ export interface TcpTransportOptions {
   readonly port: number;
   readonly resolve: (name: string) => { readonly host: string; readonly port: number } | null;
   readonly tls?: MemberTls | undefined;
+}
+
+export function dialMember(name: string, address: { readonly host: string; readonly port: number }, tls?: MemberTls): Socket {
+  const target = { ...address, lookup: lookupMember };
+  return tls?.dial(name, target) ?? connect(target);
 }
 
 class TcpLink implements PeerLink {
@@ -106,7 +112,7 @@ export class TcpTransport implements PeerTransport {
     const address = this.#options.resolve(name);
     if (!address) return null;
     const { tls } = this.#options;
-    const link = new TcpLink(tls?.dial(name, address) ?? connect(address), tls);
+    const link = new TcpLink(dialMember(name, address, tls), tls);
     link.attach(events);
     return link;
   }
