@@ -9,7 +9,7 @@ import type { ElementTree } from './element-tree.ts';
 
 export type CollectionType = 'hash' | 'list' | 'set' | 'zset' | 'stream';
 
-/** Longer collections use trees. Each tree takes at least one page of this size. */
+/** Longer collections use trees. Each tree counts as at least one page. */
 export const PACKED_BYTES_MAX = 8 * 1024;
 
 const NO_BYTES = Buffer.alloc(0);

@@ -7,8 +7,8 @@ import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { INDEX_BYTES } from './page.ts';
 import type { Page } from './page.ts';
-import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf } from './record.ts';
-import { RecordTree } from './record-tree.ts';
+import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf, unpooled } from './record.ts';
+import { LastKey, RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
 
@@ -24,8 +24,10 @@ const OUTSIDE = 1;
 
 const NO_BYTES = Buffer.alloc(0);
 
+const lastKey = new LastKey();
+
 export class ElementTree {
-  #tree = new RecordTree();
+  #tree = new RecordTree(lastKey);
   #bytes = 0;
 
   get size(): number {
@@ -125,7 +127,7 @@ export class ElementTree {
   /** Empties the tree, and drops each page once its elements were returned, so that a snapshot doesn't keep old pages alive. */
   *drain(): Generator<Element, void, undefined> {
     const pages = Array.from(this.#tree.pagesFrom(0), ({ page }) => page).reverse();
-    this.#tree = new RecordTree();
+    this.#tree = new RecordTree(lastKey);
     this.#bytes = 0;
     for (let page = pages.pop(); page; page = pages.pop())
       for (let at = 0; at < page.count; at += 1) yield elementAt({ page, at });
@@ -147,11 +149,7 @@ function writeRecord(key: Buffer, value: Buffer): number {
 
 function outsideOf(value: Buffer, isShared = false): LargeValue | null {
   if (value.length <= COMPACT_VALUE_BYTES_MAX) return null;
-  if (isShared) return new LargeValue(value, value.length, null);
-  // Not from the shared pool: the value would keep the garbage around it in memory, which nothing accounts for (rule S17).
-  const own = Buffer.allocUnsafeSlow(value.length);
-  own.set(value);
-  return new LargeValue(own, own.length, null);
+  return new LargeValue(isShared ? value : unpooled(value), value.length, null);
 }
 
 function elementAt(place: RecordLocation, valueBytesMax?: number): Element {

@@ -19,6 +19,7 @@ import {
   lengthBytes,
   partsOf,
   readInteger,
+  unpooled,
   writeInteger,
 } from './record.ts';
 import type { RecordLocation } from './record-tree.ts';
@@ -150,7 +151,8 @@ export function entryAt({ page, at }: RecordLocation): Entry {
 export function storedForm(value: Value): Buffer | ExternalValue {
   if (!(value instanceof Collection) || !value.packed) return value;
   const { bytes } = value.packed;
-  return bytes.length > COMPACT_VALUE_BYTES_MAX ? new LargeValue(bytes, bytes.length, null) : bytes;
+  if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
+  return new LargeValue(bytes.length === bytes.buffer.byteLength ? bytes : unpooled(bytes), bytes.length, null);
 }
 
 /** Writes a record into the draft, and returns its length. */

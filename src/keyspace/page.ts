@@ -12,7 +12,10 @@ import type { ExternalValue } from './value.ts';
 /** Sort keys are integers from 0 to SORT_KEYS - 1. */
 export const SORT_KEYS = 2 ** 48;
 
-/** All pages have this size, so that freed memory can be reused. Only a record that doesn't fit gets a larger page of its own. */
+/**
+ * Pages have one size, so that freed memory can be reused. A record that doesn't fit gets a larger page of its own, and the only page of
+ * a tree may be smaller.
+ */
 export const PAGE_BYTES = 16 * 1024;
 
 /** Eight bytes: the order's upper 32 bits, its lower 16 bits, and the start of the record in 16 bits. */
@@ -48,11 +51,11 @@ export class Page {
   /** Values that have their own buffer, indexed like the records; null if there are none. */
   #outside: (ExternalValue | null)[] | null = null;
 
-  /** @param content the length of a record that must fit into the page, or the page whose buffer this one takes over */
-  constructor(owner: object, content: number | Page = 0) {
+  /** @param content the size of the page, including its index, or the page whose buffer this one takes over */
+  constructor(owner: object, content: number | Page) {
     this.owner = owner;
     if (typeof content === 'number') {
-      const buffer = new ArrayBuffer(Math.max(PAGE_BYTES, INDEX_BYTES * Math.ceil(content / INDEX_BYTES + 1)));
+      const buffer = new ArrayBuffer(INDEX_BYTES * Math.ceil(content / INDEX_BYTES));
       this.bytes = Buffer.from(buffer);
       this.#words = new Uint32Array(buffer);
       this.#wordsEnd = this.#words.length;
@@ -180,7 +183,8 @@ export class Page {
    * left.
    */
   hasRoom(recordBytes: number): boolean {
-    return this.bytes.length === PAGE_BYTES && this.#end + recordBytes + (this.#count + 1) * INDEX_BYTES <= PAGE_BYTES;
+    const { length } = this.bytes;
+    return length <= PAGE_BYTES && this.#end + recordBytes + (this.#count + 1) * INDEX_BYTES <= length;
   }
 
   /** Inserts a record at its place in the order. It must fit. */
@@ -241,7 +245,7 @@ export class Page {
    */
   copyFor(owner: object): Page {
     const canShare = this.#count > 0 && this.#words.buffer === this.bytes.buffer && this.hasRoom(ROOM_TO_SHARE_BYTES);
-    const copy = new Page(owner, canShare ? this : this.bytes.length - INDEX_BYTES);
+    const copy = new Page(owner, canShare ? this : this.bytes.length);
     if (!canShare) {
       this.bytes.copy(copy.bytes, 0, 0, this.#end);
       copy.#words.set(this.#index(), copy.#wordOf(this.#count - 1));

@@ -7,25 +7,36 @@ import { present } from '../shared/assert.ts';
 import { childAt, NO_KEY, sizeOf } from './branch.ts';
 import type { Branch, Node } from './branch.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
-import { scratchRecord } from './record.ts';
+import { scratchRecord, unpooled } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
 const CHILDREN_MAX = 128;
 const CHILDREN_MIN = CHILDREN_MAX / 4;
 
-/** A page that uses fewer bytes is merged with a neighbour if that leaves some room in the merged page. */
-const SMALL_PAGE_BYTES = PAGE_BYTES / 2;
+/** Two neighbours are merged if that leaves some room in the merged page. */
 const MERGED_BYTES_MAX = (PAGE_BYTES * 3) / 4;
+
+/** The only page of a tree grows and shrinks with its records, because a collection may count for little more than those (rule S17). */
+const ONLY_PAGE_BYTES_MIN = 512;
 
 const INSIDE = 'the search path is valid';
 
 /** Owned by no tree, so every tree copies it before adding its first record. */
-const EMPTY_PAGE = new Page({});
+const EMPTY_PAGE = new Page({}, 0);
 
 /** The location of a record. Invalid after the next change of the tree. */
 export interface RecordLocation {
   readonly page: Page;
   readonly at: number;
+}
+
+/**
+ * The key of the last search, and the owner token of the tree that was searched. The key is usually a part of a far longer buffer, and
+ * keeps all of it in memory. So trees of which there can be many must share one of these (rule S17).
+ */
+export class LastKey {
+  owner: object | null = null;
+  key: Buffer = NO_KEY;
 }
 
 export class RecordTree {
@@ -40,7 +51,11 @@ export class RecordTree {
   #isFound = false;
   /** NaN after a search by rank. */
   #order = 0;
-  #key: Buffer = NO_KEY;
+  readonly #lastKey: LastKey;
+
+  constructor(lastKey = new LastKey()) {
+    this.#lastKey = lastKey;
+  }
 
   get size(): number {
     return this.#size;
@@ -48,7 +63,7 @@ export class RecordTree {
 
   /** Returns an independent tree with the same records, in constant time. */
   clone(): RecordTree {
-    const copy = new RecordTree();
+    const copy = new RecordTree(this.#lastKey);
     copy.#root = this.#root;
     copy.#size = this.#size;
     this.#owner = {};
@@ -77,7 +92,8 @@ export class RecordTree {
 
   /** Finds the place of (order, key). True if there is a record. */
   #seek(order: number, key: Buffer): boolean {
-    if (!this.#page || this.#order !== order || this.#key !== key) {
+    const last = this.#lastKey;
+    if (!this.#page || this.#order !== order || last.key !== key || last.owner !== this.#owner) {
       let node = this.#root;
       let depth = 0;
       while (!node.isPage) {
@@ -93,7 +109,8 @@ export class RecordTree {
       this.#isFound = found >= 0;
       this.#at = found < 0 ? ~found : found;
       this.#order = order;
-      this.#key = key;
+      last.owner = this.#owner;
+      last.key = key;
     }
     return this.#isFound;
   }
@@ -146,7 +163,7 @@ export class RecordTree {
     this.#isFound = true;
     if (exists && (page.canOverwrite(at, length) || page.hasRoom(length))) {
       page.replace(at, scratchRecord, length, outside);
-      if (length < lengthBefore && page.liveBytes < SMALL_PAGE_BYTES) this.#mergePage(page);
+      if (length < lengthBefore) this.#releaseRoom(page);
       return;
     }
     if (exists) page.remove(at);
@@ -177,7 +194,7 @@ export class RecordTree {
     const page = this.#ownPage();
     page.remove(this.#at);
     this.#count(-1);
-    if (page.liveBytes < SMALL_PAGE_BYTES) this.#mergePage(page);
+    this.#releaseRoom(page);
     this.#page = null;
   }
 
@@ -298,8 +315,8 @@ export class RecordTree {
   /** Splits a full page. Returns the resulting pages, and where a record of this length can be inserted. */
   #makeRoom(page: Page, at: number, recordBytes: number): RecordLocation & { readonly pages: readonly Page[] } {
     if (page.liveBytes + recordBytes + INDEX_BYTES <= PAGE_BYTES) {
-      // The page is only full because of deleted records.
-      const whole = this.#part(page, 0, page.count);
+      // The page is only full because of deleted records, or because it is small.
+      const whole = this.#rewritten(page, recordBytes + INDEX_BYTES);
       return { page: whole, at, pages: [whole] };
     }
     // Records that are added in ascending order fill one page after the other. Deadlines and restored snapshots do that.
@@ -310,7 +327,7 @@ export class RecordTree {
       const half = isLeft ? pages[0] : pages[1];
       if (half.hasRoom(recordBytes)) return { page: half, at: isLeft ? at : at - middle, pages };
     }
-    const own = new Page(this.#owner, recordBytes);
+    const own = new Page(this.#owner, Math.max(PAGE_BYTES, recordBytes + INDEX_BYTES));
     const left = at === page.count ? page : this.#part(page, 0, at);
     const pages = [left, own, this.#part(page, at, page.count)];
     return { page: own, at: 0, pages: pages.filter((part) => part === own || part.count > 0) };
@@ -325,9 +342,27 @@ export class RecordTree {
 
   /** Copies some records into a new page, without the gaps of deleted records. */
   #part(page: Page, from: number, to: number): Page {
-    const part = new Page(this.#owner, page.count === 1 ? page.lengthAt(0) : 0);
+    const part = new Page(this.#owner, Math.max(PAGE_BYTES, page.liveBytes));
     part.append(page, from, to);
     return part;
+  }
+
+  /** Copies the page of the last search without its gaps, and with room for at least this many more bytes. */
+  #rewritten(page: Page, roomBytes: number): Page {
+    const wantedBytes = this.#branches.length > 0 ? PAGE_BYTES : Math.max(ONLY_PAGE_BYTES_MIN, 2 * (page.liveBytes + roomBytes));
+    const copy = new Page(this.#owner, Math.min(PAGE_BYTES, wantedBytes));
+    copy.append(page);
+    return copy;
+  }
+
+  /** Called when the page of the last search has lost bytes. */
+  #releaseRoom(page: Page): void {
+    if (this.#branches.length > 0) {
+      if (page.liveBytes < MERGED_BYTES_MAX) this.#mergePage(page);
+    } else if (page.bytes.length > 4 * Math.max(ONLY_PAGE_BYTES_MIN, page.liveBytes)) {
+      this.#root = this.#rewritten(page, 0);
+      this.#page = null;
+    }
   }
 
   /** Replaces the page of the last search with these pages. Each must have at least one record. */
@@ -386,8 +421,7 @@ export class RecordTree {
   /** Merges a page that has become small with a neighbour, or removes it if it is empty. */
   #mergePage(page: Page): void {
     const depth = this.#branches.length - 1;
-    const branch = this.#branches[depth];
-    if (!branch) return;
+    const branch = present(this.#branches[depth], INSIDE);
     const at = this.#steps[depth] ?? 0;
     if (page.count === 0) {
       this.#removeChild(depth, at);
@@ -439,11 +473,4 @@ export class RecordTree {
       return;
     }
   }
-}
-
-/** A key in a branch stays for long. In Buffer's shared pool, it would keep all the garbage around it in memory (rule S17). */
-function unpooled(key: Buffer): Buffer {
-  const own = Buffer.alloc(key.length);
-  own.set(key);
-  return own;
 }

@@ -34,6 +34,13 @@ export function copyOfRange(source: Buffer, from: number, to: number): Buffer {
   return copy;
 }
 
+/** A copy for bytes that stay. In Buffer's shared pool or in a request, they would keep all around them in memory (rule S17). */
+export function unpooled(bytes: Buffer): Buffer {
+  const own = Buffer.allocUnsafeSlow(bytes.length);
+  own.set(bytes);
+  return own;
+}
+
 /** The number of bytes of a length as a varint: 1 to 4 bytes with seven bits each, least significant first. */
 export function lengthBytes(length: number): number {
   return length < 0x80 ? 1 : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : 4;

@@ -6,6 +6,7 @@
 import { assert } from '../shared/assert.ts';
 import type { Collection } from './collection.ts';
 import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { unpooled } from './record.ts';
 
 /** A string. */
 export type StringValue = Buffer | LargeValue;
@@ -99,9 +100,7 @@ export class LargeValue {
 export function valueOf(bytes: Buffer, owner: object): StringValue {
   if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
   assert(bytes.length <= VALUE_BYTES_MAX, 'values longer than the limit are rejected earlier');
-  const own = Buffer.allocUnsafeSlow(bytes.length);
-  own.set(bytes);
-  return new LargeValue(own, own.length, owner);
+  return new LargeValue(unpooled(bytes), bytes.length, owner);
 }
 
 /** The value's bytes. Later changes of the value don't affect them. */
