@@ -18,6 +18,7 @@ import type { PeerRecord, WriteAheadLog } from '../wal/types.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
 import { Backlog } from './backlog.ts';
 import { LogTime } from './writes/log-time.ts';
+import type { TimeAhead } from './writes/log-time.ts';
 import type { NodeLimits } from '../api/node-settings.ts';
 import { CoreHost } from './core-host.ts';
 import type { CoreInForce, ProtocolEnd } from './core-host.ts';
@@ -172,6 +173,10 @@ export class Replica {
   /** The log time for an entry that is proposed now. */
   stampMs(): number {
     return this.#time.stampMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  timeAhead(): TimeAhead | null {
+    return this.#time.ahead(this.#clock.wallMs(), this.#clock.monotonicMs());
   }
 
   clockOffsetMs(): number | null {

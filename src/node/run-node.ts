@@ -23,7 +23,7 @@ import type { NodePorts, PeerHandler, ResolvePeer } from './ports.ts';
 import { clientPasswords, readSecret, secretReader } from './secrets.ts';
 import { StorageNode } from './storage-node.ts';
 import { systemClock } from '../system/clock.ts';
-import { guardMemory } from '../system/memory-guard.ts';
+import { guardMemory, residentMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../tls/member-tls.ts';
 import { UsersWatch } from './users/users-watch.ts';
@@ -81,6 +81,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     disk,
     clock: systemClock,
     random: systemRandom,
+    memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes) : undefined,
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const node = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });

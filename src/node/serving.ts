@@ -104,7 +104,7 @@ export class RunningMember implements PeerHandler {
     opened.state.limitReads(limits.dataBytesMax);
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
-    this.commands = new CommandHandler(this.replica, numbers, clock, limits, parts.admission);
+    this.commands = new CommandHandler(this.replica, numbers, parts.ports, limits, parts.admission);
     this.commitTimes = new CommitTimes(clock);
     this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());

@@ -11,6 +11,15 @@ const CHECK_MS = 50;
 const CROWDED_FRACTION = 0.75;
 /** Buffers must have grown by this share of the limit since the last collection, so that a full member doesn't collect in vain. */
 const GROWTH_FRACTION = 1 / 16;
+/** Above this share, less growth is enough if the process grew too, because the leader would soon refuse writes (data-limit.ts). */
+const TIGHT_FRACTION = 0.82;
+const TIGHT_GROWTH_FRACTION = 1 / 64;
+const TIGHT_CHECK_MS = 5;
+/** Deleted values become garbage without any growth. */
+const TIGHT_COLLECT_MS = 10_000;
+
+/** The runtime needs much of this, so a lower setting can only be meant to scale the other limits. */
+const ENFORCED_LIMIT_BYTES_MIN = 512 * 1024 * 1024;
 
 export interface ProcessMemory {
   residentBytes(): number;
@@ -24,6 +33,10 @@ export const processMemory: ProcessMemory = {
   bufferBytes: () => getHeapStatistics().external_memory,
   collect: () => collectorOf()(),
 };
+
+export function residentMemory(limitBytes: number): Pick<ProcessMemory, 'residentBytes'> & { readonly limitBytes: number } {
+  return { limitBytes: Math.max(limitBytes, ENFORCED_LIMIT_BYTES_MIN), residentBytes: () => processMemory.residentBytes() };
+}
 
 type Collector = (options?: { readonly type: 'minor' }) => void;
 let collector: Collector | null = null;
@@ -51,15 +64,22 @@ export function countStreamed(bytes: number): void {
 /** Checks regularly, until the returned function is called. */
 export function guardMemory(limitBytes: number, clock: Clock, memory = processMemory): () => void {
   let leastBytes = memory.bufferBytes();
+  let leastResidentBytes = memory.residentBytes();
+  let collectedAtMs = clock.monotonicMs();
   let cancel = (): void => undefined;
   const check = (): void => {
-    const bufferBytes = memory.bufferBytes();
+    const [bufferBytes, residentBytes] = [memory.bufferBytes(), memory.residentBytes()];
     leastBytes = Math.min(leastBytes, bufferBytes);
-    if (bufferBytes - leastBytes >= limitBytes * GROWTH_FRACTION && memory.residentBytes() >= limitBytes * CROWDED_FRACTION) {
+    leastResidentBytes = Math.min(leastResidentBytes, residentBytes);
+    const isCrowded = residentBytes >= limitBytes * CROWDED_FRACTION && bufferBytes - leastBytes >= limitBytes * GROWTH_FRACTION;
+    const hasGrown = residentBytes - leastResidentBytes >= limitBytes * TIGHT_GROWTH_FRACTION;
+    const isOverdue = clock.monotonicMs() - collectedAtMs >= TIGHT_COLLECT_MS;
+    const isTight = residentBytes >= limitBytes * TIGHT_FRACTION;
+    if (isCrowded || (isTight && (hasGrown || isOverdue))) {
       memory.collect();
-      leastBytes = memory.bufferBytes();
+      [leastBytes, leastResidentBytes, collectedAtMs] = [memory.bufferBytes(), memory.residentBytes(), clock.monotonicMs()];
     }
-    cancel = clock.schedule(CHECK_MS, check);
+    cancel = clock.schedule(isTight ? TIGHT_CHECK_MS : CHECK_MS, check);
   };
   check();
   return () => cancel();

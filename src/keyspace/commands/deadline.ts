@@ -3,7 +3,7 @@ import type { Reply } from '../../shared/reply.ts';
 import { refuse, succeed } from '../../shared/result.ts';
 import type { Result } from '../../shared/result.ts';
 import { clampToSafe, INT64_MAX, INT64_MIN, integerAt, optionAt } from '../arguments.ts';
-import type { CommandArguments } from '../command.ts';
+import type { Command, CommandArguments } from '../command.ts';
 import { invalidExpireTime, NOT_AN_INTEGER } from '../errors.ts';
 
 export type ExpiryUnit = 'EX' | 'PX' | 'EXAT' | 'PXAT';
@@ -34,6 +34,15 @@ export function deadlineOf(command: CommandArguments, at: number, unit: ExpiryUn
   if (milliseconds === null) return invalidExpiry(unit, invalidExpireTime);
   const isRelative = unit === 'EX' || unit === 'PX';
   return { unit, reason: null, at: (nowMs, name) => deadlineAt(milliseconds, isRelative ? nowMs : 0, name) };
+}
+
+/** The deadline that a command sets, if it names a valid one as a Unix time; otherwise null. */
+export function absoluteDeadlineOf({ definition: { name }, arguments: words }: Command): number | null {
+  let expiry = name === 'expireat' || name === 'pexpireat' ? deadlineOf(words, 2, name === 'expireat' ? 'EXAT' : 'PXAT') : null;
+  const optionsAt = name === 'set' ? 3 : name === 'getex' ? 2 : words.length;
+  for (let at = optionsAt; at < words.length; at += 1) expiry = parseExpiryOption(words, at) ?? expiry;
+  const deadline = expiry?.unit === 'EXAT' || expiry?.unit === 'PXAT' ? expiry.at(0, name) : null;
+  return deadline?.ok ? deadline.value : null;
 }
 
 function invalidExpiry(unit: ExpiryUnit, reason: (commandName: string) => Reply): Expiry {

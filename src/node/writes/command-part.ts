@@ -15,6 +15,8 @@ import type { Clock } from '../../shared/clock.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
+import { DataLimit } from './data-limit.ts';
+import { earlyDeadlineError } from './early-deadlines.ts';
 import { ForwardTable } from './forward-table.ts';
 import { AnswerAssembler, decodeForwardRequests, encodeForwardRequests } from './forwarding.ts';
 import type { ForwardedRequest } from './forwarding.ts';
@@ -25,7 +27,7 @@ import type { Admission } from './admission.ts';
 import { addsData, operationBytes, splitIntoBatches } from './batching.ts';
 import type { OrderedOperation, WaitingOperation } from './batching.ts';
 import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
-import type { PeerAddress } from '../ports.ts';
+import type { NodePorts, PeerAddress } from '../ports.ts';
 import { Proposals } from './proposals.ts';
 import type { Replica } from '../replica.ts';
 import type { AwaitedEntry, ReplicaComponent } from '../replica-component.ts';
@@ -45,6 +47,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
   readonly #limits: NodeLimits;
+  readonly #dataLimit: DataLimit;
   readonly #proposals: Proposals;
   readonly #forwards: ForwardTable;
   readonly #admission: Admission;
@@ -64,7 +67,7 @@ export class CommandHandler implements ReplicaComponent {
   /** A timer ends the gathering. */
   #willWake = false;
 
-  constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, limits: NodeLimits, admission: Admission) {
+  constructor(replica: Replica, numbers: RequestNumbers, { clock, memory }: NodePorts, limits: NodeLimits, admission: Admission) {
     this.#replica = replica;
     this.#proposals = new Proposals(replica.protocol);
     this.#admission = admission;
@@ -72,12 +75,14 @@ export class CommandHandler implements ReplicaComponent {
     this.#numbers = numbers;
     this.#clock = clock;
     this.#limits = limits;
+    this.#dataLimit = new DataLimit(limits.dataBytesMax, memory);
     this.#forwards = new ForwardTable(numbers);
     this.#answers = new AnswerOutbox((to, frame) => replica.network.send(to, 'bulk', frame));
   }
 
   get fullness(): Fullness {
-    if (this.#replica.state.dataBytes >= this.#limits.dataBytesMax) return 'memory';
+    const { dataBytes } = this.#replica.state;
+    if (dataBytes >= this.#dataLimit.bytesAt(dataBytes)) return 'memory';
     return this.#diskFull ? 'disk' : 'no';
   }
 
@@ -153,6 +158,7 @@ export class CommandHandler implements ReplicaComponent {
   /** Called on every tick. */
   expire(nowMs: number): void {
     this.#throttle.tick(this.#replica.status);
+    this.#dataLimit.measure(this.#replica.state.dataBytes);
     this.#proposals.expire(nowMs);
     this.#forwards.expire(nowMs);
     this.#refuseLate(nowMs);
@@ -318,7 +324,7 @@ export class CommandHandler implements ReplicaComponent {
       if (origin) origins.push({ ...origin, position: operations.length });
       operations.push(operation);
     }
-    const content = { timeMs, dataBytesMax: this.#limits.dataBytesMax, operations };
+    const content = { timeMs, dataBytesMax: this.#dataLimit.bytesAt(this.#replica.state.dataBytes), operations };
     const payload = encodeBatch(content, origins);
     const request = this.#numbers.next();
     this.#proposals.request(request, {
@@ -336,15 +342,17 @@ export class CommandHandler implements ReplicaComponent {
     return true;
   }
 
-  /** Rule S17: while the disk is full, only writes that need no more space are accepted. */
+  /** While the disk is full, only writes that need no more space are accepted (rule S17). No key may expire early (rule S13). */
   #takeAdmitted(): readonly WaitingOperation[] {
     const writes = this.#writes;
     this.#writes = [];
-    if (!this.#diskFull) return writes;
+    const ahead = this.#replica.timeAhead();
+    if (!this.#diskFull && !ahead) return writes;
     const refused: Outcome = { type: 'refused', code: 'OOM', message: "the leader's disk is full" };
     return writes.filter(({ operation, done }) => {
-      if (!addsData(operation)) return true;
-      done?.(refused);
+      const reply = ahead && earlyDeadlineError(operation, ahead);
+      if (!reply && !(this.#diskFull && addsData(operation))) return true;
+      done?.(reply ? { type: 'replied', reply } : refused);
       return false;
     });
   }

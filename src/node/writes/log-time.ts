@@ -14,6 +14,16 @@ export const CLOCK_SAMPLE_AGE_MS_MAX = 10_000;
  */
 const SPEED_AHEAD = 0.75;
 
+/** Clocks that are right can differ by this much. */
+const AHEAD_MS_TOLERATED = 5000;
+
+export interface TimeAhead {
+  readonly clockMs: number;
+  readonly aheadMs: number;
+  /** When the clocks will have caught up with log time. */
+  readonly caughtUpMs: number;
+}
+
 interface Sample {
   readonly offsetMs: number;
   readonly takenAtMs: number;
@@ -62,6 +72,14 @@ export class LogTime {
     return nowMs;
   }
 
+  /** Null unless log time is well ahead of most clocks. One of two clocks is not enough, because it may be the wrong one. */
+  ahead(ownWallMs: number, monotonicMs: number): TimeAhead | null {
+    const logMs = this.#earliestMs(monotonicMs);
+    const clockMs = monotonicMs + this.#medianOffsetMs(ownWallMs, monotonicMs, Math.ceil);
+    const aheadMs = logMs - clockMs;
+    return aheadMs > AHEAD_MS_TOLERATED ? { clockMs, aheadMs, caughtUpMs: clockMs + aheadMs / (1 - SPEED_AHEAD) } : null;
+  }
+
   /** How far this member's wall clock is from the median; null if no peer has sent a frame recently. */
   ownOffsetMs(ownWallMs: number, monotonicMs: number): number | null {
     const heard = [...this.#samples.values()].some((sample) => monotonicMs - sample.takenAtMs <= CLOCK_SAMPLE_AGE_MS_MAX);
@@ -71,14 +89,14 @@ export class LogTime {
 
   /**
    * The lower median of our own offset and all recent ones: with an even number of clocks, the earlier one counts, so that
-   * nothing expires early.
+   * nothing expires early. `Math.ceil` gives the upper one.
    */
-  #medianOffsetMs(ownWallMs: number, monotonicMs: number): number {
+  #medianOffsetMs(ownWallMs: number, monotonicMs: number, round = Math.floor): number {
     const offsets = [ownWallMs - monotonicMs];
     for (const sample of this.#samples.values()) {
       if (monotonicMs - sample.takenAtMs <= CLOCK_SAMPLE_AGE_MS_MAX) offsets.push(sample.offsetMs);
     }
     offsets.sort((left, right) => left - right);
-    return offsets[Math.floor((offsets.length - 1) / 2)] ?? ownWallMs - monotonicMs;
+    return offsets[round((offsets.length - 1) / 2)] ?? ownWallMs - monotonicMs;
   }
 }

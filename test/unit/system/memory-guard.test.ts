@@ -17,10 +17,16 @@ test('S17: garbage is collected only near the limit, and only after buffers have
   };
   expect(await collectionsWith(100, 500)).toBe(0);
   expect(await collectionsWith(700, 100)).toBe(1);
-  expect(await collectionsWith(700, 30)).toBe(1);
+  expect(await collectionsWith(700, 10)).toBe(1);
   expect(await collectionsWith(700, 100)).toBe(2);
+  // Closer to the limit, less is enough, and what was deleted is collected after a while.
+  expect(await collectionsWith(700, 30)).toBe(3);
+  expect(await collectionsWith(750, 0)).toBe(4);
+  expect(await collectionsWith(100, 650)).toBe(4);
+  await time.advance(20_000);
+  expect(collections).toBe(5);
   stop();
-  expect(await collectionsWith(700, 200)).toBe(2);
+  expect(await collectionsWith(700, 200)).toBe(5);
 });
 
 test('S17: a collection needs no option on the command line', async () => {
