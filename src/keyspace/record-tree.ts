@@ -8,6 +8,7 @@ import { childAt, NO_KEY, sizeOf } from './branch.ts';
 import type { Branch, Node } from './branch.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
 import { scratchRecord, unpooled } from './record.ts';
+import { walkPages, walkRecords } from './tree-walk.ts';
 import type { ExternalValue } from './value.ts';
 
 const CHILDREN_MAX = 128;
@@ -17,7 +18,7 @@ const CHILDREN_MIN = CHILDREN_MAX / 4;
 const MERGED_BYTES_MAX = (PAGE_BYTES * 3) / 4;
 
 /** The only page of a tree grows and shrinks with its records, because a collection may count for little more than those (rule S17). */
-const ONLY_PAGE_BYTES_MIN = 512;
+const ONLY_PAGE_BYTES_MIN = 1024;
 
 const INSIDE = 'the search path is valid';
 
@@ -221,36 +222,8 @@ export class RecordTree {
   }
 
   /** Records from a rank on, forwards or backwards. Don't change the tree during the iteration. */
-  *placesAt(rank: number, isBackwards = false): Generator<RecordLocation, void, undefined> {
-    if (rank < 0 || rank >= this.#size) return;
-    const path: { readonly branch: Branch; at: number }[] = [];
-    let node: Node = this.#root;
-    let left = rank;
-    while (!node.isPage) {
-      let at = 0;
-      for (; left >= sizeOf(present(node.children[at], INSIDE)); at += 1) left -= sizeOf(present(node.children[at], INSIDE));
-      path.push({ branch: node, at });
-      node = present(node.children[at], INSIDE);
-    }
-    const step = isBackwards ? -1 : 1;
-    for (;;) {
-      for (let at = left; at >= 0 && at < node.count; at += step) yield { page: node, at };
-      for (let last = path.at(-1); last; last = path.at(-1)) {
-        last.at += step;
-        if (last.branch.children[last.at]) break;
-        path.pop();
-      }
-      const last = path.at(-1);
-      if (!last) return;
-      let next: Node = present(last.branch.children[last.at], INSIDE);
-      while (!next.isPage) {
-        const at: number = isBackwards ? next.children.length - 1 : 0;
-        path.push({ branch: next, at });
-        next = present(next.children[at], INSIDE);
-      }
-      node = next;
-      left = isBackwards ? node.count - 1 : 0;
-    }
+  placesAt(rank: number, isBackwards = false): Generator<RecordLocation, void, undefined> {
+    return walkRecords(this.#root, rank, isBackwards);
   }
 
   /** The first record whose order is at least `order`. */
@@ -265,25 +238,8 @@ export class RecordTree {
   }
 
   /** Like `recordsFrom`, but only the first record of each page. */
-  *pagesFrom(order: number): Generator<RecordLocation, void, undefined> {
-    const path: { readonly branch: Branch; next: number }[] = [];
-    let node: Node | undefined = this.#root;
-    let isFirst = true;
-    while (node) {
-      while (!node.isPage) {
-        const step: number = isFirst ? childAt(node, order, NO_KEY) : 0;
-        path.push({ branch: node, next: step + 1 });
-        node = present(node.children[step], INSIDE);
-      }
-      yield { page: node, at: isFirst ? node.lowerBound(order, NO_KEY) : 0 };
-      isFirst = false;
-      node = undefined;
-      for (let last = path.at(-1); last && !node; last = path.at(-1)) {
-        node = last.branch.children[last.next];
-        last.next += 1;
-        if (!node) path.pop();
-      }
-    }
+  pagesFrom(order: number): Generator<RecordLocation, void, undefined> {
+    return walkPages(this.#root, order);
   }
 
   /**

@@ -64,6 +64,6 @@ const hosts = new HostLookup((host, options) => lookup(host, { ...options, all: 
 export const lookupMember: LookupFunction = (host, options, done) => {
   hosts.addressesOf(host, options).then(
     (all) => (options.all ? done(null, all) : done(null, all[0]?.address ?? '', all[0]?.family)),
-    (error: NodeJS.ErrnoException) => done(error, []),
+    (error: unknown) => done(error instanceof Error ? error : new Error(String(error)), []),
   );
 };

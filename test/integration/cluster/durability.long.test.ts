@@ -189,7 +189,7 @@ describe('bad disks', () => {
     });
   });
 
-  test('S17: a full disk rejects writes with a clear error, allows a start, and writes work again when there is space', async () => {
+  test('S17: a full disk rejects writes with a clear error, and they work again when there is space', async () => {
     const cluster = await LocalCluster.prepare({ program, members: 1, limits: { segmentBytes: 1024 * 1024 } });
     const member = present(cluster.members[0], 'a member');
     mkdirSync(member.folder);
@@ -204,6 +204,7 @@ describe('bad disks', () => {
       await eventually('the node noticed', async () => (await cluster.status(member))?.full === 'disk');
       await expect(client.set('more', '2')).rejects.toThrow(/^OOM .*disk/);
       expect(await client.get('before')).toBe('1');
+      // It also starts without any free space.
       for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
         await cluster.kill(member, signal);
         expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
