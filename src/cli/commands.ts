@@ -28,6 +28,8 @@ import { addRecoverCommand } from './recover-command.ts';
 import { addImportCommand } from './import/import-command.ts';
 import { addCliCommand } from './redis/cli-command.ts';
 import { createProgram } from './run.ts';
+import { addRemoveMemberCommand } from './serve/remove-member-command.ts';
+import { addServeCommand } from './serve/serve-command.ts';
 import { addSnapshotInspectCommand, addSnapshotRestoreCommand } from './snapshot-file-commands.ts';
 import { addSnapshotSaveCommand } from './snapshot-save-command.ts';
 import { addVersionCommand, VERSION_TEXT } from './version-command.ts';
@@ -74,6 +76,8 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addDevAliases(program);
 
   program.commandsGroup('Server commands:');
+  addServeCommand(program, context);
+  addRemoveMemberCommand(program, context);
   addNodeCommand(program, context);
   addOperatorCommand(program, context);
   addConsoleServerCommand(program, context);

@@ -1,11 +1,12 @@
-import { readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { nodeConfigFromEnvironment, parseNodeConfig } from '../node/node-config.ts';
+import { nodeConfigFromEnvironment } from '../node/node-config.ts';
 import type { NodeConfig } from '../node/node-config.ts';
+import { systemClock } from '../system/clock.ts';
 import { addressesFrom } from './address-book-file.ts';
 import { EXIT_DONE, EXIT_FAILED, UsageError } from './command.ts';
 import type { CommandContext } from './command.ts';
+import { configFromFile } from './config-file.ts';
 import { openLog, stopOnSignal } from './process.ts';
 
 export function addNodeCommand(program: CommandUnknownOpts, context: CommandContext): void {
@@ -17,13 +18,16 @@ export function addNodeCommand(program: CommandUnknownOpts, context: CommandCont
       'after',
       `
 Without --config, the member reads its settings from environment variables, as in a pod.
-docs/reference/configuration.md lists them all; examples/local-three.sh starts three members.`,
+docs/reference/configuration.md lists them all; \`quorate serve\` needs no configuration.`,
     )
     .action(async (options) => {
       const config = readConfig(options.config, context);
       const log = openLog(config.logLevel).child({ member: config.name });
       // During the start there is nothing to shut down.
       let requestStop = (): void => process.exit(EXIT_DONE);
+      // `quorate serve` closes this channel to stop its members.
+      if (process.send && !process.connected) requestStop();
+      process.once('disconnect', () => requestStop());
       for (const flag of v8Flags()) setFlagsFromString(flag);
       const { runNode } = await import('../node/run-node.ts');
       const running = await runNode({
@@ -60,20 +64,8 @@ function v8Flags(): readonly string[] {
 }
 
 function readConfig(file: string | undefined, { env }: CommandContext): NodeConfig {
-  if (file === undefined) {
-    const config = nodeConfigFromEnvironment(env);
-    if (!config.ok) throw new UsageError(`invalid environment configuration:\n${config.reason}`);
-    return config.value;
-  }
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    throw new UsageError(`failed to read the configuration file ${file}: ${String(error).replace(/^Error: /, '')}`, {
-      cause: error,
-    });
-  }
-  const parsed = parseNodeConfig(text);
-  if (!parsed.ok) throw new UsageError(`invalid configuration in ${file}:\n${parsed.reason}`);
-  return parsed.value;
+  if (file !== undefined) return configFromFile(file, systemClock);
+  const config = nodeConfigFromEnvironment(env);
+  if (!config.ok) throw new UsageError(`invalid environment configuration:\n${config.reason}`);
+  return config.value;
 }

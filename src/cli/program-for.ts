@@ -5,10 +5,12 @@ import type { Invocation } from './invocation.ts';
 import { addNodeCommand } from './node-command.ts';
 import { createProgram } from './run.ts';
 
-/** A member loads no other command. That saves the memory of their code, their schemas and their libraries. */
+/** A server loads no other command. That saves the memory of their code, their schemas and their libraries. */
 export async function programFor({ program: name, words }: Invocation, context: CommandContext): Promise<CommandUnknownOpts> {
-  if (words[0] !== 'node') return (await import('./commands.ts')).quorateProgram(name, context);
+  const [command] = words;
+  if (command !== 'node' && command !== 'serve') return (await import('./commands.ts')).quorateProgram(name, context);
   const program = createProgram(name, context);
-  addNodeCommand(program, context);
+  if (command === 'node') addNodeCommand(program, context);
+  else (await import('./serve/serve-command.ts')).addServeCommand(program, context);
   return program;
 }

@@ -193,8 +193,12 @@ async function openNetwork(
   return network;
 }
 
-function resolverOf({ peers, peerPort }: NodeConfig, addresses: ResolveAddress): ResolvePeer {
-  if (typeof peers === 'string') return (name) => addresses({ host: peers.replaceAll('{name}', name), port: peerPort });
-  const table = new Map(peers.map(({ name, host, port }) => [name, { host, port }]));
-  return (name) => table.get(name) ?? null;
+function resolverOf(config: NodeConfig, addresses: ResolveAddress): ResolvePeer {
+  return (name) => {
+    // The list can change while the member runs.
+    const { peers, peerPort } = config;
+    if (typeof peers === 'string') return addresses({ host: peers.replaceAll('{name}', name), port: peerPort });
+    const peer = peers.findLast((each) => each.name === name);
+    return peer ? { host: peer.host, port: peer.port } : null;
+  };
 }

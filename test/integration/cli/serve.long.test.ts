@@ -1,0 +1,165 @@
+/** `quorate serve`, with real processes. Other machines are further loopback addresses. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { PASSWORD } from '../../support/local-cluster.ts';
+import { freePorts } from '../../support/ports.ts';
+import { buildProgram } from '../../support/program.ts';
+import { S3Client } from '../../support/s3-client.ts';
+import { askStore, ServedStore } from '../../support/served-store.ts';
+import { eventually } from '../../support/system.ts';
+
+const program = buildProgram();
+const running: ServedStore[] = [];
+let home: string;
+let port: number;
+
+beforeEach(async () => {
+  home = mkdtempSync(join(tmpdir(), 'quorate-serve-'));
+  port = await consecutivePorts(6);
+});
+afterEach(async () => {
+  await Promise.all(running.splice(0).map((store) => store.stop()));
+  rmSync(home, { recursive: true, force: true });
+});
+
+async function consecutivePorts(count: number): Promise<number> {
+  const ports = await freePorts(count);
+  return Math.max(...ports) - Math.min(...ports) === count - 1 ? Math.min(...ports) : consecutivePorts(count);
+}
+
+function serve(words: string, env: Record<string, string> = {}): ServedStore {
+  const store = new ServedStore([process.execPath, program, 'serve', ...words.split(' ').filter(Boolean)], home, env);
+  running.push(store);
+  return store;
+}
+
+function memberPid(store: ServedStore, name: string): number {
+  return Number(execFileSync('pgrep', ['-P', String(store.child.pid), '-f', `${name}.yaml`]));
+}
+
+test('one member keeps its data through Ctrl-C, a kill and another port', async () => {
+  const first = await serve(`--port ${port}`).ready();
+  expect(first.output).toContain(join(home, 'quorate-data'));
+  expect(await askStore({ port }, 'SET', 'one', '1')).toBe('OK');
+  await expect(askStore({ host: '127.0.0.2', port }, 'PING')).rejects.toThrow();
+  expect(statSync(join(home, 'quorate-data/cluster-secret')).mode & 0o077).toBe(0);
+  expect(await first.stop()).toBe(0);
+
+  const second = await serve(`--port ${port}`).ready();
+  expect(await askStore({ port }, 'SET', 'two', '2')).toBe('OK');
+  second.child.kill('SIGKILL');
+  await second.closed;
+
+  await serve(`--port ${port + 1}`).ready();
+  expect([await askStore({ port: port + 1 }, 'GET', 'one'), await askStore({ port: port + 1 }, 'GET', 'two')]).toEqual([
+    '1',
+    '2',
+  ]);
+});
+
+test('the environment replaces flags, and the member gets the memory settings of a pod', async () => {
+  const env = { QUORATE_SERVE_PORT: String(port), QUORATE_SERVE_REQUIREPASS: 'open sesame', QUORATE_SERVE_MEMORY: '2Gi' };
+  const store = await serve('--memory 512Mi --dir here', env).ready();
+  expect(await askStore({ port }, 'GET', 'key')).toContain('NOAUTH');
+  expect(await askStore({ port, password: 'open sesame' }, 'SET', 'key', 'value')).toBe('OK');
+  expect(store.output).toContain('room for 204 MiB');
+  const environment = readFileSync(`/proc/${memberPid(store, 'member-1')}/environ`, 'utf8');
+  expect(environment).toContain('--max-old-space-size=358');
+  expect(environment).toContain('MALLOC_ARENA_MAX=1');
+});
+
+test('one member grows to a local cluster, which survives a crash and the loss of a folder', async () => {
+  const alone = await serve(`--port ${port}`).ready();
+  await askStore({ port }, 'SET', 'key', 'first');
+  await alone.stop();
+
+  const three = await serve(`--port ${port} --members 3`).ready();
+  expect(three.output).toContain('3 members (member-1, member-2, member-3)');
+  expect(await askStore({ port: port + 2 }, 'GET', 'key')).toBe('first');
+  process.kill(memberPid(three, 'member-1'), 'SIGKILL');
+  await eventually(
+    'the others accept a write',
+    async () => (await askStore({ port: port + 1 }, 'SET', 'key', 'second')) === 'OK',
+  );
+  await three.printed('member-1 was killed by SIGKILL; restarting it');
+  await eventually('it serves again', async () => (await askStore({ port }, 'GET', 'key').catch(String)) === 'second');
+  expect(await three.stop()).toBe(0);
+
+  const fewer = serve(`--port ${port} --members 1`);
+  expect([await fewer.closed, fewer.output]).toEqual([2, expect.stringContaining('has 3 members')]);
+  rmSync(join(home, 'quorate-data/member-1'), { recursive: true });
+  await serve(`--port ${port} --members 3`).ready();
+  expect(await askStore({ port }, 'GET', 'key')).toBe('second');
+});
+
+test('members on other machines join with the secret, find each other again, and can be removed', async () => {
+  const on = (number: number, words = '', dir = number) => serve(`--bind 127.0.0.${number} --port ${port} --dir ${dir} ${words}`);
+  const at = (number: number) => ({ host: `127.0.0.${number}`, port });
+  const first = await on(2).ready();
+  await askStore(at(2), 'SET', 'key', 'first');
+
+  writeFileSync(join(home, 'wrong'), 'another secret');
+  const stranger = on(3, `--join 127.0.0.2:${port} --secret-file wrong`);
+  expect([await stranger.closed, stranger.output]).toEqual([1, expect.stringContaining('it has another cluster secret')]);
+  const second = await on(3, `--join 127.0.0.2:${port} --secret-file 2/cluster-secret`).ready();
+  const third = await on(4, `--join 127.0.0.3:${port} --secret-file 2/cluster-secret`).ready();
+  expect(third.output).toContain('3 members');
+  expect(await askStore(at(4), 'GET', 'key')).toBe('first');
+
+  // Without the first machine, the others need each other's address, and one of them has a new one.
+  await Promise.all([first.stop(), second.stop(), third.stop()]);
+  await Promise.all([on(3).ready(), on(5, '', 4).ready()]);
+  expect(await askStore(at(5), 'SET', 'key', 'second')).toBe('OK');
+
+  const remove = (name: string) => spawnSync(process.execPath, [program, 'remove-member', name, '--dir', '3'], { cwd: home });
+  expect(String(remove('member-1').stdout)).toContain('Removed member-1');
+  expect(String(remove('member-1').stderr)).toMatch(/no member member-1; the cluster has member-\w+, member-\w+\n/);
+});
+
+test('a machine that lost its folder does not replace the cluster for the members that joined it', async () => {
+  const env = { QUORATE_SERVE_SECRET: 'shared' };
+  const first = await serve(`--port ${port} --dir 1`, env).ready();
+  await askStore({ port }, 'SET', 'key', 'kept');
+  const others = await serve(`--port ${port + 1} --dir 2 --members 2 --join localhost:${port}`, env).ready();
+  await first.stop();
+  rmSync(join(home, '1'), { recursive: true });
+  await serve(`--port ${port} --dir 1`, env).ready();
+  await others.printed('it belongs to another cluster');
+  expect(await askStore({ port: port + 2 }, 'GET', 'key')).toBe('kept');
+});
+
+test('a local cluster serves objects from every member', async () => {
+  await serve(`--port ${port} --members 3 --s3-port ${port + 3}`, { QUORATE_SERVE_REQUIREPASS: PASSWORD }).ready();
+  const content = 'a photo'.repeat(100_000);
+  const client = (offset: number) => new S3Client({ s3Port: port + 3 + offset });
+  await client(0).ask('PUT /files');
+  await client(1).ask('PUT /files/photo', content);
+  expect((await client(2).ask('GET /files/photo')).bytes.toString()).toBe(content);
+});
+
+test('a second store is refused in the same folder and on the same port', async () => {
+  await serve(`--port ${port} --requirepass first`).ready();
+  const [sameFolder, samePort] = [serve(`--port ${port + 1} --requirepass second`), serve(`--port ${port} --dir other`)];
+  expect([await sameFolder.closed, sameFolder.output]).toEqual([1, expect.stringContaining('in use')]);
+  expect([await samePort.closed, samePort.output]).toEqual([1, expect.stringContaining('choose another --port')]);
+  expect(readFileSync(join(home, 'quorate-data/client-password'), 'utf8')).toBe('first');
+});
+
+test.each([
+  ['--bind 0.0.0.0', 'set a password with --requirepass'],
+  ['--bind ::', 'set a password with --requirepass'],
+  ['--join localhost', '--join needs --secret-file'],
+  ['--join db-1.invalid', 'cannot reach 127.0.0.1; pass --bind'],
+  ['--join a:b:c', 'Expected an address'],
+  ['--memory 64Mi', '--memory must be at least 256Mi'],
+  ['--members 8', '--members'],
+  ['--dir of-node', 'is the data folder of one member'],
+])('serve %s fails with: %s', async (words, message) => {
+  mkdirSync(join(home, 'of-node/current'), { recursive: true });
+  writeFileSync(join(home, 'of-node/current/identity'), '');
+  const store = serve(`--port ${port} ${words}`);
+  expect([await store.closed, store.output]).toEqual([2, expect.stringContaining(message)]);
+});
