@@ -22,7 +22,7 @@ import type { Manifest, Span, Timeline } from './timeline.ts';
 const PART_BYTES = 4 * 1024 * 1024;
 /** Parts without a manifest may belong to a backup that another archiver is still writing. */
 const ORPHAN_AGE_MS = 24 * 3_600_000;
-const REMOVALS_RUNNING_MAX = 8;
+const CALLS_RUNNING_MAX = 8;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
@@ -94,14 +94,14 @@ export class Archive {
     const all = (await this.#store.list()).filter((name) => name.startsWith(prefix));
     this.chunks.update(knownChunks, new Set(all));
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
-    for (const name of listed) {
-      if (!name.includes('/backups/') || name.endsWith(DAMAGED)) continue;
+    const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
+    await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
       await this.#readManifest(name).catch((error: unknown) => {
         if (!skip || !(error instanceof KeyMissingError)) throw error;
         const [, folder = '', , time] = OBJECT_NAME.exec(name) ?? [];
         skip({ folder, startedAtMs: Number(time), error });
       });
-    }
+    });
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     this.#timelines = null;
@@ -232,7 +232,7 @@ export class Archive {
   }
 
   async #removeChunks(names: readonly string[]): Promise<void> {
-    await mapConcurrently(names, REMOVALS_RUNNING_MAX, (name) => this.chunks.remove(name));
+    await mapConcurrently(names, CALLS_RUNNING_MAX, (name) => this.chunks.remove(name));
   }
 
   /** Returns false if it is damaged. Then only this backup is lost. */

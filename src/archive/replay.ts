@@ -11,13 +11,16 @@ import { MalformedBytesError } from '../shared/bytes.ts';
 import type { SpaceView } from '../shared/space.ts';
 import { readSavedSnapshot } from '../wal/saved-snapshot.ts';
 import { manifestName, partName, segmentName } from './archive.ts';
-import type { Archive } from './archive.ts';
+import type { Archive, ArchivedEntry } from './archive.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
+/** Segments and parts have up to about 4 MiB each. */
+const READS_RUNNING_MAX = 6;
 
 type Snapshot = Omit<Manifest, 'requests' | 'verifiedAtMs' | 'keys'>;
 
@@ -31,10 +34,10 @@ export class Replay {
   logBytes = 0;
   /** The blobs that the last segment has stored, including those that it has deleted again. */
   newBlobs: Blob[] = [];
-  readonly #archive: Archive;
+  readonly #log: ReadAhead<Span, readonly ArchivedEntry[]>;
 
   private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
-    this.#archive = archive;
+    this.#log = new ReadAhead((span) => archive.readSegment(folderOf(backup), span));
     this.backup = backup;
     this.state = state;
     this.index = backup.index;
@@ -72,9 +75,16 @@ export class Replay {
 
   /** The segments that continue the state, up to the first gap. Apply each before you take the next. */
   *segments({ segments }: Timeline): Generator<Span, void, undefined> {
-    for (const span of segments) {
-      if (span.after > this.index) return;
-      if (endsLater(span, { last: this.index, throughMs: this.throughMs })) yield span;
+    const isNew = (span: Span): boolean => endsLater(span, { last: this.index, throughMs: this.throughMs });
+    try {
+      for (const [at, span] of segments.entries()) {
+        if (span.after > this.index) return;
+        if (!isNew(span)) continue;
+        this.#log.expect(segments.slice(at, at + READS_RUNNING_MAX).filter(isNew));
+        yield span;
+      }
+    } finally {
+      this.#log.expect([]);
     }
   }
 
@@ -84,7 +94,7 @@ export class Replay {
     checkFeatureLevel(this.state);
     const folder = folderOf(this.backup);
     return reportingDamage(segmentName(folder, span), async () => {
-      const entries = await this.#archive.readSegment(folder, span);
+      const entries = await this.#log.take(span);
       let pausedAtBytes = this.logBytes;
       this.newBlobs = [];
       for (const { timeMs, stateHash, payload } of entries.slice(this.index - span.after)) {
@@ -133,12 +143,15 @@ async function reportingDamage<Value>(name: string, read: () => Promise<Value>):
 /** The parts as a file that can be read once, from start to end. */
 function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSavedSnapshot>[0] {
   let unread = Buffer.alloc(0);
-  let part = 0;
+  const parts = Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
+  const ahead = new ReadAhead((name: string) => archive.read(name));
   return {
     size: async () => backup.bytes,
     async read(_offset, length) {
-      while (unread.length < length && part < backup.parts)
-        unread = Buffer.concat([unread, await archive.read(partName(backup, part++))]);
+      while (unread.length < length && parts.length > 0) {
+        ahead.expect(parts.slice(0, READS_RUNNING_MAX));
+        unread = Buffer.concat([unread, await ahead.take(parts.shift() ?? '')]);
+      }
       const bytes = unread.subarray(0, length);
       unread = unread.subarray(length);
       return bytes;

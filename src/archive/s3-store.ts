@@ -2,12 +2,26 @@
 import { createHash } from 'node:crypto';
 import { AwsV4Signer } from 'aws4fetch';
 import { request } from 'undici';
+import type { Dispatcher } from 'undici';
+import type { Environment } from '../api/settings.ts';
 import type { Clock } from '../shared/clock.ts';
 import { errorMessage } from '../shared/error-message.ts';
+import { refuse, succeed } from '../shared/result.ts';
+import type { Result } from '../shared/result.ts';
+import { backoffMs } from '../shared/timing.ts';
+import { agentThrough, proxyFor } from '../system/proxy.ts';
+import { systemRandom } from '../system/random.ts';
 import type { ObjectStore } from './store.ts';
 
 const CALL_MS = 60_000;
-const RETRY_DELAYS_MS = [100, 1000];
+const BACKOFF = { firstMs: 200, maxMs: 8000 };
+const ATTEMPTS_MIN = 3;
+const READ_RETRY_MS = 90_000;
+
+interface Failure {
+  readonly text: string;
+  readonly mayPass: boolean;
+}
 
 export interface S3Options {
   readonly bucket: string;
@@ -18,6 +32,8 @@ export interface S3Options {
   /** Called for each request, so that credentials can be rotated. */
   readonly credentials: () => { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
   readonly clock: Clock;
+  /** For HTTPS_PROXY, HTTP_PROXY and NO_PROXY. */
+  readonly env?: Environment;
   /** Names in each page of a list; the server's maximum by default. */
   readonly pageSize?: number;
 }
@@ -26,6 +42,8 @@ export class S3Store implements ObjectStore {
   readonly location: string;
   readonly #options: S3Options;
   readonly #prefix: string;
+  #agent: Dispatcher | undefined;
+  #hasAnswered = false;
 
   constructor(options: S3Options) {
     this.#options = options;
@@ -66,28 +84,40 @@ export class S3Store implements ObjectStore {
 
   /** Null if the object doesn't exist. */
   async #call(method: string, path: string, body?: Buffer): Promise<Buffer | null> {
+    const { clock } = this.#options;
+    const startedAtMs = clock.monotonicMs();
+    for (let failures = 1; ; failures += 1) {
+      const outcome = await this.#attempt(method, path, body);
+      if (outcome.ok) return outcome.value;
+      // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
+      const isPatient = method === 'GET' && this.#hasAnswered;
+      const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
+      if (!outcome.reason.mayPass || !hasTimeLeft)
+        throw new Error(`${method} in ${this.location} failed: ${outcome.reason.text}`);
+      await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
+    }
+  }
+
+  async #attempt(method: string, path: string, body: Buffer | undefined): Promise<Result<Buffer | null, Failure>> {
     const { url, headers } = await this.#sign(method, path, body);
-    for (let attempt = 0; ; attempt += 1) {
-      let reason: string;
-      let delayMs = RETRY_DELAYS_MS[attempt];
-      try {
-        const answer = await request(url, {
-          method,
-          headers: Object.fromEntries(headers),
-          body: body ?? null,
-          signal: AbortSignal.timeout(CALL_MS),
-        });
-        const bytes = Buffer.from(await answer.body.arrayBuffer());
-        if (answer.statusCode < 300) return bytes;
-        const details = ['Code', 'Message'].flatMap((tag) => textsOf(bytes.toString(), tag));
-        if (details[0] === 'NoSuchKey' && method !== 'PUT') return null;
-        reason = [`HTTP ${answer.statusCode}`, ...details].join(': ');
-        if (answer.statusCode < 500 && answer.statusCode !== 429) delayMs = undefined;
-      } catch (error) {
-        reason = errorMessage(error);
-      }
-      if (delayMs === undefined) throw new Error(`${method} in ${this.location} failed: ${reason}`);
-      await new Promise<void>((resolve) => this.#options.clock.schedule(delayMs, resolve));
+    try {
+      const answer = await request(url, {
+        method,
+        dispatcher: (this.#agent ??= agentThrough(proxyFor(url, this.#options.env ?? {}), {}, {})),
+        headers: Object.fromEntries(headers),
+        body: body ?? null,
+        signal: AbortSignal.timeout(CALL_MS),
+      });
+      const bytes = Buffer.from(await answer.body.arrayBuffer());
+      const details = answer.statusCode < 300 ? [] : ['Code', 'Message'].flatMap((tag) => textsOf(bytes.toString(), tag));
+      // The error page of a proxy has no code, and doesn't show that the endpoint is right.
+      this.#hasAnswered ||= answer.statusCode < 300 || details.length > 0;
+      if (answer.statusCode < 300) return succeed(bytes);
+      if (details[0] === 'NoSuchKey' && method !== 'PUT') return succeed(null);
+      const mayPass = answer.statusCode >= 500 || answer.statusCode === 429 || details[0] === 'RequestTimeout';
+      return refuse({ text: [`HTTP ${answer.statusCode}`, ...details].join(': '), mayPass });
+    } catch (error) {
+      return refuse({ text: errorMessage(error), mayPass: true });
     }
   }
 

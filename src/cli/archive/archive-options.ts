@@ -56,7 +56,7 @@ export async function openArchive(location: string, options: StorageOptions, { e
   const { endpoint, region } = options;
   const credentials = credentialsFrom(options.credentials, env);
   return new Archive(
-    sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock }), keys),
+    sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock, env }), keys),
   );
 }
 
