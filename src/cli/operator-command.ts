@@ -27,6 +27,7 @@ export function addOperatorCommand(program: CommandUnknownOpts, { env }: Command
         registry: new Registry(),
         signal: aborter.signal,
         addresses: addressesFrom(env),
+        env,
       });
       const { stopped } = stopOnSignal(async () => {
         aborter.abort();

@@ -1,11 +1,13 @@
 /**
- * Credentials for the API server, from the pod's service account or a kubeconfig, as the official client reads them. They are
+ * Credentials for the API server, from the pod's service account or a kubeconfig, as kubectl reads them. They are
  * read again every few seconds, so a rotated token or CA takes effect without a restart.
  */
 import { createHash } from 'node:crypto';
-import type { RequestOptions } from 'node:https';
+import { readFileSync } from 'node:fs';
 import type { KubeConfig } from '@kubernetes/client-node';
 import type { Clock } from '../shared/clock.ts';
+import { KubeConfigError } from './load-kube-config.ts';
+import type { LoadedCluster, LoadedUser } from './load-kube-config.ts';
 
 export interface TlsIdentity {
   readonly ca?: string | Buffer | undefined;
@@ -18,7 +20,8 @@ export interface TlsIdentity {
 export interface Credentials {
   /** URL of the API server, including its path if it has one. */
   readonly server: URL;
-  readonly headers: Readonly<Record<string, string>>;
+  readonly proxy: string | undefined;
+  readonly headers: Readonly<Record<string, string | string[]>>;
   readonly tls: TlsIdentity;
   /** Equal for equal TLS identities; connections are pooled by it. */
   readonly tlsFingerprint: string;
@@ -30,80 +33,86 @@ export interface CredentialSource {
   forget(): void;
 }
 
-export class KubeConfigError extends Error {
-  override readonly name = 'KubeConfigError';
-  readonly code = 'KUBECONFIG_UNUSABLE';
-}
-
-/** @throws KubeConfigError when there is no usable configuration. `path` null: the pod's service account. */
-export async function loadKubeConfig(path: string | null): Promise<KubeConfig> {
-  // Loaded lazily: it takes tens of megabytes of memory, which members can do without.
-  const library = await import('./kube-config.ts');
-  const config = new library.KubeConfig();
-  try {
-    if (path === null) config.loadFromCluster();
-    else config.loadFromFile(path);
-  } catch (cause) {
-    throw new KubeConfigError(`cannot read the kubeconfig ${path ?? 'of the pod'}`, { cause });
-  }
-  return config;
-}
-
 const credentialsTtlMs = 10_000;
 
-/** @throws KubeConfigError if the configuration has no current cluster, or one behind a proxy, which is not supported. */
+/** @throws KubeConfigError if the configuration has no current cluster */
 export function kubeConfigCredentials(config: KubeConfig, clock: Clock): CredentialSource {
   const cluster = config.getCurrentCluster();
   if (cluster === null) throw new KubeConfigError('the kubeconfig has no current cluster');
-  if (cluster.proxyUrl !== undefined)
-    throw new KubeConfigError(`the cluster ${cluster.name} is behind a proxy, which is not supported`);
   const server = serverOf(cluster.server);
   let last: { readonly credentials: Credentials; readonly readAtMs: number } | null = null;
   return {
     read: async () => {
       if (last !== null && clock.monotonicMs() - last.readAtMs < credentialsTtlMs) return last.credentials;
-      const credentials = await readCredentials(config, server);
+      const credentials = { server, proxy: cluster.proxyUrl, ...(await readIdentity(config, cluster, clock)) };
       last = { credentials, readAtMs: clock.monotonicMs() };
       return credentials;
     },
     forget: () => {
       last = null;
+      userOf(config).plugin?.forget();
     },
   };
 }
 
+function userOf(config: KubeConfig): LoadedUser {
+  return config.getCurrentUser() ?? { name: '' };
+}
+
 function serverOf(text: string): URL {
   try {
-    return new URL(text);
+    return new URL(text.includes('://') ? text : `https://${text}`);
   } catch (cause) {
     throw new KubeConfigError(`the address of the API server is not a valid URL: ${text}`, { cause });
   }
 }
 
-async function readCredentials(config: KubeConfig, server: URL): Promise<Credentials> {
-  const options: RequestOptions = {};
-  await config.applyToHTTPSOptions(options);
+async function readIdentity(
+  config: KubeConfig,
+  cluster: LoadedCluster,
+  clock: Clock,
+): Promise<Omit<Credentials, 'server' | 'proxy'>> {
+  const user = userOf(config);
+  const ca = contentOf(cluster.caData, cluster.caFile);
+  const hasOwnCredentials = Boolean(user.token || user.tokenFile || user.username || user.certData || user.certFile);
+  const plugged = hasOwnCredentials ? undefined : await user.plugin?.status(describe(cluster, ca), clock.wallMs());
   const tls: TlsIdentity = {
-    ca: pemOf(options.ca),
-    cert: pemOf(options.cert),
-    key: pemOf(options.key),
-    servername: options.servername,
-    rejectUnauthorized: options.rejectUnauthorized,
+    ca,
+    cert: plugged?.clientCertificateData || contentOf(user.certData, user.certFile),
+    key: plugged?.clientKeyData || contentOf(user.keyData, user.keyFile),
+    servername: cluster.tlsServerName,
+    rejectUnauthorized: !cluster.skipTLSVerify,
   };
-  return { server, headers: headersOf(options), tls, tlsFingerprint: fingerprintOf(tls) };
+  const token = plugged?.token ?? (user.tokenFile ? readFileSync(user.tokenFile, 'utf8').trim() : user.token);
+  const Authorization = token ? `Bearer ${token}` : await otherAuthorization(config, user);
+  const headers = { ...user.impersonation, ...(Authorization && { Authorization }) };
+  return { headers, tls, tlsFingerprint: fingerprintOf(tls) };
 }
 
-function headersOf(options: RequestOptions): Readonly<Record<string, string>> {
+/** The official client knows the service account of a pod and OpenID Connect. */
+async function otherAuthorization(config: KubeConfig, user: LoadedUser): Promise<string | undefined> {
+  if (user.username) return `Basic ${Buffer.from(`${user.username}:${user.password ?? ''}`).toString('base64')}`;
+  if (user.exec && !user.plugin) throw new KubeConfigError(`the field exec of the user ${user.name} is invalid`);
+  if (!user.authProvider) return undefined;
   const headers: Record<string, string> = {};
-  for (const [name, value] of Object.entries(options.headers ?? {})) {
-    if (typeof value === 'string') headers[name] = value;
-  }
-  if (typeof options.auth === 'string') headers.Authorization = `Basic ${Buffer.from(options.auth).toString('base64')}`;
-  return headers;
+  await config.applyToHTTPSOptions({ headers });
+  return headers['Authorization'];
 }
 
-function pemOf(value: unknown): string | Buffer | undefined {
-  return typeof value === 'string' || Buffer.isBuffer(value) ? value : undefined;
+/** The cluster, as a credential plugin gets it. */
+function describe(cluster: LoadedCluster, ca: Buffer | undefined): object {
+  return {
+    server: cluster.server,
+    'tls-server-name': cluster.tlsServerName,
+    'insecure-skip-tls-verify': cluster.skipTLSVerify,
+    'certificate-authority-data': ca?.toString('base64'),
+    'proxy-url': cluster.proxyUrl,
+    config: cluster.pluginConfig,
+  };
+}
+
+function contentOf(base64: string | undefined, file: string | undefined): Buffer | undefined {
+  return base64 ? Buffer.from(base64, 'base64') : file ? readFileSync(file) : undefined;
 }
 
 function fingerprintOf(tls: TlsIdentity): string {

@@ -2,10 +2,11 @@
  * Kubernetes over HTTP/1.1, with one connection pool for calls and one for watches, since each watch occupies a connection while
  * it is open. Both pools belong to a TLS identity and are replaced when it rotates. Unknown JSON fields are preserved.
  */
-import { Agent, WebSocket, request as undiciRequest } from 'undici';
+import { WebSocket, request as undiciRequest } from 'undici';
 import type { Dispatcher, buildConnector } from 'undici';
 import { errorMessage } from '../shared/error-message.ts';
 import type { Clock } from '../shared/clock.ts';
+import { agentThrough } from '../system/proxy.ts';
 import type { KubernetesObject } from './objects.ts';
 import type { KubernetesRequest, KubernetesTransport, RequestVerb, Resource, WatchEvent, WatchRequest } from './api.ts';
 import type { CredentialSource, Credentials, TlsIdentity } from './credentials.ts';
@@ -113,7 +114,12 @@ export class HttpTransport implements KubernetesTransport {
       url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
       // Subresource streams have no media type; asking for one fails with 406.
       const headers = { ...this.#headers(credentials, null), accept: '*/*' };
-      return new WebSocket(url, { protocols: [protocol], dispatcher: pools.watches, headers });
+      // WebSocket itself would join the values of a header, such as the groups of a user.
+      const dispatcher = pools.watches.compose(
+        (dispatch) => (options, handler) =>
+          dispatch({ ...options, headers: Object.assign({}, options.headers, headers) }, handler),
+      );
+      return new WebSocket(url, { protocols: [protocol], dispatcher });
     });
   }
 
@@ -160,8 +166,8 @@ export class HttpTransport implements KubernetesTransport {
     throw errorOfResponse(what, answer.statusCode, body, retryAfterMsOf(answer.headers['retry-after'], this.#options.clock));
   }
 
-  #headers(credentials: Credentials, contentType: string | null): Record<string, string> {
-    const headers: Record<string, string> = {
+  #headers(credentials: Credentials, contentType: string | null): Record<string, string | string[]> {
+    const headers: Record<string, string | string[]> = {
       ...credentials.headers,
       accept: 'application/json',
       'user-agent': this.#options.userAgent,
@@ -174,17 +180,22 @@ export class HttpTransport implements KubernetesTransport {
     const current = this.#pools;
     if (current?.fingerprint === credentials.tlsFingerprint) return current;
     const connect = connectOptions(credentials.tls);
-    const shared = { connect, keepAliveTimeout: HTTP_LIMITS.keepAliveMs, pipelining: 1 };
+    const shared = { keepAliveTimeout: HTTP_LIMITS.keepAliveMs, pipelining: 1 };
     const { answerBytesMax } = this.#options;
     const fresh: Pools = {
       fingerprint: credentials.tlsFingerprint,
-      calls: new Agent({
+      calls: agentThrough(credentials.proxy, connect, {
         ...shared,
         connections: HTTP_LIMITS.callConnectionsMax,
         maxResponseSize: answerBytesMax ?? HTTP_LIMITS.answerBytesMax,
       }),
       // No limit here: there are as many watches as reflectors. Callers set deadlines on their own clock.
-      watches: new Agent({ ...shared, headersTimeout: 0, bodyTimeout: 0, maxResponseSize: answerBytesMax ?? -1 }),
+      watches: agentThrough(credentials.proxy, connect, {
+        ...shared,
+        headersTimeout: 0,
+        bodyTimeout: 0,
+        maxResponseSize: answerBytesMax ?? -1,
+      }),
     };
     this.#pools = fresh;
     // Calls on the old identity finish normally; its watches end at the latest when the server closes them.
@@ -196,8 +207,8 @@ export class HttpTransport implements KubernetesTransport {
 
 interface Pools {
   readonly fingerprint: string;
-  readonly calls: Agent;
-  readonly watches: Agent;
+  readonly calls: Dispatcher;
+  readonly watches: Dispatcher;
 }
 
 function connectOptions(tls: TlsIdentity): buildConnector.BuildOptions {

@@ -18,7 +18,8 @@ import { HttpNodeClient } from './observe/http-node-client.ts';
 import type { KubernetesApi, KubernetesTransport, Resource } from '../kubernetes/api.ts';
 import type { ObjectCache, StoredObject } from '../kubernetes/cache.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
-import { kubeConfigCredentials, loadKubeConfig } from '../kubernetes/credentials.ts';
+import { kubeConfigCredentials } from '../kubernetes/credentials.ts';
+import { loadKubeConfig } from '../kubernetes/load-kube-config.ts';
 import { ApiEventRecorder } from '../kubernetes/events.ts';
 import { HttpTransport } from '../kubernetes/http-transport.ts';
 import { joinedCache } from '../kubernetes/object-store.ts';
@@ -74,6 +75,8 @@ export interface RunOperatorOptions extends Omit<OperatorParts, 'transport' | 'n
   readonly signal: AbortSignal;
   /** Translates addresses to addresses on this machine; by default, they are used unchanged. */
   readonly addresses?: ResolveAddress | undefined;
+  /** For the proxy and the credential plugin of a kubeconfig. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
   /** Called with the actual port, which the system chooses if the configured port is 0. */
   readonly onListening?: ((port: number) => void) | undefined;
 }
@@ -84,7 +87,7 @@ export interface RunOperatorOptions extends Omit<OperatorParts, 'transport' | 'n
  */
 export async function runOperator(options: RunOperatorOptions): Promise<void> {
   const { settings, clock, log, signal, addresses = sameAddress } = options;
-  const credentials = kubeConfigCredentials(await loadKubeConfig(settings.kubeconfigPath), clock);
+  const credentials = kubeConfigCredentials(await loadKubeConfig(settings.kubeconfigPath, options.env), clock);
   const transport = new HttpTransport({ credentials, clock, userAgent: `quorate-operator/${BUILD_VERSION}` });
   const nodes = new HttpNodeClient(clock, addresses);
   const archivers = new ArchiverClient(clock, addresses);

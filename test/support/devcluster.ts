@@ -123,7 +123,8 @@ export class DevclusterFixture extends ModelFixture {
     const url = new URL(`${PODS}/${pod}/exec`, server.href.replace('https:', 'wss:'));
     for (const word of command) url.searchParams.append('command', word);
     for (const name of ['stdout', 'stderr', ...(input === null ? [] : ['stdin'])]) url.searchParams.set(name, 'true');
-    const socket = new WebSocket(url, { protocols: ['v5.channel.k8s.io'], headers, dispatcher });
+    const authorization = String(headers['Authorization']);
+    const socket = new WebSocket(url, { protocols: ['v5.channel.k8s.io'], headers: { authorization }, dispatcher });
     socket.binaryType = 'arraybuffer';
     let out = '';
     let verdict: unknown = null;

@@ -14,7 +14,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   api: ['shared'],
   tls: ['api', 'shared'],
   acl: ['shared'],
-  kubernetes: ['api', 'shared'],
+  kubernetes: ['api', 'shared', 'system'],
   consensus: ['shared'],
   ...Object.fromEntries(PROTOCOLS.map((protocol) => [`consensus/${protocol}`, ['consensus', 'shared']])),
   protocols: ['consensus', ...PROTOCOLS.map((protocol) => `consensus/${protocol}`), 'shared'],

@@ -3,7 +3,9 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { EXIT_FAILED, CommandError, UsageError } from '../command.ts';
-import { loadKubeConfig } from '../../kubernetes/credentials.ts';
+import { kubeConfigCredentials } from '../../kubernetes/credentials.ts';
+import { loadKubeConfig } from '../../kubernetes/load-kube-config.ts';
+import { systemClock } from '../../system/clock.ts';
 
 export interface UserConfigChoice {
   /** `--kubeconfig`; by default from the environment. */
@@ -33,6 +35,8 @@ export async function userKubeConfig(
   if (config.getCurrentCluster() === null) {
     throw new CommandError(EXIT_FAILED, 'the kubeconfig has no current context; choose one with --context');
   }
+  // Signing in can take longer than a call may, and its errors are not those of the API server.
+  await kubeConfigCredentials(config, systemClock).read();
   return config;
 }
 
@@ -57,9 +61,9 @@ async function mergeConfigs(files: readonly string[], env: Readonly<Record<strin
     if (env['KUBERNETES_SERVICE_HOST'] !== undefined) return loadKubeConfig(null);
     throw new CommandError(EXIT_FAILED, 'no kubeconfig found; pass --kubeconfig FILE, set KUBECONFIG or create ~/.kube/config');
   }
-  const config = await loadKubeConfig(first);
+  const config = await loadKubeConfig(first, env);
   for (const file of more) {
-    const other = await loadKubeConfig(file);
+    const other = await loadKubeConfig(file, env);
     const known = new Set(config.getClusters().map(({ name }) => name));
     // The library rejects duplicate names, but in kubectl the first one wins.
     const users = new Set(config.getUsers().map(({ name }) => name));

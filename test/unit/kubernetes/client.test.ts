@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { KubernetesApiError, kindOfResponse } from '../../../src/kubernetes/errors.ts';
-import { kubeConfigCredentials, loadKubeConfig } from '../../../src/kubernetes/credentials.ts';
+import { kubeConfigCredentials } from '../../../src/kubernetes/credentials.ts';
+import { loadKubeConfig } from '../../../src/kubernetes/load-kube-config.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
 import { eventually, settle, VirtualTime } from '../../support/virtual-time.ts';
 import { kubeConfigFor, openFixture } from '../operator/runtime/fixture.ts';
@@ -241,8 +242,5 @@ describe('credentials', () => {
     } finally {
       await rm(folder, { recursive: true });
     }
-    const behindProxy = kubeConfigFor('https://kubernetes.example');
-    behindProxy.clusters = [{ name: 'fake', server: 'https://k', skipTLSVerify: false, proxyUrl: 'http://proxy' }];
-    expect(() => kubeConfigCredentials(behindProxy, new VirtualTime())).toThrow('behind a proxy');
   });
 });
