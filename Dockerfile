@@ -1,4 +1,4 @@
-# Operator and storage node in one image: `operator` or `node` is the argument. Built with `docker build .`. NODE_IMAGE can be any image with
+# Operator and storage node in one image: `operator` or `node` is the argument, and `serve` the default. Built with `docker build .`. NODE_IMAGE can be any image with
 # Node.js >= 20.19, npm (used by the build stage only) and a user with id 1000. The release named here is also the one that `make test` and
 # `make check` run on, and the one in the images of the e2e tests.
 ARG NODE_IMAGE=node:24.21.0-slim
@@ -22,8 +22,12 @@ RUN rm -rf /usr/local/lib/node_modules /opt /usr/local/bin/npm /usr/local/bin/np
 ENV NODE_ENV=production
 # Kubernetes needs a moment to notice that a pod is stopping. Without this delay, clients that connect meanwhile would be refused.
 ENV QUORATE_STOP_DELAY_MS=2000
+ENV QUORATE_SERVE_BIND=0.0.0.0
+ENV QUORATE_SERVE_DIR=/data
+RUN install -d -o 1000 -g 1000 /data
 WORKDIR /app
-COPY --from=build /build/LICENSE /build/NOTICE /build/dist/quorate.cjs ./
+COPY --from=build /build/LICENSE /build/NOTICE /build/dist/THIRD-PARTY-NOTICES /build/dist/quorate.cjs ./
 USER 1000:1000
 EXPOSE 6379 7946 8080
 ENTRYPOINT ["node", "/app/quorate.cjs"]
+CMD ["serve"]

@@ -42,7 +42,7 @@ install: node_modules/.package-lock.json ## install the npm packages of package-
 
 node_modules/.package-lock.json: package.json package-lock.json
 	@echo 'installing the npm packages, which takes up to a minute'
-	npm ci --no-audit --no-fund
+	npm ci --no-audit --no-fund --ignore-scripts
 	@touch $@
 
 build: install ## bundle the program (dist/quorate.cjs) and the development cluster (dist/quorate-dev.cjs)

@@ -3,13 +3,16 @@
 // src/shared/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { bundledPackages, noticesText, spdxDocument } from './bundled-packages.mjs';
 import { consoleFiles } from './console-files.mjs';
 
-const packageVersion = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version;
-const version = process.env.VERSION || packageVersion;
+const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+const version = process.env.VERSION || manifest.version;
+const outdir = process.env.OUTDIR || 'dist';
 const featureLevel = process.env.FEATURE_LEVEL || '';
-const root = new URL('..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('..', import.meta.url));
 if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/.test(version))
   throw new Error(`VERSION must be a release such as 0.2.0 (got ${version})`);
 if (!/^\d*$/.test(featureLevel)) throw new Error(`FEATURE_LEVEL must be a whole number (got ${featureLevel})`);
@@ -47,7 +50,7 @@ const { outputs } = (
   await build({
     absWorkingDir: root,
     entryPoints: { quorate: 'src/main.ts', 'quorate-dev': 'src/devcluster/main.ts' },
-    outdir: process.env.OUTDIR || 'dist',
+    outdir,
     outExtension: { '.js': '.cjs' },
     bundle: true,
     platform: 'node',
@@ -77,5 +80,12 @@ for (const [file] of bundles) {
   writeFileSync(path, asciiOf(readFileSync(path, 'utf8')));
   chmodSync(path, 0o755);
 }
+// The web console is bundled on its own, with Preact.
+const packages = bundledPackages(root, [...bundles.flatMap(([, { inputs }]) => Object.keys(inputs)), 'node_modules/preact']);
+writeFileSync(resolve(root, outdir, 'THIRD-PARTY-NOTICES'), noticesText(packages));
+writeFileSync(
+  resolve(root, outdir, 'quorate.spdx.json'),
+  JSON.stringify(spdxDocument({ ...manifest, version }, packages), null, 2),
+);
 const sizes = bundles.map(([file, { bytes }]) => `${file} ${Math.round(bytes / 1024)} KiB`).join(', ');
 console.log(`${version}: ${sizes} in ${Math.round(performance.now() - started)} ms`);

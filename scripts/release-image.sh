@@ -19,6 +19,7 @@ while read -r instruction arguments; do
       # In a layer, an empty file .wh.NAME deletes NAME from the layers below.
       for path in ${arguments#rm -rf }; do install -D -m 644 /dev/null "$layer$(dirname "$path")/.wh.$(basename "$path")"; done
       ;;
+    'RUN install -d -o 1000 -g 1000 /'*) owned=.${arguments##* } && mkdir -p "$layer/$owned" ;;
     'WORKDIR '*) workdir=$arguments config+=(--workdir "$arguments") && mkdir -p "$layer$workdir" ;;
     'COPY --from=build /build/'*' ./')
       for path in ${arguments#--from=build}; do [ "$path" = ./ ] || cp -p "${path#/build/}" "$layer$workdir/"; done
@@ -27,6 +28,7 @@ while read -r instruction arguments; do
     'USER '*) config+=(--user "$arguments") ;;
     'EXPOSE '*) for port in $arguments; do config+=(--exposed-ports "$port/tcp"); done ;;
     'ENTRYPOINT ['*) config+=(--entrypoint "$(tr -d '[]" ' <<<"$arguments")") ;;
+    'CMD ['*) config+=(--cmd "$(tr -d '[]" ' <<<"$arguments")") ;;
     *) echo "release-image.sh does not support this line of the Dockerfile: $instruction $arguments" >&2 && exit 1 ;;
   esac
 done < <(awk '/^FROM / { stage = ""; next } { stage = stage $0 "\n" } END { printf "%s", stage }' Dockerfile)
@@ -35,6 +37,7 @@ done < <(awk '/^FROM / { stage = ""; next } { stage = stage $0 "\n" } END { prin
 (cd "$layer" && find . -type f -o -path ".$workdir") | LC_ALL=C sort |
   tar --create --file "$work/layer.tar" --directory "$layer" --no-recursion --files-from - \
     --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX --mtime=@0
+tar --append --file "$work/layer.tar" --directory "$layer" --owner=1000 --group=1000 --numeric-owner --mode=755 --mtime=@0 "$owned"
 
 # crane can combine platforms only in a registry, so a local registry holds them until the image is complete.
 log=$work/registry.log

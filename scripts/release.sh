@@ -22,8 +22,8 @@ rm -rf "$folder"
 mkdir -p "$folder"
 
 node scripts/build.mjs
-cp dist/quorate.cjs "$folder/"
-npm sbom --sbom-format=spdx --sbom-type=application --omit=dev --package-lock-only >"$folder/quorate-$version.spdx.json"
+cp dist/quorate.cjs dist/THIRD-PARTY-NOTICES "$folder/"
+cp dist/quorate.spdx.json "$folder/quorate-$version.spdx.json"
 scripts/release-image.sh "$version" "$work/image"
 tar --create --file "$folder/quorate-$version-image.tar" --directory "$work/image" .
 

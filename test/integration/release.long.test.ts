@@ -97,16 +97,19 @@ test.each(PLATFORMS)('the image for %s has the program and Node.js, but no packa
   expect(paths.filter((path) => /node|npm|yarn|app\//.test(path)).sort()).toEqual([
     'app/LICENSE',
     'app/NOTICE',
+    'app/THIRD-PARTY-NOTICES',
     'app/quorate.cjs',
     'usr/local/bin/node',
   ]);
+  expect(await run('tar', '--numeric-owner', '-tvf', archive, 'data')).toMatch(/^drwxr-xr-x 1000\/1000 /);
   expect(JSON.parse(await run('crane', 'config', '--platform', platform, image))).toMatchObject({
     architecture: platform.split('/')[1],
     config: {
       User: '1000:1000',
       WorkingDir: '/app',
       Entrypoint: ['node', '/app/quorate.cjs'],
-      Env: ['NODE_ENV=production', 'QUORATE_STOP_DELAY_MS=2000'],
+      Cmd: ['serve'],
+      Env: expect.arrayContaining(['NODE_ENV=production', 'QUORATE_STOP_DELAY_MS=2000', 'QUORATE_SERVE_DIR=/data']),
     },
   });
 });
@@ -118,7 +121,7 @@ test('the registry has the files of the release, with matching checksums', async
   const layout = JSON.parse(await run('tar', '-xOf', join(files, `quorate-${version}-image.tar`), './index.json')) as unknown;
   expect(field(layout, 'manifests.0.digest')).toBe(await run('crane', 'digest', image));
   const checked = await run('env', '-C', files, 'sha256sum', '--check', 'SHA256SUMS');
-  expect(checked.split('\n')).toHaveLength(4);
+  expect(checked.split('\n')).toHaveLength(5);
 });
 
 test('the SBOM lists the bundled packages, and no tools', () => {
