@@ -1,5 +1,5 @@
-/** The Prometheus metrics of a node; docs/reference/metrics.md lists them. Gauges are computed on each scrape. */
-import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+/** The Prometheus metrics of a node; docs/reference/metrics.md lists them. Their values are read on each scrape. */
+import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
 import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../shared/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
@@ -164,60 +164,42 @@ const tlsReadings: Readonly<Record<string, { readonly help: string; readonly rea
   },
 };
 
+const otherMetrics: Readonly<Record<string, { readonly help: string }>> = {
+  quorate_clients: { help: 'Connected clients.' },
+  quorate_confirm_seconds_sum: { help: 'Time until a majority confirmed this leader, a round trip without a disk.' },
+  quorate_confirm_seconds_count: { help: 'Confirmations of this leader that `GET /status?confirm=true` requested.' },
+  quorate_write_gap_seconds_total: { help: 'Time in which clients of this member waited for writes, and none was acknowledged.' },
+  quorate_ready: { help: '1 while ready (S21), else 0.' },
+};
+
+const scraped = { ...readings, ...clientCounts, ...commandCounters, ...tlsReadings, ...objectReadings, ...otherMetrics };
+
 /** All Quorate metrics of a node; docs/reference/metrics.md describes them. */
-export const METRIC_NAMES: readonly string[] = [
-  ...Object.keys(readings),
-  'quorate_clients',
-  ...Object.keys(clientCounts),
-  ...Object.keys(tlsReadings),
-  ...Object.keys(commandCounters),
-  ...Object.keys(objectReadings),
-  ...REQUEST_METRIC_NAMES,
-  'quorate_confirm_seconds_sum',
-  'quorate_confirm_seconds_count',
-  'quorate_write_gap_seconds_total',
-  'quorate_ready',
-  'quorate_build_info',
-];
+export const METRIC_NAMES: readonly string[] = [...Object.keys(scraped), ...REQUEST_METRIC_NAMES, 'quorate_build_info'];
+
+/** The names of other counters end in `_total`, `_sum` or `_count`. */
+const COUNTERS_WITHOUT_SUFFIX = new Set([
+  'quorate_raft_elections_started',
+  'quorate_raft_leaderships_won',
+  'quorate_discarded_commands',
+  'quorate_peer_refusals',
+  'quorate_wal_batches',
+  'quorate_scrub_passes',
+  'quorate_scrub_damages',
+]);
 
 export class NodeMetrics {
   readonly #registry = new Registry();
   readonly requests = { s3: new RequestMetrics('s3', this.#registry), etcd: new RequestMetrics('etcd', this.#registry) };
-  readonly #gauges = new Map<string, Gauge>();
-  readonly #clients: Gauge;
-  readonly #confirmSeconds: Gauge;
-  readonly #confirmations: Gauge;
-  readonly #writeGapSeconds: Gauge;
-  readonly #ready: Gauge;
+  readonly #metrics = new Map<string, Counter | Gauge>();
 
   constructor() {
     collectDefaultMetrics({ register: this.#registry });
     const registers = [this.#registry];
-    for (const [name, { help }] of Object.entries({
-      ...readings,
-      ...clientCounts,
-      ...commandCounters,
-      ...tlsReadings,
-      ...objectReadings,
-    }))
-      this.#gauges.set(name, new Gauge({ name, help, registers }));
-    this.#clients = new Gauge({ name: 'quorate_clients', help: 'Connected clients.', registers });
-    this.#confirmSeconds = new Gauge({
-      name: 'quorate_confirm_seconds_sum',
-      help: 'Time until a majority confirmed this leader, a round trip without a disk.',
-      registers,
-    });
-    this.#confirmations = new Gauge({
-      name: 'quorate_confirm_seconds_count',
-      help: 'Confirmations of this leader that `GET /status?confirm=true` requested.',
-      registers,
-    });
-    this.#writeGapSeconds = new Gauge({
-      name: 'quorate_write_gap_seconds_total',
-      help: 'Time in which clients of this member waited for writes, and none was acknowledged.',
-      registers,
-    });
-    this.#ready = new Gauge({ name: 'quorate_ready', help: '1 while ready (S21), else 0.', registers });
+    for (const [name, { help }] of Object.entries(scraped)) {
+      const isCounter = /_(total|sum|count)$/.test(name) || COUNTERS_WITHOUT_SUFFIX.has(name);
+      this.#metrics.set(name, isCounter ? new Counter({ name, help, registers }) : new Gauge({ name, help, registers }));
+    }
     const build = new Gauge({
       name: 'quorate_build_info',
       help: 'This build.',
@@ -237,19 +219,26 @@ export class NodeMetrics {
     registry?: ClientRegistry,
   ): Promise<{ readonly contentType: string; readonly text: string }> {
     const { serving } = node;
-    this.#clients.set(clients);
+    this.#set('quorate_clients', clients);
     for (const [name, { matches }] of Object.entries(clientCounts))
-      this.#gauges.get(name)?.set(registry?.all().filter(matches).length ?? NaN);
+      this.#set(name, registry?.all().filter(matches).length ?? NaN);
     const objects = describeObjects(node, activity);
     for (const [name, { read }] of Object.entries(objectReadings))
-      this.#gauges.get(name)?.set(objects && activity ? read(objects, activity) : NaN);
-    for (const [name, { read }] of Object.entries(tlsReadings)) this.#gauges.get(name)?.set(tls ? read(tls) : NaN);
-    for (const [name, { read }] of Object.entries(commandCounters)) this.#gauges.get(name)?.set(read(commands));
-    this.#confirmSeconds.set(confirmations.totalMs / 1000);
-    this.#confirmations.set(confirmations.count);
-    this.#writeGapSeconds.set(node.writeGaps.totalMs / 1000);
-    this.#ready.set(node.readiness().ready ? 1 : 0);
-    for (const [name, { read }] of Object.entries(readings)) this.#gauges.get(name)?.set(serving ? read(serving, node) : NaN);
+      this.#set(name, objects && activity ? read(objects, activity) : NaN);
+    for (const [name, { read }] of Object.entries(tlsReadings)) this.#set(name, tls ? read(tls) : NaN);
+    for (const [name, { read }] of Object.entries(commandCounters)) this.#set(name, read(commands));
+    this.#set('quorate_confirm_seconds_sum', confirmations.totalMs / 1000);
+    this.#set('quorate_confirm_seconds_count', confirmations.count);
+    this.#set('quorate_write_gap_seconds_total', node.writeGaps.totalMs / 1000);
+    this.#set('quorate_ready', node.readiness().ready ? 1 : 0);
+    for (const [name, { read }] of Object.entries(readings)) this.#set(name, serving ? read(serving, node) : NaN);
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
+  }
+
+  #set(name: string, value: number): void {
+    const metric = this.#metrics.get(name);
+    if (!(metric instanceof Counter)) return metric?.set(value);
+    metric.reset();
+    metric.inc(value);
   }
 }

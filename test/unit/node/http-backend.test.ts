@@ -3,6 +3,7 @@ import { ClientRegistry } from '../../../src/node/clients/client-state.ts';
 import { METRICS_REUSE_MS, NodeHttpBackend } from '../../../src/node/http-backend.ts';
 import { NodeMetrics } from '../../../src/node/metrics.ts';
 import { present } from '../../../src/shared/assert.ts';
+import { Durations } from '../../../src/shared/durations.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 
 test('S19: metrics are cached, so that frequent requests without authentication cost little', async () => {
@@ -21,6 +22,7 @@ test('S19: metrics are cached, so that frequent requests without authentication 
   expect(second).toBe(first);
   await group.time.advance(METRICS_REUSE_MS);
   expect((await backend.metrics()).text).toContain('\nquorate_clients 2\n');
+  expect((await backend.metrics()).text).toContain('\nquorate_writes_total 5\n');
 });
 
 test('metrics include blocked clients, subscribed clients and the size of scripts', async () => {
@@ -36,4 +38,13 @@ test('metrics include blocked clients, subscribed clients and the size of script
   }).metrics();
   for (const line of ['blocked_clients 1', 'subscribed_clients 2', 'script_bytes 0'])
     expect(text).toContain(`\nquorate_${line}\n`);
+});
+
+test('metrics that only grow are counters, and the others gauges', async () => {
+  const node = present((await NodeGroup.create(1)).leader()?.node, 'the node runs');
+  const { text } = await new NodeMetrics().render(node, 0, { reads: 0, writes: 0, crossSlot: 0 }, new Durations());
+  for (const name of ['writes_total', 'raft_elections_started', 'wal_sync_seconds_sum', 'write_gap_seconds_total'])
+    expect(text).toContain(`# TYPE quorate_${name} counter\n`);
+  for (const name of ['keys', 'disk_total_bytes']) expect(text).toContain(`# TYPE quorate_${name} gauge\n`);
+  expect(text).toContain('\nquorate_chunks_copied_total Nan\n');
 });
