@@ -1,42 +1,50 @@
-/** COMMAND DOCS. The texts are those of Redis 7.0 (scripts/command-docs.mjs). */
+/** COMMAND DOCS, from command-docs.json: by group and name, the Redis version that introduced a command, its syntax and a summary. */
 import { arrayReply, bulkReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import texts from './command-docs.json' with { type: 'json' };
+import groups from './command-docs.json' with { type: 'json' };
+import { argumentsOf } from './command-syntax.ts';
+import type { Argument } from './command-syntax.ts';
 
-type Json = string | number | readonly Json[] | { readonly [name: string]: Json };
-type Documentation = Readonly<Record<string, Json>>;
+const byName = new Map(
+  Object.entries<Readonly<Record<string, readonly string[]>>>(groups).flatMap(([group, commands]) =>
+    Object.entries(commands).map(([name, [since = '', syntax = '', summary = '']]) => [name, { summary, since, group, syntax }]),
+  ),
+);
 
-/** By command name; parsed when a client asks for it. */
-const byName: ReadonlyMap<string, string> = new Map(Object.entries(texts));
-
-function replyOf(field: string, value: Json): Reply {
-  if (typeof value === 'string') return field.endsWith('flags') ? { type: 'simple', text: value } : bulkReply(value);
-  if (typeof value === 'number') return integerReply(value);
-  if (!Array.isArray(value)) return { type: 'map', entries: Object.entries(value).map(([name, item]) => entryOf(name, item)) };
-  const items = value.map((item: Json) => replyOf(field === 'history' ? '' : field, item));
-  return field.endsWith('flags') || field === 'history' ? { type: 'set', items } : arrayReply(items);
+/** Leaves out what is undefined. */
+function mapOf(fields: readonly (readonly [string, Reply | undefined])[]): Reply {
+  return { type: 'map', entries: fields.flatMap(([name, value]) => (value ? [[bulkReply(name), value] as const] : [])) };
 }
 
-function entryOf(name: string, value: Json): readonly [Reply, Reply] {
-  return [bulkReply(name), replyOf(name, value)];
+function argumentsReply(all: readonly Argument[] = []): Reply | undefined {
+  const replies = all.map(({ name, type, key_spec_index: keySpec, token, flags, arguments: inner }) =>
+    mapOf([
+      ['name', bulkReply(name)],
+      ['type', bulkReply(type)],
+      ['key_spec_index', keySpec === undefined ? undefined : integerReply(keySpec)],
+      ['token', token === undefined ? undefined : bulkReply(token)],
+      ['flags', flags && { type: 'set', items: flags.map((text) => ({ type: 'simple', text })) }],
+      ['arguments', argumentsReply(inner)],
+    ]),
+  );
+  return replies.length === 0 ? undefined : arrayReply(replies);
 }
 
-function find(name: string): Json | null {
-  const [container = ''] = name.split('|');
-  const text = byName.get(container);
-  if (text === undefined) return null;
-  const documentation = JSON.parse(text) as Documentation;
-  if (container === name) return documentation;
-  const { subcommands } = documentation;
-  return typeof subcommands === 'object' ? ((subcommands as Documentation)[name] ?? null) : null;
+function describe(name: string): Reply | undefined {
+  const command = byName.get(name);
+  if (command === undefined) return undefined;
+  const subcommands = [...byName.keys()].filter((other) => other.startsWith(`${name}|`));
+  return mapOf([
+    ['summary', bulkReply(command.summary)],
+    ['since', bulkReply(command.since)],
+    ['group', bulkReply(command.group)],
+    ['arguments', argumentsReply(argumentsOf(command.syntax))],
+    ['subcommands', subcommands.length === 0 ? undefined : documentation(subcommands)],
+  ]);
 }
 
 /** @param names commands and subcommands such as `client|list`, in lower case; none for all commands */
 export function documentation(names: readonly string[]): Reply {
-  const wanted = names.length === 0 ? [...byName.keys()] : names;
-  const entries = wanted.flatMap((name) => {
-    const found = find(name);
-    return found === null ? [] : [entryOf(name, found)];
-  });
-  return { type: 'map', entries };
+  const wanted = names.length === 0 ? [...byName.keys()].filter((name) => !name.includes('|')) : names;
+  return mapOf(wanted.map((name) => [name, describe(name)]));
 }

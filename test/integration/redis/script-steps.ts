@@ -448,8 +448,7 @@ const connection = calls(
   COMMAND COUNT
   COMMAND COUNT x
   COMMAND INFO get nothing
-  COMMAND DOCS get
-  COMMAND DOCS set nothing client|list memory|usage
+  COMMAND DOCS nothing
   COMMAND LIST
   COMMAND LIST FILTERBY PATTERN nothing*
   COMMAND LIST FILTERBY FOO bar

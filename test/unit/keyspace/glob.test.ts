@@ -40,75 +40,42 @@ test.each(cases)('pattern %j, key %j: %j', (pattern, text, matches) => {
   expect(matchesGlob(pattern, text)).toBe(matches);
 });
 
-/** A port of `stringmatchlen` from Redis 7.0, which backtracks. */
-function redisMatches(pattern: string, text: string): boolean {
-  let at = 0;
-  let textAt = 0;
-  while (at < pattern.length && textAt < text.length) {
-    const character = text[textAt] ?? '';
-    switch (pattern[at]) {
-      case '*':
-        while (pattern[at + 1] === '*') at += 1;
-        if (at + 1 === pattern.length) return true;
-        for (; textAt < text.length; textAt += 1) if (redisMatches(pattern.slice(at + 1), text.slice(textAt))) return true;
-        return false;
-      case '?':
-        break;
-      case '[': {
-        at += 1;
-        const isNegated = pattern[at] === '^';
-        if (isNegated) at += 1;
-        let matched = false;
-        for (; ; at += 1) {
-          if (pattern[at] === '\\' && at + 1 < pattern.length) {
-            at += 1;
-            matched ||= pattern[at] === character;
-          } else if (pattern[at] === ']') break;
-          else if (at >= pattern.length) {
-            at -= 1;
-            break;
-          } else if (pattern[at + 1] === '-' && at + 2 < pattern.length) {
-            const ends = [pattern[at] ?? '', pattern[at + 2] ?? ''].sort();
-            at += 2;
-            matched ||= (ends[0] ?? '') <= character && character <= (ends[1] ?? '');
-          } else matched ||= pattern[at] === character;
-        }
-        if (matched === isNegated) return false;
-        break;
-      }
-      case '\\':
-        if (at + 1 < pattern.length) at += 1;
-        if (pattern[at] !== character) return false;
-        break;
-      default:
-        if (pattern[at] !== character) return false;
-    }
-    textAt += 1;
-    at += 1;
-    if (textAt === text.length) while (pattern[at] === '*') at += 1;
-  }
-  return at === pattern.length && textAt === text.length;
+/** A pattern consists of stars, question marks, sets that need no closing bracket, escaped characters and other characters. */
+const PART = /\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\.|./gs;
+const MEMBER = /\\(.)|(.)-(.)|(.)/gs;
+
+/** The model: translates the pattern into a regular expression. */
+function modelMatches(pattern: string, text: string): boolean {
+  const code = (character = '') => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  const source = pattern.replace(PART, (part, negation?: string, members?: string) => {
+    if (members === undefined) return part === '*' ? '.*' : part === '?' ? '.' : code(part.at(-1));
+    const ranges = members.replace(MEMBER, (_, escaped?: string, from?: string, to?: string, plain?: string) =>
+      from === undefined ? code(escaped ?? plain) : [code(from), code(to)].sort().join('-'),
+    );
+    return `[${negation}${ranges}]`;
+  });
+  return new RegExp(`^${source.replaceAll(/(\.\*)+/g, '.*')}$`, 's').test(text);
 }
 
 const patterns = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '*', '?', '[', ']', '^', '-', '\\'), maxLength: 12 });
 const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'c', ']', '-', '\\'), minLength: 1, maxLength: 8 });
 
-test('patterns match as in Redis', () => {
+test('patterns match like their regular expressions', () => {
   fc.assert(
     fc.property(patterns, texts, (pattern, text) => {
-      expect(matchesGlob(pattern, text)).toBe(redisMatches(pattern, text));
+      expect(matchesGlob(pattern, text)).toBe(modelMatches(pattern, text));
     }),
     { numRuns: 5000 },
   );
 });
 
-test('patterns with more than 32 parts match as in Redis', () => {
+test('patterns with more than 32 parts match like their regular expressions', () => {
   const ends = fc.constantFrom('a', 'b', 'ab', '');
   fc.assert(
     fc.property(fc.nat(70), fc.nat(70), ends, patterns, (patternLength, textLength, end, middle) => {
       const pattern = `*${'a'.repeat(patternLength)}${middle}${end}`;
       const text = `${'a'.repeat(textLength + 1)}${end}`;
-      expect(matchesGlob(pattern, text)).toBe(redisMatches(pattern, text));
+      expect(matchesGlob(pattern, text)).toBe(modelMatches(pattern, text));
     }),
   );
 });

@@ -1,6 +1,7 @@
 /** SLOWLOG, MONITOR and COMMAND DOCS. */
 import { expect, test } from '@jest/globals';
 import { catalogue } from '../../../../src/node/clients/local-commands.ts';
+import { argumentsOf } from '../../../../src/node/clients/command-syntax.ts';
 import { documentation } from '../../../../src/node/clients/command-documentation.ts';
 import { quotedCommand } from '../../../../src/node/clients/shown-command.ts';
 import { summaryOf } from '../../../../src/node/clients/slow-log.ts';
@@ -127,4 +128,23 @@ test('COMMAND DOCS describes every command', () => {
   const reply = documentation([]);
   const documented = reply.type === 'map' ? reply.entries.map(([name]) => name.type === 'bulk' && String(name.bytes)) : [];
   expect(documented.toSorted()).toEqual([...catalogue.keys()].toSorted());
+});
+
+test('COMMAND DOCS describes every subcommand', () => {
+  const names = [...catalogue.values()].flatMap(({ subcommands }) => subcommands.map(({ name }) => name));
+  expect(names.length).toBeGreaterThan(50);
+  expect(names.filter((name) => Object.values(documentation([name])).flat().length === 1)).toEqual([]);
+});
+
+test('the syntax of a command becomes the arguments from which clients make their hints', () => {
+  const keyword = (token: string) => ({ name: token.toLowerCase(), type: 'pure-token', token });
+  const [field, value] = ['field', 'value'].map((name) => ({ name, type: 'string' }));
+  expect(argumentsOf('key to:key [NX | ~] [EX:seconds:int] (field value)... [GET:field]+')).toEqual([
+    { name: 'key', type: 'key', key_spec_index: 0 },
+    { name: 'to', type: 'key', key_spec_index: 1 },
+    { name: 'nx_~', type: 'oneof', flags: ['optional'], arguments: [keyword('NX'), keyword('~')] },
+    { name: 'seconds', type: 'integer', token: 'EX', flags: ['optional'] },
+    { name: 'field_value', type: 'block', flags: ['multiple'], arguments: [field, value] },
+    { ...field, token: 'GET', flags: ['optional', 'multiple', 'multiple_token'] },
+  ]);
 });
