@@ -97,9 +97,15 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'a store by hand',
+    page: 'docs/guides/without-kubernetes.md',
+    headings: ['Start a store', 'Add members on other machines'],
+    test: 'test/integration/docs/serve.long.test.ts',
+  },
+  {
     name: 'recovery by hand',
     page: 'docs/guides/without-kubernetes.md',
-    headings: ['1. Inspect the remaining folders', '2. Recover the best folder', '3. Add the other members'],
+    headings: ['1. Inspect the remaining folders', '2. Recover the best folder'],
     test: 'test/integration/docs/recovery.long.test.ts',
   },
   {

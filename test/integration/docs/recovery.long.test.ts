@@ -1,5 +1,5 @@
 /** Runs the commands of docs/guides/without-kubernetes.md as the page shows them. */
-import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/shared/assert.ts';
@@ -7,14 +7,16 @@ import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
+import { freePorts } from '../../support/ports.ts';
 import { buildProgram } from '../../support/program.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import type { CallOutcome } from '../../support/resp-client.ts';
 import { S3Client } from '../../support/s3-client.ts';
+import { askStore, ServedStore } from '../../support/served-store.ts';
 import { eventually } from '../../support/system.ts';
 
 let program: string;
-const open: { stop(): Promise<void> }[] = [];
+const open: { stop(): Promise<unknown> }[] = [];
 
 beforeAll(() => {
   program = buildProgram();
@@ -41,6 +43,16 @@ function shellIn(cluster: LocalCluster, replacements: readonly (readonly [string
   return shell;
 }
 
+/** Starts `quorate serve` in a new folder, into which it first moves the data of `member`. */
+async function serve(cluster: LocalCluster, member: LocalMember | null, ...words: string[]) {
+  const [port = 0] = await freePorts(1);
+  const folder = mkdtempSync(join(cluster.folder, 'served-'));
+  if (member) renameSync(member.folder, join(folder, member.name));
+  const store = new ServedStore([process.execPath, program, 'serve', '--port', String(port), '--dir', '.', ...words], folder);
+  open.push(store);
+  return { port, secretFile: join(folder, 'cluster-secret'), store: await store.ready() };
+}
+
 function numbered(cluster: LocalCluster, number: number): LocalMember {
   return present(cluster.members[number - 1], 'members are counted from 1');
 }
@@ -62,28 +74,17 @@ test('without Kubernetes, the best of the remaining folders is recovered, and a 
   for (const number of [1, 4, 5]) renameSync(numbered(cluster, number).folder, `${numbered(cluster, number).folder}.lost`);
 
   const shell = shellIn(cluster, [
-    ['/var/lib/quorate-2', recovered.folder],
-    ['/var/lib/quorate-3', other.folder],
+    ['quorate-data/member-2', recovered.folder],
+    ['quorate-data/member-3', other.folder],
     ['CLUSTER_ID', 'local-test'],
-    ['http://localhost:8080', `http://localhost:${recovered.httpPort}`],
-    ['http://localhost:8180', `http://localhost:${other.httpPort}`],
-    ['/etc/quorate/admin-token', join(cluster.folder, 'admin-token')],
   ]);
   await shell.run(reading.next('quorate recover'));
   await shell.run(reading.next('--confirm'));
-  await cluster.start(recovered);
-  await eventually('it leads alone', async () => (await cluster.status(recovered, true))?.confirmed === true);
-  // Step 5: restart with an empty folder.
-  rmSync(other.folder, { recursive: true });
-  await cluster.start(other);
-  await shell.run(reading.next('admin/join'));
   expect(reading.unread).toEqual([]);
-  const status = present(await cluster.status(recovered, true), 'it answers');
-  expect(status.replication?.committedConfiguration.members).toMatchObject([
-    { name: 'member-2', role: 'voter' },
-    { name: 'member-3', role: 'voter' },
-  ]);
-  expect(await ask(other, 'GET', 'kept')).toMatchObject({ reply: { bytes: Buffer.from('yes') } });
+  const first = await serve(cluster, recovered);
+  const second = await serve(cluster, null, '--join', `127.0.0.1:${first.port}`, '--secret-file', first.secretFile);
+  expect(second.store.output).toContain('2 members');
+  expect(await askStore(second, 'GET', 'kept')).toBe('yes');
 });
 
 test('a snapshot of a running cluster is saved and restored into a new cluster', async () => {
@@ -95,17 +96,15 @@ test('a snapshot of a running cluster is saved and restored into a new cluster',
   await ask(leader, 'SET', 'kept', 'yes');
   const first = numbered(fresh, 1);
   const shell = shellIn(cluster, [
-    ['localhost:8080', `localhost:${leader.httpPort}`],
-    ['--token-file admin-token', `--token-file ${join(cluster.folder, 'admin-token')}`],
-    ['/var/lib/quorate-1', first.folder],
+    ['localhost:17379', `localhost:${leader.httpPort}`],
+    ['quorate-data/cluster-secret', join(cluster.folder, 'admin-token')],
+    ['restored/member-1', first.folder],
   ]);
   await shell.run(reading.next('snapshot save'));
   await shell.run(reading.next('snapshot restore'));
   expect(reading.unread).toEqual([]);
   expect(readFileSync(join(cluster.folder, 'work', 'orders.snapshot')).length).toBeGreaterThan(0);
-  await fresh.start(first);
-  await eventually('it leads', async () => (await fresh.status(first, true))?.confirmed === true);
-  expect(await ask(first, 'GET', 'kept')).toMatchObject({ reply: { bytes: Buffer.from('yes') } });
+  expect(await askStore(await serve(fresh, first), 'GET', 'kept')).toBe('yes');
 });
 
 test('an archive restores objects, and the commands for snapshot files leave them out only on request', async () => {
@@ -118,9 +117,10 @@ test('an archive restores objects, and the commands for snapshot files leave the
   await new S3Client(old).ask('PUT /files');
   await new S3Client(old).ask('PUT /files/photo', content);
   const shell = shellIn(cluster, [
-    ['localhost:8080', `localhost:${old.httpPort}`],
+    ['localhost:17379', `localhost:${old.httpPort}`],
     ['localhost:8180', `localhost:${first.httpPort}`],
     ['--token-file admin-token', '--token-file ../admin-token'],
+    ['quorate-data/cluster-secret', '../admin-token'],
     ['/var/backups/orders', 'archive'],
   ]);
   await Promise.all([shell.run(reading.next('archive run')), fresh.start(first)]);
