@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { parseNodeConfig } from '../node/node-config.ts';
 import type { NodeConfig } from '../node/node-config.ts';
 import type { Clock } from '../shared/clock.ts';
-import { errorMessage } from '../shared/error-message.ts';
 import { UsageError } from './command.ts';
 
 const PEERS_REUSE_MS = 200;
@@ -43,6 +42,8 @@ function readText(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    throw new UsageError(`failed to read the configuration file ${file}: ${errorMessage(error)}`, { cause: error });
+    throw new UsageError(`failed to read the configuration file ${file}: ${String(error).replace(/^Error: /, '')}`, {
+      cause: error,
+    });
   }
 }

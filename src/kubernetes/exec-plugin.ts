@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
+import { isatty } from 'node:tty';
 import * as z from 'zod';
 import type { Environment } from '../api/settings.ts';
 import { errorMessage } from '../shared/error-message.ts';
@@ -59,9 +60,9 @@ export class ExecPlugin {
 
   async #run(cluster: object): Promise<ExecStatus> {
     const { apiVersion, command, args, env, provideClusterInfo, interactiveMode } = this.#settings;
-    const interactive = interactiveMode !== 'Never' && process.stdin.isTTY;
+    const interactive = interactiveMode !== 'Never' && isatty(0);
     if (interactiveMode === 'Always' && !interactive) throw new Error('it needs a terminal');
-    const spec = { interactive: Boolean(interactive), ...(provideClusterInfo && { cluster }) };
+    const spec = { interactive, ...(provideClusterInfo && { cluster }) };
     const child = spawn(command, args ?? [], {
       env: {
         ...this.#env,

@@ -20,7 +20,7 @@ async function tarball(): Promise<string> {
   const folder = join(home, 'packed');
   cpSync(dirname(buildProgram()), join(folder, 'dist'), { recursive: true });
   for (const file of ['LICENSE', 'NOTICE', 'README.md']) cpSync(file, join(folder, file));
-  const { scripts: _, ...built } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const { scripts: _, ...built } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, unknown>;
   writeFileSync(join(folder, 'package.json'), JSON.stringify(built));
   await npm(folder, 'pack');
   return join(folder, `quorate-${VERSION}.tgz`);

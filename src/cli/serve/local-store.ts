@@ -11,7 +11,7 @@ import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../command.ts';
 import { Discovery } from './discovery.ts';
 import { MemberProcess } from './member-process.ts';
-import { Membership } from './membership.ts';
+import { Membership, NO_LEADER } from './membership.ts';
 import type { Leader, SeenMember } from './membership.ts';
 import { availablePorts, derivedPort } from './ports.ts';
 import type { ChosenPorts } from './ports.ts';
@@ -124,7 +124,7 @@ export class LocalStore {
     const isAlone = this.#settings.join === null && this.#discovery.members.length === this.#own.length;
     if (isAlone && this.#discovery.clusterId === null) return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
     const leader = await this.#membership.leaderAmong(this.#discovery.members);
-    if (leader === null) return unreachable ?? 'no leader is reachable; a majority of the members must be running';
+    if (leader === null) return unreachable ?? NO_LEADER;
     const voters = leader.configuration.members.filter(({ role }) => role === 'voter');
     const joining = seen.find(({ status }) => !voters.some(({ id }) => id === status.memberId));
     if (joining) return `${joining.status.name} is joining: ${(await this.#membership.admit(joining, leader)) ?? 'in progress'}`;

@@ -6,8 +6,11 @@ import { HttpNodeClient } from '../../operator/observe/http-node-client.ts';
 import type { NodeAddress } from '../../operator/observe/node-client.ts';
 import { present } from '../../shared/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../shared/ids.ts';
+import type { MemberId } from '../../shared/ids.ts';
 import { systemClock } from '../../system/clock.ts';
 import type { MemberAddress } from './store-folder.ts';
+
+export const NO_LEADER = 'no leader is reachable; a majority of the members must be running';
 
 export interface SeenMember {
   readonly address: NodeAddress;
@@ -64,12 +67,20 @@ export class Membership {
       return joined.ok ? null : joined.reason.message;
     }
     const known = leader.configuration.members.find((member) => member.name === name);
-    if (known === undefined) return this.change(leader, { type: 'add-learner', id, name });
+    if (known === undefined) return this.#change(leader, { type: 'add-learner', id, name });
     // Only one folder has this name, so the member that had it before has lost its data.
-    return this.change(leader, known.id === id ? { type: 'promote', id } : { type: 'remove', id: known.id });
+    return this.#change(leader, known.id === id ? { type: 'promote', id } : { type: 'remove', id: known.id });
   }
 
-  async change({ address, configuration }: Leader, change: ConfigurationChange): Promise<string | null> {
+  /** Takes the next step that removes the member. A leader hands over first, so that writes continue. */
+  async dismiss(id: MemberId, leader: Leader): Promise<string | null> {
+    const hasOtherVoters = leader.configuration.members.some((member) => member.role === 'voter' && member.id !== id);
+    if (leader.status.memberId !== id || !hasOtherVoters) return this.#change(leader, { type: 'remove', id });
+    const done = await this.#client.transferLeadership(leader.address, { to: null }, this.#options);
+    return done.ok ? null : done.reason.message;
+  }
+
+  async #change({ address, configuration }: Leader, change: ConfigurationChange): Promise<string | null> {
     const done = await this.#client.changeConfiguration(address, { change, expectedIndex: configuration.index }, this.#options);
     return done.ok ? null : done.reason.message;
   }

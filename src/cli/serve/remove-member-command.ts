@@ -1,10 +1,14 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { readSecret } from '../../node/secrets.ts';
 import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../command.ts';
 import type { CommandContext } from '../command.ts';
-import { Membership } from './membership.ts';
+import { Membership, NO_LEADER } from './membership.ts';
 import { DIR, readEnvironment } from './serve-command.ts';
 import { StoreFolder } from './store-folder.ts';
+
+const ATTEMPTS_MAX = 20;
+const PAUSE_MS = 250;
 
 export function addRemoveMemberCommand(program: CommandUnknownOpts, context: CommandContext): void {
   const command = program
@@ -26,15 +30,20 @@ async function removeMember(name: string, folder: StoreFolder): Promise<void> {
     throw new CommandError(EXIT_NOT_FOUND, `quorate serve has not run in ${folder.path}; pass its --dir`);
   const membership = new Membership(readSecret(folder.secretFile));
   try {
-    const leader = await membership.leaderAmong(addresses);
-    if (leader === null)
-      throw new CommandError(EXIT_UNREACHABLE, 'no leader is reachable; a majority of the members must be running');
-    const { members } = leader.configuration;
-    const id = members.find((member) => member.name === name)?.id;
-    if (id === undefined)
-      throw new CommandError(EXIT_NOT_FOUND, `no member ${name}; the cluster has ${members.map((one) => one.name).join(', ')}`);
-    const failure = await membership.change(leader, { type: 'remove', id });
-    if (failure !== null) throw new Error(`failed to remove ${name}: ${failure}`);
+    let failure: string | null = null;
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+      const leader = await membership.leaderAmong(addresses);
+      const members = leader?.configuration.members ?? [];
+      const id = members.find((member) => member.name === name)?.id;
+      if (leader === null && attempt === 0) throw new CommandError(EXIT_UNREACHABLE, NO_LEADER);
+      if (leader === null) failure = NO_LEADER;
+      else if (id !== undefined) failure = await membership.dismiss(id, leader);
+      else if (attempt > 0) return;
+      else
+        throw new CommandError(EXIT_NOT_FOUND, `no member ${name}; the cluster has ${members.map((one) => one.name).join(', ')}`);
+      await sleep(PAUSE_MS);
+    }
+    throw new Error(`failed to remove ${name}: ${failure ?? 'it is still a member'}`);
   } finally {
     await membership.close();
   }

@@ -29,7 +29,11 @@ beforeEach(async () => {
 afterEach(() => server.close().closeAllConnections());
 
 function store(options: Partial<S3Options> = {}): S3Store {
-  const schedule = (delayMs: number, run: () => void) => systemClock.schedule(0, () => ((nowMs += delayMs), run()));
+  const schedule = (delayMs: number, run: () => void) =>
+    systemClock.schedule(0, () => {
+      nowMs += delayMs;
+      run();
+    });
   return new S3Store({
     ...{ bucket: 'backups', prefix: '', endpoint: `http://127.0.0.1:${port}`, region: 'us-east-1' },
     credentials: () => ({ accessKeyId: 'id', secretAccessKey: 'secret' }),
