@@ -13,7 +13,7 @@ import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-t
 import { Problems, shortKey } from './problems.ts';
 import { bytesText, copyText } from './progress.ts';
 import type { Progress } from './progress.ts';
-import { checkingReader, fileReader } from './rdb-file.ts';
+import { AOF_ADVICE, checkingReader, fileReader } from './rdb-file.ts';
 import type { ReadChunk } from './rdb-file.ts';
 import { Replica } from './replica.ts';
 import { KeyFinder } from './selection.ts';
@@ -154,6 +154,7 @@ class ImportRun {
   async fromFile(file: string): Promise<void> {
     const { progress, signal } = this.#environment;
     const stats = statSync(file);
+    if (stats.isDirectory()) throw new CommandError(EXIT_FAILED, `${file} is a folder; if it holds an AOF, ${AOF_ADVICE}`);
     await this.#foreignPauses();
     const existing = this.#plan.compareOnly ? null : await this.#existing();
     const check = (): ReadChunk => checkingReader(file, (text) => progress.say(text));

@@ -5,7 +5,7 @@ import { RdbParser } from '../../rdb/parser.ts';
 /** Returns null at the end. */
 export type ReadChunk = () => Promise<Buffer | null>;
 
-const ADVICE = 'import from the running server, or run BGSAVE there and import dump.rdb';
+export const AOF_ADVICE = 'import from the running server, or run BGSAVE there and import dump.rdb';
 /** `redis-cli --rdb -` leaves the end marker of the replication protocol after the snapshot. */
 const END_MARKER = /^[0-9a-f]{0,40}$/;
 
@@ -29,9 +29,9 @@ export function checkingReader(file: string, warn: (text: string) => void): Read
     parser.push(chunk);
     for (let event = parser.next(); event !== null; event = parser.next()) {
       if (event.type === 'fact' && ['aof-base', 'aof-preamble'].includes(event.name) && event.value === '1')
-        warn(`warning: the snapshot in ${file} belongs to an AOF and lacks the writes since its last rewrite; ${ADVICE}`);
+        warn(`warning: the snapshot in ${file} belongs to an AOF and lacks the writes since its last rewrite; ${AOF_ADVICE}`);
       if (event.type === 'end' && (await hasMoreData(chunk.subarray(parser.position - bytesBefore), read)))
-        throw new Error(`${file} continues after its snapshot ends at byte ${parser.position}; if it is an AOF, ${ADVICE}`);
+        throw new Error(`${file} continues after its snapshot ends at byte ${parser.position}; if it is an AOF, ${AOF_ADVICE}`);
     }
     bytesBefore += chunk.length;
     return chunk;

@@ -82,9 +82,12 @@ describe.each([
     expect(parser.isAtEnd).toBe(true);
   });
 
-  test('the commands of an AOF are rejected with advice', async () => {
+  test('the commands and the folder of an AOF are rejected with advice', async () => {
     const { address } = await startQuorate();
-    const ran = await runQuorate(['import', fileOf(`${name}.resp`), '--to', address]);
-    expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('AOF') });
+    for (const path of [fileOf(`${name}.resp`), fileOf('')])
+      expect(await runQuorate(['import', path, '--to', address])).toMatchObject({
+        code: 1,
+        err: expect.stringContaining('BGSAVE'),
+      });
   });
 });
