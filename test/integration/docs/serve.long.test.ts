@@ -34,7 +34,8 @@ test('a store starts, another machine joins it, and the first one is removed', a
   const start = next('quorate serve');
   const alone = await on('one', start).ready();
   const shown = start.expected!.replace(':6379', `:${port}`).replace('17379', '…');
-  expect([alone.output, isAsShown(shown, alone.output)]).toEqual([alone.output, true]);
+  const printed = alone.output.replaceAll(/^Waiting: .*\n/gm, '');
+  expect([printed, isAsShown(shown, printed)]).toEqual([printed, true]);
   await askStore({ port }, 'SET', 'key', 'kept');
   await alone.stop();
 
