@@ -12,6 +12,8 @@ import { printableText } from './untrusted.ts';
 
 export const ADMIN_PATHS = {
   bootstrap: '/admin/bootstrap',
+  /** The name of `bootstrap` in release 0.1.0. */
+  found: '/admin/found',
   join: '/admin/join',
   changeConfiguration: '/admin/configuration',
   transferLeadership: '/admin/transfer-leadership',

@@ -121,3 +121,11 @@ export const NODE_SETTINGS = {
   ...descriptionsOf(limits.shape, 'limits.'),
 };
 export type NodeSettingKey = keyof typeof NODE_SETTINGS;
+
+/** The variables that release 0.1.0 had for these settings. They still work. */
+export const FORMER_VARIABLES: Readonly<Record<string, NodeSettingKey>> = {
+  QUORATE_DATA: 'dataFolder',
+  QUORATE_PEER_HOST_TEMPLATE: 'peers',
+  QUORATE_DATA_BYTES_MAX: 'limits.dataBytesMax',
+  QUORATE_CLIENTS_MAX: 'limits.clientsMax',
+};

@@ -224,5 +224,8 @@ export type NodeConfiguration = NodeReplication['configuration'];
 export function readNodeStatus(value: unknown): Result<NodeStatus, string> {
   const parsed = nodeStatus.safeParse(value);
   if (parsed.success) return succeed(parsed.data);
+  // Not converted: the operator would then start a rolling update, but such a member can't replicate with newer ones.
+  if (typeof value === 'object' && value !== null && 'founding' in value)
+    return refuse('the member runs release 0.1.0, whose upgrade needs a full stop; see docs/guides/upgrade.md');
   return refuse(parsed.error.issues.map((issue) => `${issue.path.map(String).join('.')}: ${issue.message}`).join('; '));
 }

@@ -3,6 +3,13 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
+/** The flags of `quorate dev chaos` that have other names in `quorate-dev chaos`. */
+export const FORMER_CHAOS_FLAGS: ReadonlyMap<string, string> = new Map([
+  ['--beat', '--interval'],
+  ['--for', '--duration'],
+  ['--what', '--targets'],
+]);
+
 export function addDevAliases(program: CommandUnknownOpts): void {
   for (const [name, prefix] of Object.entries({ dev: [], kubectl: ['kubectl'] })) {
     program
@@ -11,8 +18,13 @@ export function addDevAliases(program: CommandUnknownOpts): void {
       .helpOption(false)
       .allowUnknownOption()
       .argument('[WORDS...]')
-      .action(() => runDevProgram([...prefix, ...program.args.slice(1)]));
+      .action(() => runDevProgram(withCurrentFlags([...prefix, ...program.args.slice(1)])));
   }
+}
+
+function withCurrentFlags(words: readonly string[]): readonly string[] {
+  if (words[0] !== 'chaos') return words;
+  return words.map((word) => word.replace(/^--[a-z]+(?==|$)/, (flag) => FORMER_CHAOS_FLAGS.get(flag) ?? flag));
 }
 
 /** It runs in this process, so that it gets the terminal and all signals. It also ends the process. */

@@ -1,6 +1,6 @@
 /** Reads the settings of a storage node (src/api/node-settings.ts) and derives its default limits from its memory. */
 import { load } from 'js-yaml';
-import { NODE_SETTINGS, nodeSettings } from '../api/node-settings.ts';
+import { FORMER_VARIABLES, NODE_SETTINGS, nodeSettings } from '../api/node-settings.ts';
 import type { NodeLimits, NodeSettingKey, NodeSettings } from '../api/node-settings.ts';
 import { issuesText, settingsIn, variableOf } from '../api/settings.ts';
 import type { Environment } from '../api/settings.ts';
@@ -38,10 +38,20 @@ const SECRET_FILES: readonly NodeSettingKey[] = ['peerSecretFile', 'adminTokenFi
 
 /** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
 export function nodeConfigFromEnvironment(environment: Environment): Result<NodeConfig, string> {
-  const given = settingsIn(environment, Object.keys(NODE_SETTINGS), SECRET_FILES);
+  const variables = { ...environment };
+  const formerNames = new Map<string, string>();
+  for (const [former, key] of Object.entries(FORMER_VARIABLES)) {
+    const [name, value] = [variableOf(key), environment[former]];
+    if (!value) continue;
+    if (environment[name] && environment[name] !== value)
+      return refuse(`${former} is the former name of ${name}, but they have different values; set only ${name}`);
+    variables[name] = value;
+    formerNames.set(key, former);
+  }
+  const given = settingsIn(variables, Object.keys(NODE_SETTINGS), SECRET_FILES);
   const parsed = nodeSettings.safeParse(given);
   if (parsed.success) return succeed(configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES }));
-  const issues = issuesText(parsed.error, given, NODE_SETTINGS, variableOf);
+  const issues = issuesText(parsed.error, given, NODE_SETTINGS, (key) => formerNames.get(key) ?? variableOf(key));
   return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
 }
 

@@ -221,6 +221,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     });
   };
   call(ADMIN_PATHS.bootstrap, bootstrapRequest, (body) => backend.bootstrap(body));
+  call(ADMIN_PATHS.found, bootstrapRequest, (body) => backend.bootstrap(body));
   call(ADMIN_PATHS.join, joinRequest, (body) => backend.join(body));
   call(ADMIN_PATHS.changeConfiguration, changeConfigurationRequest, (body) => backend.changeConfiguration(body));
   call(ADMIN_PATHS.transferLeadership, transferLeadershipRequest, (body) => backend.transferLeadership(body));

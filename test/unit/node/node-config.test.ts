@@ -105,6 +105,27 @@ describe('the environment of a pod', () => {
     },
   );
 
+  test('may have the names of release 0.1.0', () => {
+    const { QUORATE_DATA_FOLDER: QUORATE_DATA, QUORATE_PEERS: QUORATE_PEER_HOST_TEMPLATE, ...rest } = environment;
+    const former = {
+      ...rest,
+      QUORATE_DATA,
+      QUORATE_PEER_HOST_TEMPLATE,
+      QUORATE_DATA_BYTES_MAX: '50000000',
+      QUORATE_CLIENTS_MAX: '7',
+    };
+    expect(nodeConfigFromEnvironment(former)).toMatchObject({
+      value: { dataFolder: '/data', peers: QUORATE_PEER_HOST_TEMPLATE, limits: { dataBytesMax: 50_000_000, clientsMax: 7 } },
+    });
+    expect(nodeConfigFromEnvironment({ ...former, ...environment }).ok).toBe(true);
+    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_CLIENTS_MAX: 'many' }))[0]).toMatch(
+      /^QUORATE_CLIENTS_MAX cannot be/,
+    );
+    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_DATA_FOLDER: '/other' }))).toEqual([
+      expect.stringContaining('QUORATE_DATA is the former name of QUORATE_DATA_FOLDER'),
+    ]);
+  });
+
   test('the error names each empty or invalid variable, and the file for a member run by hand', () => {
     const missing = linesOf(nodeConfigFromEnvironment({}));
     expect(missing.slice(0, -1)).toEqual([
