@@ -77,6 +77,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
+  if (opened.value.identity.isFormat1) {
+    await lock.value.release();
+    return refuse(`release 0.1.0 wrote the data folder ${config.dataFolder}; convert it with \`quorate recover\``);
+  }
   const ports: NodePorts = {
     disk,
     clock: systemClock,

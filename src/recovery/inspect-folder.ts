@@ -23,6 +23,8 @@ export interface FolderContent {
   readonly snapshot: StoredSnapshot | null;
   /** Everything after the snapshot, in order. */
   readonly entries: readonly Entry[];
+  /** See `Identity`. */
+  readonly isFormat1: boolean;
 }
 
 export interface Inspection {
@@ -50,7 +52,7 @@ async function inspectMember(disk: Disk, path: string, identity: Identity, membe
   });
   const snapshot = await files.newest();
   const base = snapshot?.header.base ?? initialBase(membership);
-  const { memberId, formerIds, fenced, lostThroughTerm } = identity;
+  const { memberId, formerIds, fenced, lostThroughTerm, isFormat1 = false } = identity;
   const { clusterId, generation } = membership;
   const log = await readLog(disk, identity, membership, base);
   const facts = log.content && factsOf(memberId, base, snapshot, log.content);
@@ -62,7 +64,7 @@ async function inspectMember(disk: Disk, path: string, identity: Identity, membe
   const member = { type: 'member', path, memberId, name, clusterId, generation, protocol: protocolOf(identity) } as const;
   return {
     report: { ...member, formerIds, fenced, lostThroughTerm, log: reading, damagedSnapshots },
-    content: log.content && facts ? { files, snapshot, entries: log.content.entries } : null,
+    content: log.content && facts ? { files, snapshot, entries: log.content.entries, isFormat1 } : null,
   };
 }
 

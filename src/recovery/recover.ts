@@ -14,6 +14,7 @@ import type { Disk } from '../wal/disk.ts';
 import { FORMER_IDS_MAX } from '../wal/identity-file.ts';
 import { SnapshotDamagedError } from '../wal/snapshot-files.ts';
 import type { Identity } from '../wal/types.ts';
+import { folderStateOfFormat1 } from './format-1/replay.ts';
 import type { FolderContent } from './inspect-folder.ts';
 import type { RecoveryChoice } from './judge.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
@@ -91,9 +92,11 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
 }
 
 /** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */
-export async function replayState({ files, snapshot, entries }: FolderContent): Promise<Result<StateMachine, string>> {
+export async function replayState(content: FolderContent): Promise<Result<StateMachine, string>> {
+  const { files, snapshot, entries, isFormat1 } = content;
   let state = new StateMachine();
   try {
+    if (isFormat1) return succeed(await folderStateOfFormat1(content));
     if (snapshot) {
       const restorer = new StateMachineRestorer();
       for await (const chunk of files.chunks(snapshot)) restorer.push(chunk);
@@ -101,7 +104,9 @@ export async function replayState({ files, snapshot, entries }: FolderContent): 
     }
   } catch (error) {
     if (!(error instanceof MalformedBytesError || error instanceof SnapshotDamagedError)) throw error;
-    return refuse(`the snapshot ${snapshot?.file ?? ''} cannot be read: ${error.message}`);
+    return refuse(
+      `${isFormat1 ? 'the data of release 0.1.0' : `the snapshot ${snapshot?.file ?? ''}`} cannot be read: ${error.message}`,
+    );
   }
   for (const { index, kind, payload } of entries) {
     if (kind !== 'command') continue;

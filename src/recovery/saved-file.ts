@@ -17,6 +17,7 @@ import { UnknownSnapshotFormatError } from '../wal/snapshot-codec.ts';
 import type { SavedOrigin } from '../wal/saved-snapshot.ts';
 import { readSavedSnapshot } from '../wal/saved-snapshot.ts';
 import type { Identity, SnapshotHeader } from '../wal/types.ts';
+import { savedStateOfFormat1 } from './format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 
 /** An intact saved snapshot, and its state. */
@@ -30,7 +31,8 @@ export interface ReadSnapshot {
 /** The reason is a sentence. @throws DiskError */
 export async function readSaved(file: DiskFile): Promise<Result<ReadSnapshot, string>> {
   try {
-    const { origin, header, fileBytes, chunks } = await readSavedSnapshot(file);
+    const { origin, header, fileBytes, isFormat1, chunks } = await readSavedSnapshot(file);
+    if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(chunks) });
     const restorer = new StateMachineRestorer();
     for await (const chunk of chunks) restorer.push(chunk);
     return succeed({ origin, header, fileBytes, state: restorer.finish() });

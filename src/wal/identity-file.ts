@@ -54,8 +54,8 @@ export function decodeIdentity(bytes: Uint8Array, file: string): Result<Identity
   try {
     if (!reader.raw(MAGIC.length).equals(MAGIC)) return damaged('not an identity file');
     const version = reader.uint16();
-    if (version !== IDENTITY_FORMAT_VERSION) {
-      const message = `unsupported identity format ${version}; this version supports ${IDENTITY_FORMAT_VERSION}`;
+    if (version !== IDENTITY_FORMAT_VERSION && version !== 1) {
+      const message = `unsupported identity format ${version}; this version supports 1 to ${IDENTITY_FORMAT_VERSION}`;
       return refuse({ type: 'unknown-format', file, message });
     }
     const length = reader.uint32();
@@ -63,14 +63,14 @@ export function decodeIdentity(bytes: Uint8Array, file: string): Result<Identity
       return damaged('the file length does not match the length in its header');
     const checksum = new ByteReader(bytes, PREFIX_BYTES + length).uint32();
     if (checksum !== crc32(bytes.subarray(0, PREFIX_BYTES + length))) return damaged('the checksum does not match');
-    return succeed(readIdentity(new ByteReader(bytes.subarray(PREFIX_BYTES, PREFIX_BYTES + length))));
+    return succeed(readIdentity(new ByteReader(bytes.subarray(PREFIX_BYTES, PREFIX_BYTES + length)), version));
   } catch (error) {
     if (error instanceof MalformedBytesError) return damaged(error.message);
     throw error;
   }
 }
 
-function readIdentity(reader: ByteReader): Identity {
+function readIdentity(reader: ByteReader, version: number): Identity {
   const memberId = readMemberId(reader);
   const membership = readMembership(reader);
   const formerIds: MemberId[] = [];
@@ -80,7 +80,8 @@ function readIdentity(reader: ByteReader): Identity {
   const reason = reader.text();
   const hasLost = reader.boolean();
   const lostThroughTerm = reader.uint53();
-  const protocol = readProtocol(reader);
+  // Format 1 had only Raft.
+  const protocol = version === 1 ? membership && 'Raft' : readProtocol(reader);
   const switched = reader.remaining > 0 ? { protocolSince: reader.uint53() } : {};
   reader.end();
   return {
@@ -91,6 +92,7 @@ function readIdentity(reader: ByteReader): Identity {
     lostThroughTerm: hasLost ? lostThroughTerm : null,
     protocol,
     ...switched,
+    ...(version === 1 && { isFormat1: true }),
   };
 }
 

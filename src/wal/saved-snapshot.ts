@@ -41,6 +41,8 @@ export interface SavedSnapshot {
   readonly origin: SavedOrigin;
   readonly header: SnapshotHeader;
   readonly fileBytes: number;
+  /** Release 0.1.0 wrote the file. Only src/recovery/format-1 can read its state. */
+  readonly isFormat1: boolean;
   /**
    * The state. Each chunk is verified before it is returned, and the end of the file after the last one. @throws
    * MalformedBytesError
@@ -60,18 +62,20 @@ export async function readSavedSnapshot(file: Pick<DiskFile, 'size' | 'read'>): 
     offset += bytes.length;
     return bytes;
   };
-  const origin = await readOrigin(new ChecksummedReader(read, fileBytes));
+  const { origin, version } = await readOrigin(new ChecksummedReader(read, fileBytes));
   const reader = new ChecksummedReader(read, fileBytes - offset);
   const header = await readHeader(reader);
-  return { origin, header, fileBytes, chunks: readChunks(reader) };
+  return { origin, header, fileBytes, isFormat1: version === 1, chunks: readChunks(reader) };
 }
 
-async function readOrigin(reader: ChecksummedReader): Promise<SavedOrigin> {
+async function readOrigin(reader: ChecksummedReader): Promise<{ readonly origin: SavedOrigin; readonly version: number }> {
   const prefix = new ByteReader(await reader.take(PREFIX_BYTES));
   if (!prefix.raw(MAGIC.length).equals(MAGIC)) throw new MalformedBytesError('the file is not a saved snapshot');
   const version = prefix.uint16();
-  if (version !== SAVED_FORMAT_VERSION) {
-    throw new MalformedBytesError(`unsupported snapshot file format ${version}; this version supports ${SAVED_FORMAT_VERSION}`);
+  if (version !== SAVED_FORMAT_VERSION && version !== 1) {
+    throw new MalformedBytesError(
+      `unsupported snapshot file format ${version}; this version supports 1 to ${SAVED_FORMAT_VERSION}`,
+    );
   }
   const length = prefix.uint32();
   if (length > ORIGIN_BYTES_MAX)
@@ -86,5 +90,5 @@ async function readOrigin(reader: ChecksummedReader): Promise<SavedOrigin> {
   const generation = { number: body.uint53(), id: body.text() };
   const origin = { clusterId, generation, takenFrom: body.text(), version: body.text(), takenAtMs: body.uint53() };
   body.end();
-  return origin;
+  return { origin, version };
 }
