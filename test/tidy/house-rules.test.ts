@@ -6,7 +6,7 @@ const LINES_MAX = 450;
 
 const shipped = filesUnder('src', ['.ts', '.tsx']);
 const written = ['src', 'test', 'scripts', 'charts', 'crds', 'examples', 'docs', '.ci'].flatMap((folder) =>
-  filesUnder(folder, ['']).filter(({ path }) => !/\.(sum|png)$/.test(path) && !path.startsWith('test/tidy/')),
+  filesUnder(folder, ['']).filter(({ path }) => !/\.(sum|png|gz)$/.test(path) && !path.startsWith('test/tidy/')),
 );
 
 /** `path:line: text` of each line that matches. */
