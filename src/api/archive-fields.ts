@@ -34,6 +34,10 @@ const s3Schema = z.object({
     'Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN.',
   ),
   caSecret: field(objectName().optional(), "Secret with the key ca.crt, if a private CA has issued the server's certificate."),
+  proxySecret: field(
+    objectName().optional(),
+    'Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only be reached through a proxy. The archiver reads it when it starts.',
+  ),
 });
 
 const storageSchema = field(
@@ -85,7 +89,7 @@ export const restoreFromSchema = field(
     namespace: field(objectName().optional(), 'Its namespace; by default, the namespace of this StorageCluster.'),
     clusterId: field(
       clusterId().optional(),
-      'Its status.clusterId. Only needed if several clusters with this name have written to the storage.',
+      'Its status.clusterId. By default, the last cluster with this name that wrote to the storage.',
     ),
     time: timeField(
       'Time to restore to, such as 2026-03-01T14:30:00Z. Without time and backup, everything in the archive is restored.',

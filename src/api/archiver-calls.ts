@@ -15,6 +15,9 @@ export const WANTED_BACKUPS_MAX = 16;
 /** Objects and lists in a report. Each backup is one object. */
 export const REPORT_OBJECTS_MAX = 16_384;
 
+/** The end of a restore's `problem` if nothing was ever archived. Archivers of all releases must use the same words. */
+export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the name of the cluster';
+
 const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
 

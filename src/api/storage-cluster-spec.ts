@@ -295,11 +295,11 @@ export const storageClusterSpecSchema = field(
       ),
       backup: field(
         backupSettingsSchema.optional(),
-        'Archives backups and the log continuously, so that you can restore to any time in the recovery window. Changing it restarts no member.',
+        'Archives backups and the log continuously, so that you can restore to any time in the recovery window. If the archive already has data when this StorageCluster is created, that data is restored. Changing it restarts no member.',
       ),
       restoreFrom: field(
         restoreFromSchema.optional(),
-        'Creates this cluster with the data in an archive. It can be corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.',
+        'Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.',
       ),
       limits: field(
         z

@@ -236,7 +236,7 @@ export const storageClusterStatusSchema = field(
       listMapKeys: ['name'],
     }),
     backup: field(archiveStatusSchema.optional(), 'State of the archive; absent without spec.backup.'),
-    restore: field(restoreStatusSchema.optional(), 'Progress of spec.restoreFrom.'),
+    restore: field(restoreStatusSchema.optional(), 'Progress of the restore from spec.restoreFrom or spec.backup.'),
     binding: bindingField,
     endpoints: endpointsField,
     interfaces: interfacesStatusField,

@@ -2,12 +2,14 @@
 import { createHash } from 'node:crypto';
 import { ADMIN_PATHS, RESTORE_DATA_BYTES } from '../api/admin-calls.ts';
 import type { RestoreRequest } from '../api/admin-calls.ts';
+import { EMPTY_ARCHIVE } from '../api/archiver-calls.ts';
 import { chunksOf, nameOf } from '../chunks/blocks.ts';
 import { encodeBatch } from '../keyspace/batch-codec.ts';
 import { applyOffline, removalOperations } from '../keyspace/spaces/offline.ts';
 import { blobPages, blobText, ownersOf } from '../objects/contents.ts';
 import type { BlobOwner } from '../objects/contents.ts';
 import { hasContentElsewhere } from '../objects/locations.ts';
+import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { mapConcurrently } from '../shared/semaphore.ts';
 import type { Archive, LockedBackup } from './archive.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
@@ -27,15 +29,36 @@ export interface RestoreTarget {
   readonly backup?: string | undefined;
 }
 
-export async function restore(archive: Archive, target: RestoreTarget): Promise<Replay> {
+/** Pass the same value to each attempt, so that it continues with the segment at which the storage failed. */
+export interface RestoreProgress {
+  replay: Replay | null;
+}
+
+export async function restore(
+  archive: Archive,
+  target: RestoreTarget,
+  progress: RestoreProgress = { replay: null },
+): Promise<Replay> {
   const locked: LockedBackup[] = [];
   await archive.refresh(target.clusterId, (backup) => locked.push(backup));
   const chosen = chooseBackup(archive, target, locked);
-  const replay = await firstIntact(archive, chosen, target.backup === undefined ? substitutesFor(archive, chosen) : []);
+  if (progress.replay?.backup.id !== chosen.id) progress.replay = null;
+  const replay = (progress.replay ??= await firstIntact(
+    archive,
+    chosen,
+    target.backup === undefined ? substitutesFor(archive, chosen) : [],
+  ));
   if (target.backup === undefined) {
-    await applyLog(replay, restorablePart(archive.timeline(folderOf(chosen))), target.timeMs ?? Infinity);
+    try {
+      await applyLog(replay, restorablePart(archive.timeline(folderOf(chosen))), target.timeMs ?? Infinity);
+    } catch (error) {
+      // Only a failed read leaves the state as it was.
+      if (error instanceof ArchiveDamagedError || replay.state.featureLevel > FEATURE_LEVEL_MAX) progress.replay = null;
+      throw error;
+    }
     replay.throughMs = target.timeMs ?? replay.throughMs;
   }
+  progress.replay = null;
   if (replay.state.shard?.isSharded || hasContentElsewhere(replay.objects))
     throw new Error('the cluster had several shards at that time, and the archive has only the first');
   // The clients of blocked commands are gone. A restored BLPOP would take the next element, and nobody would receive it.
@@ -86,17 +109,22 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
   // IDs come first: whoever has the admin token can request a backup with any name.
   const identified = archive.timelines.flatMap(({ backups }) => backups).find(({ id }) => id === target.backup);
   if (identified) return identified;
-  const candidates = archive.timelines.flatMap((timeline) => baseIn(timeline, target) ?? []);
+  const last = target.backup === undefined && target.timeMs === undefined ? lastCluster(archive) : null;
+  const candidates = archive.timelines
+    .flatMap((timeline) => baseIn(timeline, target) ?? [])
+    .filter(({ clusterId }) => last === null || clusterId === last.clusterId);
   // After a recovery, the newer generation decides what happened.
   const chosen = candidates
     .sort((left, right) => left.generation.number - right.generation.number || left.timeMs - right.timeMs)
     .at(-1);
   const needed = locked.find(
-    ({ folder, startedAtMs }) => !chosen || generationIn(folder, chosen.clusterId) === null || startedAtMs >= chosen.timeMs,
+    ({ folder, startedAtMs }) =>
+      !chosen || startedAtMs >= (generationIn(folder, chosen.clusterId) === null ? (last?.verifiedAtMs ?? 0) : chosen.timeMs),
   );
   if (needed) throw needed.error;
+  if (archive.timelines.length === 0) throw new Error(`${archive.location} ${EMPTY_ARCHIVE}`);
   if (archive.timelines.every(({ backups }) => backups.length === 0))
-    throw new Error(`${archive.location} has no verified backup; check the storage and the name of the cluster`);
+    throw new Error(`${archive.location} has no verified backup, but files of damaged or unfinished ones`);
   if (!chosen && target.backup !== undefined) throw fail(`backup ${target.backup} not found (${namesText(archive)})`);
   if (!chosen) throw fail(target.timeMs === undefined ? 'nothing to restore' : `cannot restore to ${timeText(target.timeMs)}`);
   if (candidates.some(({ clusterId }) => clusterId !== chosen.clusterId))
@@ -105,6 +133,18 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
     throw fail('the newest writes follow a gap in the log and cannot be restored, so set a time');
   }
   return chosen;
+}
+
+/**
+ * The first backup of the cluster that began after all others had ended, as each rebuild does. Null if the last two wrote at the
+ * same time: then only a person knows which one counts.
+ */
+function lastCluster({ timelines }: Archive): Manifest | null {
+  const backups = timelines.flatMap((timeline) => timeline.backups).sort((left, right) => left.verifiedAtMs - right.verifiedAtMs);
+  const first = backups.find(({ clusterId }) => clusterId === backups.at(-1)?.clusterId);
+  if (first === undefined) return null;
+  const others = timelines.filter(({ folder }) => generationIn(folder, first.clusterId) === null);
+  return others.flatMap(periodsOf).every(({ toMs }) => toMs <= first.verifiedAtMs) ? first : null;
 }
 
 /** After a recovery, the log of the new generation is archived before its first backup. */

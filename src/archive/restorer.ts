@@ -9,12 +9,14 @@ import { FAILING_AFTER_MS } from './archiver.ts';
 import type { ArchiveLog } from './log.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
+import type { Replay } from './replay.ts';
 import { restore, sendChunks, sendToMember } from './restore.ts';
-import type { RestoreTarget } from './restore.ts';
+import type { RestoreProgress, RestoreTarget } from './restore.ts';
+import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 
 /**
- * The pause doubles from `firstMs` to `shortMs`. Every attempt reads the archive again, so after a slow attempt the pause may grow to
+ * The pause doubles from `firstMs` to `shortMs`. An attempt may read the archive again, so after a slow attempt the pause may grow to
  * `perAttempt` times its duration, but never beyond `maxMs`.
  */
 const RETRY = { firstMs: 1000, shortMs: 5000, maxMs: 60_000, perAttempt: 10 } as const;
@@ -36,6 +38,9 @@ export class Restorer {
   #isRejected = false;
   #restoredTime: string | undefined;
   readonly #sent = new Set<string>();
+  readonly #progress: RestoreProgress = { replay: null };
+  /** Kept while chunks are sent, so that a failure of the storage doesn't cost what was read before. */
+  #restored: Replay | null = null;
 
   constructor(parts: RestorerParts) {
     this.#parts = parts;
@@ -64,10 +69,11 @@ export class Restorer {
   async #attempt(): Promise<boolean> {
     const { archive, target, member, cluster, clock, log } = this.#parts;
     try {
-      const replay = await restore(archive, target);
+      const replay = (this.#restored ??= await restore(archive, target, this.#progress));
       this.#restoredTime = timeText(replay.throughMs);
       for (const skipped of await sendChunks(replay, { ...this.#parts, sent: this.#sent }))
         log.warn({ event: 'object-skipped', object: ownerText(skipped) }, 'skipped an object whose content is damaged');
+      this.#restored = null;
       await sendToMember(replay, member, cluster);
       this.#failure = null;
       log.info(
@@ -77,6 +83,8 @@ export class Restorer {
       return true;
     } catch (error) {
       this.#isRejected = refusalCodeOf(error) !== undefined;
+      // These need a person, and the archive may be another one by then.
+      if (this.#isRejected || (error instanceof Error && error.cause instanceof ArchiveDamagedError)) this.#restored = null;
       this.#failure = {
         sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
         reason: errorMessage(error),

@@ -70,6 +70,7 @@ export interface ObjectCondition {
 
 export type Deployment = Stored<V1Deployment>;
 export type Pod = Stored<V1Pod>;
+export type PodTemplateSpec = Json<V1StatefulSetSpec>['template'];
 export type StatefulSet = Stored<V1StatefulSet> & { readonly spec: Json<V1StatefulSetSpec> };
 
 /** An earlier or current template of a StatefulSet; pods refer to it by the label `controller-revision-hash`. */

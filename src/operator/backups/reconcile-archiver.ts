@@ -1,11 +1,13 @@
 /** Creates, updates and deletes the Deployment of a cluster's archiver, and its NetworkPolicy. Objects of other owners stay unchanged. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { NO_VERSION } from '../../kubernetes/api.ts';
-import type { KubernetesObject, Resource } from '../../kubernetes/api.ts';
+import type { KubernetesObject, PodTemplateSpec, Resource, StatefulSet } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { DEPLOYMENTS, NETWORK_POLICIES } from '../../kubernetes/resources.ts';
 import { errorMessage } from '../../shared/error-message.ts';
 import { eventSubject } from '../execute/execute.ts';
+import { templateOfRevision } from '../execute/rolled-back.ts';
+import { updateRevisionOf } from '../observe/objects.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import { archiverDeployment, archiverName, archiverPolicy } from '../render/archiver.ts';
 import { containsFields } from '../render/holds.ts';
@@ -20,8 +22,8 @@ export async function reconcileArchiver(world: BackupsWorld, cluster: StorageClu
   const members = caches.statefulSets.get(namespace, statefulSetName(cluster));
   if (cluster.spec.paused || deletionTimestamp !== undefined || members === null || !owns(cluster, members)) return true;
   const key = { namespace, name: archiverName(name) };
-  const [wanted, cached] = [archiverDeployment(cluster, members), deployments.get(namespace, key.name)];
-  if (wanted === null && cached === null) return true;
+  const cached = deployments.get(namespace, key.name);
+  if (cached === null && archiverDeployment(cluster, members.spec.template, null) === null) return true;
 
   const converge = async (
     resource: Resource<KubernetesObject>,
@@ -38,6 +40,7 @@ export async function reconcileArchiver(world: BackupsWorld, cluster: StorageClu
     }
   };
   try {
+    const wanted = archiverDeployment(cluster, await provenTemplate(world, cluster, members, signal), cached);
     const policy = wanted !== null && wantsNetworkPolicy(cluster) ? archiverPolicy(cluster) : null;
     await converge(NETWORK_POLICIES, await api.find(NETWORK_POLICIES, key, { signal }), policy);
     // The cache lacks a Deployment that was just created, and those without our label.
@@ -48,6 +51,24 @@ export async function reconcileArchiver(world: BackupsWorld, cluster: StorageClu
     const note = `Failed to update the archiver: ${errorMessage(error)}`;
     events.event(eventSubject(cluster), { type: 'Warning', reason: 'ReconcileFailed', action: 'Reconcile', note });
     return false;
+  }
+}
+
+/** A new template may have a mistake, such as a version that doesn't exist. So the archiver gets it after the members. */
+async function provenTemplate(
+  { api }: BackupsWorld,
+  { metadata: { namespace }, status }: StorageCluster,
+  members: StatefulSet,
+  signal: AbortSignal,
+): Promise<PodTemplateSpec> {
+  const name = status?.lastHealthyTemplate?.revision;
+  if (name === undefined || name === updateRevisionOf(members)) return members.spec.template;
+  try {
+    return await templateOfRevision(api, { namespace, name }, signal);
+  } catch (error) {
+    // Kubernetes deletes revisions together with their StatefulSet.
+    if (isKubernetesApiError(error, 'not-found')) return members.spec.template;
+    throw error;
   }
 }
 

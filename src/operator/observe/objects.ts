@@ -3,7 +3,7 @@
  * on live objects.
  */
 import { FIRST_GENERATION } from '../../shared/ids.ts';
-import { ANNOTATIONS, LABELS } from '../../api/storage-cluster.ts';
+import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import type { ObjectCache } from '../../kubernetes/cache.ts';
@@ -123,8 +123,13 @@ const RESTARTS_OF_A_CRASH_LOOP = 2;
 /** After running for this long, earlier restarts no longer count, as in the kubelet's back-off. */
 const STABLE_RUN_MS = 600_000;
 
+/** Not a sidecar that was injected into the pod of a member or an archiver. */
+function isOurs({ name }: { readonly name: string }): boolean {
+  return name === CONTAINER || name === LABEL_VALUES.componentArchiver;
+}
+
 function containerOf({ status }: Pod): ContainerStatus | null {
-  return status?.containerStatuses?.find(({ name }) => name === CONTAINER) ?? null;
+  return status?.containerStatuses?.find(isOurs) ?? null;
 }
 
 /** Why a pod doesn't run. The text is the same for each attempt, so that status doesn't change every time (S20). */
@@ -138,7 +143,7 @@ function problemOf(pod: Pod, notReadySinceMs: number | null): PodProblem | null 
     return { kind: 'crashing', message: exitOf(container) };
   }
   if (waiting !== null && !ordinaryWaits.has(waiting)) {
-    const image = pod.spec?.containers.find(({ name }) => name === CONTAINER)?.image ?? 'unknown';
+    const image = pod.spec?.containers.find(isOurs)?.image ?? 'unknown';
     return { kind: 'waiting', message: `${waiting} (image ${image})` };
   }
   if (phase === 'Running') return null;

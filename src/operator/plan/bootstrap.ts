@@ -6,9 +6,11 @@ import { FIRST_GENERATION, sameGeneration } from '../../shared/ids.ts';
 import type { ClusterId } from '../../shared/ids.ts';
 import { parseClusterId } from '../../shared/ids.ts';
 import { present } from '../../shared/assert.ts';
+import { EMPTY_ARCHIVE } from '../../api/archiver-calls.ts';
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { memberName } from '../render/names.ts';
+import { continuesOwnArchive, restoreSourceOf } from '../render/restore-source.ts';
 import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
 import { mayHaveData, planInitialMembers } from './initial-members.ts';
@@ -188,7 +190,8 @@ function planNew(facts: Facts): Proposal {
   if (awaited.length > 0) {
     return proposal({ activity: { reason: 'Bootstrapping', message: `waiting for ${awaited.join('; ')}` } });
   }
-  if (cluster.spec.restoreFrom !== undefined) {
+  const source = restoreSourceOf(cluster);
+  if (source !== undefined && !isFirstInstall(facts)) {
     // The user may have changed the spec to fix a failed restore, and no rolling update runs before the cluster exists.
     const [outdated] = outdatedMembers(facts) ?? [];
     if (outdated?.pod) {
@@ -200,7 +203,7 @@ function planNew(facts: Facts): Proposal {
     }
     // The archiver makes this member a cluster of one. `planRebuild` then finds it, and the others join.
     const { id, name } = present(initialMembers[0], 'a cluster has a member');
-    const message = `restoring the archive of ${cluster.spec.restoreFrom.cluster} into ${name}`;
+    const message = `restoring the archive of ${source.cluster} into ${name}${continuesOwnArchive(cluster) ? ', unless it is empty' : ''}`;
     return proposal({ activity: { reason: 'Bootstrapping', message, restoreInto: id } });
   }
   const clusterId = clusterIdOf(facts);
@@ -226,10 +229,15 @@ function planNew(facts: Facts): Proposal {
         type: 'Normal',
         reason: 'Bootstrapping',
         action: 'Found',
-        note: `Creating cluster ${clusterId} with ${initialMembers.map(({ name }) => name).join(', ')}.`,
+        note: `Creating cluster ${clusterId} with ${initialMembers.map(({ name }) => name).join(', ')}.${source ? ' Its archive is empty, so there is nothing to restore.' : ''}`,
       },
     ],
   });
+}
+
+/** Only the archiver can tell. Its silence, or storage that it cannot read, proves nothing. */
+function isFirstInstall({ cluster, observation: { archiver } }: Facts): boolean {
+  return continuesOwnArchive(cluster) && archiver?.ok === true && archiver.value.problem?.endsWith(EMPTY_ARCHIVE) === true;
 }
 
 function clusterIdOf(facts: Facts): ClusterId {

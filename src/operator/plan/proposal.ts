@@ -12,7 +12,7 @@ export interface Gate {
 }
 
 export interface Activity {
-  /** The empty member that may receive the data of `spec.restoreFrom`. */
+  /** The empty member that may receive the data of an archive. */
   readonly restoreInto?: MemberId;
   readonly reason: ConditionReason<'Progressing'>;
   readonly message: string;

@@ -1,17 +1,18 @@
 /**
- * The archiver of a cluster: one pod that first restores `spec.restoreFrom`, then writes to `spec.backup`. Only this pod gets the
+ * The archiver of a cluster: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. Only this pod gets the
  * credentials and keys of the archive. It holds a copy of the data, so it has the image, resources and placement of a member.
  */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
-import { environmentOfMemory, LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
+import { environmentOfMemory, LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { StatefulSet } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { present } from '../../shared/assert.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { JsonObject, RenderedObject } from './applied.ts';
-import { archiverLabels, childLabels, memberName, SECRET_KEYS, secretName } from './names.ts';
+import { archiverLabels, memberName, SECRET_KEYS, secretName } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { CONTAINER } from './pod-template.ts';
+import { restoreSourceOf } from './restore-source.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
 import { hasShards } from './shards.ts';
 
@@ -20,6 +21,7 @@ export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
 
 const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
+const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
 
 interface Task {
   readonly command: 'run' | 'seed';
@@ -37,29 +39,48 @@ export function archiveSettingsHash({ metadata, spec }: StorageCluster): string 
   return hashOf([metadata.uid, spec.backup, spec.restoreFrom]);
 }
 
-/** Null if the cluster needs none now. @param members has the previous image while an update is rolled back */
-export function archiverDeployment(cluster: StorageCluster, members: StatefulSet): RenderedObject | null {
+/**
+ * Null if the cluster needs none now.
+ * @param members a template with which the members work
+ * @param current the stored Deployment
+ */
+export function archiverDeployment(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  current: Deployment | null,
+): RenderedObject | null {
   const task = taskOf(cluster);
   if (task === null) return null;
   const { name } = cluster.metadata;
-  const { labels, annotations } = cluster.spec.podTemplate.metadata;
+  const { labels = {}, annotations } = members.metadata ?? {};
+  const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
   return renderedObject(
     cluster,
     { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name) },
     {
       replicas: 1,
-      // A ReadWriteOnce volume cannot be attached to two nodes.
-      strategy: { type: 'Recreate' },
+      strategy: strategyOf(task, current),
       selector: { matchLabels: archiverLabels(name) },
       template: {
         metadata: {
-          labels: { ...labels, ...childLabels(name), ...archiverLabels(name) },
+          labels: { ...ownLabels, ...archiverLabels(name) },
           annotations: { ...annotations, [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
         },
         spec: podOf(cluster, members, task),
       },
     },
   );
+}
+
+/**
+ * A pod that archives to S3 continues until its successor has verified a backup, so a mistake in the spec stops nothing. A
+ * ReadWriteOnce volume cannot be attached to two nodes, so with a volume, the pod is stopped first.
+ */
+function strategyOf({ storage }: Task, current: Deployment | null): JsonObject {
+  const isArchiving = (current?.status?.readyReplicas ?? 0) > 0;
+  return isArchiving && storage.s3 !== undefined
+    ? { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
+    : { type: 'Recreate' };
 }
 
 /** Admits the operator, even if the namespace denies connections by default. */
@@ -74,7 +95,7 @@ function taskOf(cluster: StorageCluster): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
   if (hasShards(cluster)) return null;
-  const { backup, restoreFrom } = spec;
+  const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
   const addressOf = (member: string): string => `${memberHost(metadata, member)}:${PORTS.http}`;
   if (spec.hibernate && status.replicas === 0) return null;
   if (restoreFrom !== undefined && status.restore?.memberId !== undefined) {
@@ -113,8 +134,8 @@ function argumentsOf({ spec }: StorageCluster, { command, storage, source, flags
   return ['archive', command, location, ...options];
 }
 
-function podOf(cluster: StorageCluster, members: StatefulSet, task: Task): JsonObject {
-  const pod = present(members.spec.template.spec, 'a StatefulSet has a pod template');
+function podOf(cluster: StorageCluster, members: PodTemplateSpec, task: Task): JsonObject {
+  const pod = present(members.spec, 'a pod template has a spec');
   const { securityContext, tolerations, nodeSelector, priorityClassName, imagePullSecrets } = pod;
   const member = present(
     pod.containers.find(({ name }) => name === CONTAINER),
@@ -122,7 +143,7 @@ function podOf(cluster: StorageCluster, members: StatefulSet, task: Task): JsonO
   );
   const mounts = mountsOf(cluster, task);
   const environment = {
-    ...environmentOfMemory(cluster.spec.podTemplate.spec.resources.limits.memory),
+    ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(task.storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
   };
   return {
@@ -140,16 +161,24 @@ function podOf(cluster: StorageCluster, members: StatefulSet, task: Task): JsonO
         image: member.image,
         imagePullPolicy: member.imagePullPolicy,
         args: argumentsOf(cluster, task),
-        env: Object.entries(environment).map(([name, value]) => ({ name, value })),
+        env: [...Object.entries(environment).map(([name, value]) => ({ name, value })), ...proxyEnvironment(task)],
         ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
         resources: member.resources,
         livenessProbe: member.livenessProbe,
+        readinessProbe: member.readinessProbe,
         securityContext: member.securityContext,
         volumeMounts: mounts.map(({ name, mountPath, readOnly }) => ({ name, mountPath, readOnly })),
       },
     ],
     volumes: mounts.map(({ name, source }) => ({ name, ...source })),
   };
+}
+
+/** Only these keys: with others, whoever can write the Secret could run code in the archiver. */
+function proxyEnvironment({ storage }: Task): readonly JsonObject[] {
+  const name = storage.s3?.proxySecret;
+  if (name === undefined) return [];
+  return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
 }
 
 interface Mount {

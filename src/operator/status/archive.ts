@@ -74,11 +74,12 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
   return is(isOverdue ? 'Failing' : 'Starting', silence ?? 'the archiver has not verified a backup yet');
 }
 
-function restoreStatus(facts: Facts, { activity }: Plan, nowMs: number): RestoreStatus | undefined {
+function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): RestoreStatus | undefined {
   const before = facts.cluster.status?.restore;
   if (before?.state === 'Completed') return before;
   const memberId = activity?.restoreInto ?? before?.memberId;
-  if (memberId === undefined) return undefined;
+  const startsEmpty = facts.cluster.status?.bootstrap !== undefined || steps.some(({ type }) => type === 'record-bootstrap');
+  if (memberId === undefined || startsEmpty) return undefined;
   const { report, silence } = reportOf(facts, 'restore');
   const previous = statusOfThisSpec(facts).restore;
   const time = report?.restoredTime ?? previous?.time;
