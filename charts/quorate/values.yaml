@@ -1,3 +1,7 @@
+global:
+  # -- Registry for the images of the operator and the members, such as a mirror. It replaces the one in their repositories.
+  imageRegistry: ''
+
 image:
   # -- Image repository of the operator. Members use it too, with `spec.version` as the tag.
   repository: quorate

@@ -70,6 +70,23 @@ test('`quorate-dev` installs the same objects without Helm', () => {
   expect(HELM_ARGUMENTS).toContain(KUBE_VERSION);
 });
 
+test('a parent chart can set `enabled`, and a registry for the operator and the members', () => {
+  const values = ['enabled=true', 'global.imageRegistry=mirror.example', 'nodeImage.repository=registry.example:5000/shop/node'];
+  const [container] = podOf(find(render(...values), 'Deployment')).containers;
+  expect(container?.image).toBe(`mirror.example/quorate:${VERSION}`);
+  expect(container?.env).toContainEqual({ name: 'QUORATE_IMAGE_REPOSITORY', value: 'mirror.example/shop/node' });
+});
+
+test.each([0, 2])('`replicas` still sets the number of operators: %d', (replicas) => {
+  expect(find(render(`replicas=${replicas}`), 'Deployment').spec).toMatchObject({ replicas });
+});
+
+test('the PodMonitor selects no archivers, which have no metrics', () => {
+  expect(find(render('metrics.monitors.create=true'), 'PodMonitor').spec).toMatchObject({
+    selector: { matchLabels: { 'app.kubernetes.io/component': 'storage' } },
+  });
+});
+
 describe('restricted platforms', () => {
   test('without cluster-wide permissions, every object is in a namespace', () => {
     const manifests = render('rbac.clusterWide=false', 'crds.install=false', 'watchNamespaces={quorate-system}');

@@ -38,11 +38,27 @@ default
 {{- end -}}
 {{- end -}}
 
-{{- define "quorate.image" -}}
-{{- if .Values.image.digest -}}
-{{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
+{{/* Takes the root context and a repository. As in Docker, the first part of a name is a registry only if it looks like a host. */}}
+{{- define "quorate.repository" -}}
+{{- $registry := (first .).Values.global.imageRegistry -}}
+{{- if $registry -}}
+{{- printf "%s/%s" (trimSuffix "/" $registry) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" (last .) "") -}}
 {{- else -}}
-{{- printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- last . -}}
+{{- end -}}
+{{- end -}}
+
+{{/* `replicas` is the earlier name of `replicaCount`. */}}
+{{- define "quorate.replicaCount" -}}
+{{- ternary .Values.replicaCount .Values.replicas (kindIs "invalid" .Values.replicas) -}}
+{{- end -}}
+
+{{- define "quorate.image" -}}
+{{- $repository := include "quorate.repository" (list . .Values.image.repository) -}}
+{{- if .Values.image.digest -}}
+{{- printf "%s@%s" $repository .Values.image.digest -}}
+{{- else -}}
+{{- printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) -}}
 {{- end -}}
 {{- end -}}
 
@@ -113,7 +129,7 @@ seccompProfile:
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
   resources: [services]
-  verbs: [get, create, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 # The operator reads and writes Secrets by name. It can't list or watch them.
 - apiGroups: ['']
   resources: [secrets]
@@ -124,10 +140,10 @@ seccompProfile:
   verbs: [get, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
-  verbs: [get, create, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
-  verbs: [get, create, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 # Events are listed only while a pod is missing, to find out why Kubernetes doesn't create it.
 - apiGroups: [events.k8s.io]
   resources: [events]
@@ -143,6 +159,10 @@ seccompProfile:
 - apiGroups: ['']
   resources: [persistentvolumes]
   verbs: [get, patch]
+# If a namespace is deleted, its volumes get their reclaim policy back.
+- apiGroups: ['']
+  resources: [namespaces]
+  verbs: [get]
 # To check whether a StorageClass allows volume expansion.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]

@@ -6,7 +6,7 @@ metadata:
   labels:
     {{- include "quorate.labels" . | nindent 4 }}
 spec:
-  replicas: {{ .Values.replicaCount }}
+  replicas: {{ include "quorate.replicaCount" . }}
   selector:
     matchLabels:
       {{- include "quorate.selectorLabels" . | nindent 6 }}
@@ -57,7 +57,7 @@ spec:
             - name: QUORATE_LEASE_NAME
               value: {{ include "quorate.fullname" . }}
             - name: QUORATE_IMAGE_REPOSITORY
-              value: {{ .Values.nodeImage.repository | default .Values.image.repository | quote }}
+              value: {{ include "quorate.repository" (list . (.Values.nodeImage.repository | default .Values.image.repository)) | quote }}
             - name: QUORATE_WATCH_NAMESPACES
               value: {{ join "," .Values.watchNamespaces | quote }}
             - name: QUORATE_LOG_LEVEL

@@ -42,6 +42,9 @@ spec:
     any: true
     {{- end }}
   selector:
+    # Archivers have no metrics.
+    matchLabels:
+      app.kubernetes.io/component: storage
     matchExpressions:
       - key: quorate.io/cluster
         operator: Exists

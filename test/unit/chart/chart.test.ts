@@ -47,18 +47,19 @@ describe('the operator has minimal permissions', () => {
       '/pods': ['list', 'watch', 'patch', 'delete'],
       '/pods/eviction': ['create'],
       '/persistentvolumeclaims': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
-      '/services': ['get', 'create', 'patch', 'delete'],
+      '/services': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
       '/secrets': ['get', 'create', 'patch', 'delete'],
-      'policy/poddisruptionbudgets': ['get', 'create', 'patch', 'delete'],
-      'networking.k8s.io/networkpolicies': ['get', 'create', 'patch', 'delete'],
+      'policy/poddisruptionbudgets': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
+      'networking.k8s.io/networkpolicies': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
       'cert-manager.io/certificates': ['get', 'create', 'patch', 'delete'],
       'events.k8s.io/events': ['create', 'list', 'patch'],
     });
   });
 
-  test('S9: cluster-wide, it reads nodes, volumes, classes and Leases, and can patch volumes', () => {
+  test('S9: cluster-wide, it reads nodes, namespaces, volumes, classes and Leases, and can patch volumes', () => {
     expect(verbsOf(clusterWide)).toEqual({
       '/nodes': ['get', 'list'],
+      '/namespaces': ['get'],
       '/persistentvolumes': ['get', 'patch'],
       'storage.k8s.io/storageclasses': ['get'],
       'coordination.k8s.io/leases': ['get'],
@@ -116,11 +117,11 @@ describe('values', () => {
     const paths = leaves(values, schema);
     expect(paths.length).toBeGreaterThan(15);
     expect(schema.additionalProperties).toBe(false);
-    expect(Object.keys(schema.properties ?? {}).filter((key) => key !== 'global')).toEqual(
+    expect(Object.keys(schema.properties ?? {}).filter((key) => !['enabled', 'replicas'].includes(key))).toEqual(
       expect.arrayContaining(Object.keys(values)),
     );
     expect(Object.keys(values)).toEqual(
-      expect.arrayContaining(Object.keys(schema.properties ?? {}).filter((key) => key !== 'global')),
+      expect.arrayContaining(Object.keys(schema.properties ?? {}).filter((key) => !['enabled', 'replicas'].includes(key))),
     );
   });
 
@@ -142,11 +143,7 @@ describe('values', () => {
     ];
     const text = templates.map((name) => read(`templates/${name}`)).join('\n');
     const used = new Set([...text.matchAll(/\.Values\.([A-Za-z.]+)/g)].map((match) => match[1]));
-    expect([...used].sort()).toEqual(
-      leaves(values, schema)
-        .map((path) => path.join('.'))
-        .sort(),
-    );
+    expect([...used].sort()).toEqual([...leaves(values, schema).map((path) => path.join('.')), 'replicas'].sort());
   });
 });
 
