@@ -207,9 +207,10 @@ spec:
                   properties:
                     size:
                       description: >-
-                        Size of each member's volume, such as 10Gi. It can only grow. It must be at least three times the data
-                        that a member may hold (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that
-                        keeps deletes and snapshots possible when the disk is full.
+                        Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that
+                        a volume still has. It must be at least three times the data that a member may hold
+                        (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that keeps deletes and
+                        snapshots possible when the disk is full.
                       type: string
                       default: 10Gi
                       maxLength: 32
@@ -223,10 +224,6 @@ spec:
                           message: >-
                             storage.size must be at least 1Gi: a volume must hold the log, a snapshot, and a reserve of one more
                             snapshot and two log segments
-                        - rule: '!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0'
-                          message: 'storage.size cannot be reduced: volumes can only grow'
-                          messageExpression: '"storage.size cannot be reduced: volumes can only grow (currently " + oldSelf + ")"'
-                          reason: FieldValueForbidden
                     storageClassName:
                       description: >-
                         StorageClass of the volumes; by default, the cluster's default class. Cannot be changed: to use another
@@ -965,8 +962,9 @@ spec:
                         "-"
                 backup:
                   description: >-
-                    Archives backups and the log continuously, so that you can restore to any time in the recovery window.
-                    Changing it restarts no member.
+                    Archives backups and the log continuously, so that you can restore to any time in the recovery window. If the
+                    archive already has data when this StorageCluster is created, that data is restored. Changing it restarts no
+                    member.
                   type: object
                   properties:
                     storage:
@@ -1001,6 +999,13 @@ spec:
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: >-
+                                Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only be
+                                reached through a proxy. The archiver reads it when it starts.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -1054,8 +1059,8 @@ spec:
                     - storage
                 restoreFrom:
                   description: >-
-                    Creates this cluster with the data in an archive. It can be corrected until the restore has completed, and
-                    removed afterwards. It has no effect with spec.adoptClusterId.
+                    Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be
+                    corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.
                   type: object
                   properties:
                     storage:
@@ -1090,6 +1095,13 @@ spec:
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             caSecret:
                               description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: >-
+                                Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only be
+                                reached through a proxy. The archiver reads it when it starts.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -1135,7 +1147,7 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     clusterId:
-                      description: Its status.clusterId. Only needed if several clusters with this name have written to the storage.
+                      description: Its status.clusterId. By default, the last cluster with this name that wrote to the storage.
                       type: string
                       minLength: 1
                       maxLength: 63
@@ -1185,6 +1197,22 @@ spec:
                       description: >-
                         Maximum number of client connections per member. Further connections get an error and are closed. The
                         default depends on the version.
+                      type: integer
+                      minimum: 1
+                      maximum: 100000
+                      format: int32
+                    maxDataBytes:
+                      description: Earlier name of dataBytesMax, which takes precedence.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                          message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                          messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                        - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                          message: a size this large is not supported; the limit is 4Pi
+                    maxClients:
+                      description: Earlier name of clientsMax, which takes precedence.
                       type: integer
                       minimum: 1
                       maximum: 100000
@@ -1316,7 +1344,7 @@ spec:
                                 memory:
                                   description: >-
                                     Memory limit of a member. It also determines how much data a member can hold, see
-                                    spec.limits.dataBytesMax.
+                                    spec.limits.dataBytesMax. Use at least 512Mi, because the runtime needs about half of that.
                                   type: string
                                   default: 512Mi
                                   maxLength: 32
@@ -1326,8 +1354,8 @@ spec:
                                       messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                                     - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                                       message: a size this large is not supported; the limit is 4Pi
-                                    - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''512Mi'')) >= 0'
-                                      message: 'the memory limit must be at least 512Mi: with less, the runtime leaves no memory for data'
+                                    - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''256Mi'')) >= 0'
+                                      message: 'the memory limit must be at least 256Mi: with less, the runtime leaves no memory for data'
                                 ephemeral-storage:
                                   description: Limit for local disk space; a pod above it is evicted.
                                   type: string
@@ -1501,8 +1529,11 @@ spec:
                   message: set either spec.version (the tag in the operator's own image repository) or spec.image, but not both
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
-                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax))) || !has(self.limits.dataBytesMax) ||
-                    quantity(self.limits.dataBytesMax).asApproximateFloat() <=
+                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
+                    isQuantity(self.limits.maxDataBytes))) || (has(self.limits.dataBytesMax) ?
+                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) ?
+                    quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4
                   message: >-
                     limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same
@@ -1510,9 +1541,10 @@ spec:
                   fieldPath: .limits.dataBytesMax
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
-                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax))) ||
-                    quantity(self.storage.size).asApproximateFloat() >= (has(self.limits.dataBytesMax) ?
-                    quantity(self.limits.dataBytesMax).asApproximateFloat() :
+                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
+                    isQuantity(self.limits.maxDataBytes))) || quantity(self.storage.size).asApproximateFloat() >=
+                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
+                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) * 3.0 + 268435456.0
                   message: >-
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
@@ -1813,6 +1845,10 @@ spec:
                     more than one shard.
                   type: string
                   maxLength: 1024
+                placementWarning:
+                  description: Present if so many members share a node or a zone that its failure would make the cluster unavailable.
+                  type: string
+                  maxLength: 1024
                 autoscale:
                   description: >-
                     What the operator has decided because of spec.autoscale. A value applies up to its bound, and only if the spec
@@ -2024,7 +2060,7 @@ spec:
                   required:
                     - state
                 restore:
-                  description: Progress of spec.restoreFrom.
+                  description: Progress of the restore from spec.restoreFrom or spec.backup.
                   type: object
                   properties:
                     state:
@@ -2322,6 +2358,74 @@ spec:
                   required:
                     - note
                     - template
+                founding:
+                  description: Written by version 0.1.0. The operator moves it to bootstrap.
+                  type: object
+                  properties:
+                    epoch:
+                      description: >-
+                        Number of the attempt to create the cluster. Starts at 1 and increases each time a user requests a new
+                        attempt.
+                      type: integer
+                      minimum: 1
+                      format: int64
+                    members:
+                      description: The initial members. A majority of them is needed to create the cluster.
+                      type: array
+                      maxItems: 7
+                      items:
+                        type: object
+                        properties:
+                          id:
+                            description: ID of the member.
+                            type: string
+                            minLength: 16
+                            maxLength: 16
+                          name:
+                            description: Name of the member.
+                            type: string
+                            maxLength: 253
+                        required:
+                          - id
+                          - name
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - id
+                  required:
+                    - epoch
+                    - members
+                keptVolumes:
+                  description: Written by version 0.1.0. The operator moves it to retainedVolumes.
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: object
+                    properties:
+                      volume:
+                        description: Name of the PersistentVolume.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      member:
+                        description: Name of the member that it belonged to.
+                        type: string
+                        maxLength: 253
+                      memberId:
+                        description: ID of the member that wrote to it; absent if unknown.
+                        type: string
+                        minLength: 16
+                        maxLength: 16
+                      reclaimPolicy:
+                        description: Reclaim policy that it had before.
+                        type: string
+                        maxLength: 32
+                    required:
+                      - volume
+                      - member
+                      - reclaimPolicy
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - volume
                 blockedBy:
                   description: Steps that are blocked, and why.
                   type: array
@@ -2426,7 +2530,7 @@ spec:
               fieldPath: .spec.adoptClusterId
             - rule: >-
                 has(self.status) && has(self.status.clusterId) ? !has(self.spec.restoreFrom) || has(oldSelf.spec.restoreFrom) &&
-                self.spec.restoreFrom == oldSelf.spec.restoreFrom : has(self.spec.restoreFrom) == has(oldSelf.spec.restoreFrom)
+                self.spec.restoreFrom == oldSelf.spec.restoreFrom : has(self.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom)
               message: >-
                 spec.restoreFrom cannot be added later, removed during the restore, or changed after it; create a new
                 StorageCluster instead
@@ -2436,6 +2540,15 @@ spec:
               message: spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is Ready
               reason: FieldValueForbidden
               fieldPath: .spec.backup
+            - rule: >-
+                !isQuantity(self.spec.storage.size) || !isQuantity(oldSelf.spec.storage.size) ||
+                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || has(self.status) &&
+                has(self.status.members) && (self.status.members.all(m, !has(m.volumeSize)) || self.status.members.exists(m,
+                has(m.volumeSize) && isQuantity(m.volumeSize) &&
+                quantity(self.spec.storage.size).compareTo(quantity(m.volumeSize)) >= 0))
+              message: 'storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can only grow'
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
       subresources:
         status: {}
         scale:

@@ -259,6 +259,10 @@ spec:
                   type: integer
                   minimum: 0
                   format: int32
+                placementWarning:
+                  description: Present if so many members share a node or a zone that its failure would make the cluster unavailable.
+                  type: string
+                  maxLength: 1024
                 phase:
                   description: Summary of the conditions in one word. Scripts should use the conditions.
                   type: string

@@ -77,6 +77,7 @@ export const CONDITION_REASONS = {
     'SlotsUnclaimed',
     'ReconcileFailed',
     'InvalidSpec',
+    'UpgradeRequired',
   ],
   Updated: [
     'NotObserved',
@@ -89,7 +90,7 @@ export const CONDITION_REASONS = {
     'Hibernated',
   ],
   Reconciling: ['InProgress', 'Reconciled', 'Paused', 'Stalled'],
-  Stalled: ['NotStalled', 'Blocked', 'ProgressDeadlineExceeded', 'Degraded', 'ReconcileFailed', 'InvalidSpec'],
+  Stalled: ['NotStalled', 'Blocked', 'ProgressDeadlineExceeded', 'Degraded', 'ReconcileFailed', 'InvalidSpec', 'UpgradeRequired'],
 } as const satisfies Record<ConditionType, readonly string[]>;
 
 export type ConditionReason<Type extends ConditionType = ConditionType> = (typeof CONDITION_REASONS)[Type][number];

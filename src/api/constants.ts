@@ -69,6 +69,8 @@ export const ANNOTATIONS = {
    * operator then makes the next one (S6).
    */
   retryBootstrap: 'quorate.io/retry-bootstrap',
+  /** Earlier name of `retryBootstrap`. */
+  foundAnew: 'quorate.io/found-anew',
 } as const;
 
 /** `cluster` is for clients of Redis Cluster. On `chunk`, members exchange the content of objects. */

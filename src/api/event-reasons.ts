@@ -27,6 +27,7 @@ export const EVENT_REASONS = [
   'FeatureLevelRaised',
   'ProtocolSwitched',
   'GenerationRaised',
+  'MembersNotSpread',
   'OperatorConflict',
   'OutageAnnounced',
   'ReplacingMember',

@@ -6,10 +6,11 @@ import * as z from 'zod';
 import { bytes, cpu } from './quantity-field.ts';
 import { field } from './schema.ts';
 import type { ValidationRule } from './schema.ts';
-import { MEMORY_LIMIT_MIN } from './sizing.ts';
 
 export const DEFAULT_CPU_REQUEST = '100m';
 export const DEFAULT_MEMORY_LIMIT = '512Mi';
+/** Manifests for version 0.1.0 may have this limit. */
+const MEMORY_LIMIT_ACCEPTED_MIN = '256Mi';
 export const DEFAULT_TERMINATION_GRACE_PERIOD_SECONDS = 30;
 
 const anyObject = () => z.record(z.string(), z.unknown());
@@ -46,12 +47,12 @@ const limitsSchema = z.object({
   ),
   memory: field(
     bytes().default(DEFAULT_MEMORY_LIMIT),
-    'Memory limit of a member. It also determines how much data a member can hold, see spec.limits.dataBytesMax.',
+    'Memory limit of a member. It also determines how much data a member can hold, see spec.limits.dataBytesMax. Use at least 512Mi, because the runtime needs about half of that.',
     {
       rules: [
         {
-          rule: `!isQuantity(self) || quantity(self).compareTo(quantity('${MEMORY_LIMIT_MIN}')) >= 0`,
-          message: `the memory limit must be at least ${MEMORY_LIMIT_MIN}: with less, the runtime leaves no memory for data`,
+          rule: `!isQuantity(self) || quantity(self).compareTo(quantity('${MEMORY_LIMIT_ACCEPTED_MIN}')) >= 0`,
+          message: `the memory limit must be at least ${MEMORY_LIMIT_ACCEPTED_MIN}: with less, the runtime leaves no memory for data`,
         },
       ],
     },

@@ -48,18 +48,12 @@ const storageSizeRules: readonly ValidationRule[] = [
     rule: `!isQuantity(self) || quantity(self).compareTo(quantity('${STORAGE_SIZE_MIN}')) >= 0`,
     message: `storage.size must be at least ${STORAGE_SIZE_MIN}: a volume must hold the log, a snapshot, and a reserve of one more snapshot and two log segments`,
   },
-  {
-    rule: '!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0',
-    message: 'storage.size cannot be reduced: volumes can only grow',
-    messageExpression: '"storage.size cannot be reduced: volumes can only grow (currently " + oldSelf + ")"',
-    reason: 'FieldValueForbidden',
-  },
 ];
 
 const storageSchema = z.object({
   size: field(
     bytes().default(DEFAULT_STORAGE_SIZE),
-    "Size of each member's volume, such as 10Gi. It can only grow. It must be at least three times the data that a member may hold (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that keeps deletes and snapshots possible when the disk is full.",
+    "Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that a volume still has. It must be at least three times the data that a member may hold (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that keeps deletes and snapshots possible when the disk is full.",
     { rules: storageSizeRules },
   ),
   storageClassName: field(
@@ -128,8 +122,9 @@ const protocolRules: readonly ValidationRule[] = [
 
 const memoryLimit = 'self.podTemplate.spec.resources.limits.memory';
 const memoryBytes = `quantity(${memoryLimit}).asApproximateFloat()`;
-const dataBytes = `(has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() : ${memoryBytes} * ${DATA_MEMORY_FRACTION})`;
-const areQuantities = `isQuantity(self.storage.size) && isQuantity(${memoryLimit}) && (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax))`;
+const DATA_LIMITS = ['dataBytesMax', 'maxDataBytes'] as const;
+const dataBytes = `(${DATA_LIMITS.map((name) => `has(self.limits.${name}) ? quantity(self.limits.${name}).asApproximateFloat() : `).join('')}${memoryBytes} * ${DATA_MEMORY_FRACTION})`;
+const areQuantities = `isQuantity(self.storage.size) && isQuantity(${memoryLimit}) && ${DATA_LIMITS.map((name) => `(!has(self.limits.${name}) || isQuantity(self.limits.${name}))`).join(' && ')}`;
 const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYTES_FIXED}.0`;
 
 const specRules: readonly ValidationRule[] = [
@@ -161,7 +156,7 @@ const specRules: readonly ValidationRule[] = [
     message: "set either spec.version (the tag in the operator's own image repository) or spec.image, but not both",
   },
   {
-    rule: `!(${areQuantities}) || !has(self.limits.dataBytesMax) || quantity(self.limits.dataBytesMax).asApproximateFloat() <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
+    rule: `!(${areQuantities}) || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
     message:
       'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same data and would run out of memory at the same time',
     fieldPath: '.limits.dataBytesMax',
@@ -313,7 +308,16 @@ export const storageClusterSpecSchema = field(
               'Maximum number of client connections per member. Further connections get an error and are closed. The default depends on the version.',
               { format: 'int32' },
             ),
+            maxDataBytes: field(bytes().optional(), 'Earlier name of dataBytesMax, which takes precedence.'),
+            maxClients: field(z.int().min(1).max(100_000).optional(), 'Earlier name of clientsMax, which takes precedence.', {
+              format: 'int32',
+            }),
           })
+          .overwrite(({ maxDataBytes, maxClients, ...limits }) => ({
+            ...(maxDataBytes !== undefined && { dataBytesMax: maxDataBytes }),
+            ...(maxClients !== undefined && { clientsMax: maxClients }),
+            ...limits,
+          }))
           .prefault({}),
         'Limits of each member.',
       ),

@@ -228,6 +228,10 @@ export const storageClusterStatusSchema = field(
     slots: slotsField,
     sharding: shardingField,
     crossSlotWarning: crossSlotWarningField,
+    placementWarning: field(
+      z.string().max(1024).optional(),
+      'Present if so many members share a node or a zone that its failure would make the cluster unavailable.',
+    ),
     autoscale: autoscaleStatusField,
     tls: tlsStatus,
     phase: field(z.enum(PHASES).optional(), 'Summary of the conditions in one word. Scripts should use the conditions.'),
@@ -261,6 +265,15 @@ export const storageClusterStatusSchema = field(
     rolledBack: field(
       rolledBackSchema.optional(),
       'Present while an update is rolled back. If the StatefulSet is lost, it is recreated with this template instead of the failed one.',
+    ),
+    founding: field(bootstrapSchema.optional(), 'Written by version 0.1.0. The operator moves it to bootstrap.'),
+    keptVolumes: field(
+      z
+        .array(retainedVolumeSchema.extend({ reclaimPolicy: field(z.string().max(32), 'Reclaim policy that it had before.') }))
+        .max(MEMBERS_MAX)
+        .optional(),
+      'Written by version 0.1.0. The operator moves it to retainedVolumes.',
+      { listType: 'map', listMapKeys: ['volume'] },
     ),
     blockedBy: field(z.array(blockedBySchema).max(BLOCKED_BY_MAX).optional(), 'Steps that are blocked, and why.', {
       listType: 'atomic',

@@ -58,6 +58,8 @@ export const CLUSTER_WIDE_STATUS = {
   sharding: true,
   crossSlotWarning: true,
   autoscale: true,
+  founding: true,
+  keptVolumes: true,
 } as const;
 
 export function storageShardDefinition(): JsonObject {

@@ -22,6 +22,7 @@ import type {
   StoredStorageCluster,
 } from './objects.ts';
 import type { Resource } from './api.ts';
+import type { StoredObject } from './cache.ts';
 
 function kind<Kind extends KubernetesObject>(
   group: string,
@@ -49,13 +50,14 @@ export const CONTROLLER_REVISIONS = kind<ControllerRevision>('apps', 'v1', 'cont
 export const CLAIMS = kind<PersistentVolumeClaim>('', 'v1', 'persistentvolumeclaims', 'PersistentVolumeClaim');
 export const VOLUMES = kind<PersistentVolume>('', 'v1', 'persistentvolumes', 'PersistentVolume', false);
 export const STORAGE_CLASSES = kind<StorageClass>('storage.k8s.io', 'v1', 'storageclasses', 'StorageClass', false);
+export const NAMESPACES = kind<KubernetesObject>('', 'v1', 'namespaces', 'Namespace', false);
 export const NODES = kind<Node>('', 'v1', 'nodes', 'Node', false);
 export const SECRETS = kind<Secret>('', 'v1', 'secrets', 'Secret');
 export const SERVICES = kind<Service>('', 'v1', 'services', 'Service');
 export const CONFIG_MAPS = kind<KubernetesObject>('', 'v1', 'configmaps', 'ConfigMap');
 export const SERVICE_ACCOUNTS = kind<KubernetesObject>('', 'v1', 'serviceaccounts', 'ServiceAccount');
-export const NETWORK_POLICIES = kind<KubernetesObject>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy');
-export const DISRUPTION_BUDGETS = kind<KubernetesObject>('policy', 'v1', 'poddisruptionbudgets', 'PodDisruptionBudget');
+export const NETWORK_POLICIES = kind<StoredObject>('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy');
+export const DISRUPTION_BUDGETS = kind<StoredObject>('policy', 'v1', 'poddisruptionbudgets', 'PodDisruptionBudget');
 export const CERTIFICATES = kind<KubernetesObject>('cert-manager.io', 'v1', 'certificates', 'Certificate');
 export const LEASES = kind<Lease>('coordination.k8s.io', 'v1', 'leases', 'Lease');
 export const EVENTS = kind<KubernetesEvent>('events.k8s.io', 'v1', 'events', 'Event');

@@ -30,8 +30,11 @@ import {
   BACKUPS,
   CLAIMS,
   DEPLOYMENTS,
+  DISRUPTION_BUDGETS,
+  NETWORK_POLICIES,
   PODS,
   SCHEDULED_BACKUPS,
+  SERVICES,
   STATEFUL_SETS,
   STORAGE_CLUSTERS,
   STORAGE_SHARDS,
@@ -116,6 +119,8 @@ function listen(server: OperatorServer, { host, port }: OperatorSettings, addres
   return server.listen(address.host, address.port);
 }
 
+const WATCHED_CHILDREN: readonly Resource<StoredObject>[] = [SERVICES, NETWORK_POLICIES, DISRUPTION_BUDGETS];
+
 /** A reflector of any kind of object. */
 type RunningReflector = Pick<Reflector<StoredObject>, 'run' | 'untilSynced'> & MeasuredReflector;
 
@@ -128,7 +133,7 @@ export class Operator {
   /** Clusters with claims that were just deleted. */
   readonly #claimDeletions: WorkQueue;
   /** Clusters are managed even if these never complete, for example because the CRDs of backups are missing. */
-  readonly #backupReflectors: RunningReflector[] = [];
+  readonly #optionalReflectors: RunningReflector[] = [];
   readonly #backups: WorkQueue | null;
   readonly #elector: LeaseElector;
   readonly #caches: OperatorCaches;
@@ -189,6 +194,12 @@ export class Operator {
       archivers,
       caches: this.#caches,
       shards: () => (this.#shards ??= this.#watchShards()),
+      watchedChildren: new Map(
+        WATCHED_CHILDREN.map((resource) => [
+          resource.kind,
+          this.#cacheOf<StoredObject>(resource, clusterNameOf, undefined, this.#optionalReflectors),
+        ]),
+      ),
       events,
       clock,
       random: random.split(),
@@ -232,7 +243,7 @@ export class Operator {
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop, { once: true });
     const tasks = [
-      ...[...this.#reflectors, ...this.#backupReflectors].map((reflector) => reflector.run(lifetime.signal)),
+      ...[...this.#reflectors, ...this.#optionalReflectors].map((reflector) => reflector.run(lifetime.signal)),
       this.#elector.run(lifetime.signal, (tenure) => this.#lead(tenure)),
     ];
     try {
@@ -278,9 +289,9 @@ export class Operator {
       ...parts,
       api: this.#api,
       caches: this.#caches,
-      backups: this.#cacheOf(BACKUPS, ({ spec }) => spec.cluster, undefined, this.#backupReflectors),
-      schedules: this.#cacheOf(SCHEDULED_BACKUPS, ({ spec }) => spec.cluster, undefined, this.#backupReflectors),
-      deployments: this.#cacheOf(DEPLOYMENTS, clusterNameOf, undefined, this.#backupReflectors),
+      backups: this.#cacheOf(BACKUPS, ({ spec }) => spec.cluster, undefined, this.#optionalReflectors),
+      schedules: this.#cacheOf(SCHEDULED_BACKUPS, ({ spec }) => spec.cluster, undefined, this.#optionalReflectors),
+      deployments: this.#cacheOf(DEPLOYMENTS, clusterNameOf, undefined, this.#optionalReflectors),
     };
     return this.#makeQueue((key, signal) => reconcileBackups(world, clusterKeyOf(key), signal));
   }

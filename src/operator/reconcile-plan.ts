@@ -91,6 +91,10 @@ export async function writeStatus(
   const patch = statusPatch(before, next);
   if (patch === null || !(await patchStatus(world, { ...statusHolderOf(cluster), resourceVersion }, patch, signal))) return;
   for (const warning of chunkWarnings(status?.interfaces, next.interfaces)) world.events.event(eventSubject(cluster), warning);
+  if (next.placementWarning !== undefined && next.placementWarning !== status?.placementWarning) {
+    const note = shard === undefined ? next.placementWarning : `Shard ${shard.number}: ${next.placementWarning}`;
+    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'MembersNotSpread', action: 'Reconcile', note });
+  }
   const note = next.crossSlotWarning;
   if (note !== undefined && status?.crossSlotWarning === undefined)
     world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'CrossSlotCommands', action: 'Reconcile', note });

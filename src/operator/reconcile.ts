@@ -11,6 +11,7 @@ import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { autoscale } from './execute/autoscale.ts';
 import { patchStatus } from './execute/status.ts';
+import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';
 import { ApiOutage } from './observe/api-outage.ts';
 import { ChildrenCache } from './observe/children.ts';
 import { objectsFromCaches, objectsLive } from './observe/objects.ts';
@@ -19,6 +20,7 @@ import { observe, observeDeletedClaims } from './observe/observe.ts';
 import { otherOperatorOf, OTHER_OPERATOR_REQUEUE_MS } from './observe/other-operator.ts';
 import { TlsCache } from './observe/tls.ts';
 import { VolumesCache } from './observe/volumes.ts';
+import { ZonesCache } from './observe/zones.ts';
 import { planClaimDeletion } from './plan/claim-deletion.ts';
 import { factsOf } from './plan/facts.ts';
 import { plan } from './plan/plan.ts';
@@ -52,9 +54,10 @@ const KEEPING_REQUEUE_MS = 50;
 export function createReconciler(parts: ReconcilerParts): Reconciler {
   const world: ReconcileContext = {
     ...parts,
-    memory: new ChildrenCache(),
+    memory: new ChildrenCache(() => parts.caches.clusters.all().length),
     volumes: new VolumesCache(),
     tls: new TlsCache(),
+    zones: new ZonesCache(),
     apiOutage: new ApiOutage(),
     leaderSpreadAtMs: new Map(),
   };
@@ -101,6 +104,12 @@ async function reconcileCluster(
   while (objects !== null) {
     const cluster = await parseOrReport(world, objects.cluster, signal);
     if (cluster === null) return { requeueAfterMs: IDLE_REQUEUE_MS };
+    if (await migrateStatus(world, cluster, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
+    if (awaitsUpgrade(cluster, objects)) {
+      const message = await holdForUpgrade(world.api, cluster, objects, signal);
+      await writeUnobservedStatus(world, objects.cluster, { reason: 'UpgradeRequired', message }, signal);
+      return { requeueAfterMs: IDLE_REQUEUE_MS };
+    }
     const planned = isSharded(cluster, objects.claims) ? null : await observeAndPlan(world, objects, cluster, signal);
     if (planned === null || sharesSlots(planned.observation)) return reconcileShards(world, objects, cluster, signal);
     if (await autoscale(world, cluster, [planned.observation], signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };

@@ -9,12 +9,13 @@ import type { ChildrenCache } from './observe/children.ts';
 import type { NodeClient } from './observe/node-client.ts';
 import type { ClusterKey, OperatorCaches } from './observe/objects.ts';
 import type { VolumesCache } from './observe/volumes.ts';
+import type { ZonesCache } from './observe/zones.ts';
 import type { ActionType } from './plan/step.ts';
 import type { RenderSettings } from './render/settings.ts';
 import type { OperatorLog } from './log.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
-import type { ObjectCache } from '../kubernetes/cache.ts';
+import type { ObjectCache, StoredObject } from '../kubernetes/cache.ts';
 import type { StorageShard } from '../kubernetes/objects.ts';
 import type { ShardingStep } from './plan/sharding.ts';
 
@@ -28,6 +29,8 @@ export interface ReconcilerParts {
   readonly caches: OperatorCaches;
   /** Its watch starts with the first call, so an operator without sharded clusters has none. It may not be complete yet. */
   readonly shards: () => ObjectCache<StorageShard>;
+  /** The children that are watched, by kind. They only show when to read a child again, so they need not be complete. */
+  readonly watchedChildren?: ReadonlyMap<string, ObjectCache<StoredObject>> | undefined;
   readonly events: EventRecorder;
   readonly clock: Clock;
   /** Generates secrets and ids. */
@@ -44,6 +47,7 @@ export interface ReconcileContext extends ReconcilerParts {
   readonly memory: ChildrenCache;
   readonly volumes: VolumesCache;
   readonly tls: TlsCache;
+  readonly zones: ZonesCache;
   readonly apiOutage: ApiOutage;
   /** By cluster UID: the monotonic time before which leaders are not spread again. */
   readonly leaderSpreadAtMs: Map<string, number>;

@@ -144,7 +144,7 @@ describe('creating a StorageCluster', () => {
       { version: '0.1.0', storage: { size: '1Gi' }, podTemplate: { spec: { resources: { limits: { memory: '1Gi' } } } } },
     ],
     ['limits.dataBytesMax must be at most 40%', { version: '0.1.0', limits: { dataBytesMax: '300Mi' } }],
-    ['the memory limit must be at least 512Mi', template({ resources: { limits: { memory: '64Mi' } } })],
+    ['the memory limit must be at least 256Mi', template({ resources: { limits: { memory: '64Mi' } } })],
     ['requests.memory must not exceed limits.memory', template({ resources: { requests: { memory: '1Gi' } } })],
     ['requests.cpu (100m by default) must not exceed limits.cpu', template({ resources: { limits: { cpu: '50m' } } })],
     ['0 is not a valid quantity', template({ resources: { requests: { cpu: 0 } } })],
@@ -193,7 +193,6 @@ describe('changing a StorageCluster', () => {
   });
 
   const bad: readonly (readonly [string, unknown])[] = [
-    ['storage.size cannot be reduced', { storage: { size: '5Gi' } }],
     ['storage.storageClassName cannot be changed', { storage: { storageClassName: 'fast' } }],
     ['storage.storageClassName cannot be changed', { storage: { storageClassName: null } }],
     ['auth.enabled cannot be changed', { auth: { enabled: false } }],
@@ -261,7 +260,7 @@ describe('examples and documentation', () => {
   });
 
   test('kubectl explain describes every part', () => {
-    expect(succeeded(kubectl(['explain', 'stc.spec.storage.size']))).toContain('It can only grow');
+    expect(succeeded(kubectl(['explain', 'stc.spec.storage.size']))).toContain('Volumes can only grow');
     expect(succeeded(kubectl(['explain', 'stc.status.conditions']))).toContain('QuorumAvailable');
   });
 });

@@ -85,6 +85,7 @@ export function backups(kubernetes: Kubernetes, kind: 's3' | 'volume'): void {
       time = await archivedByNow(orders);
       await askS3(orders, 'DELETE', '/files/photo');
       await call(orders, 'FLUSHALL');
+      await call(orders, 'SET', 'last', 'before the loss');
       await archivedByNow(orders);
       expect((await orders.get()).status?.backup?.gaps).toEqual([]);
     });
@@ -114,6 +115,17 @@ export function backups(kubernetes: Kubernetes, kind: 's3' | 'volume'): void {
       ]);
       expect(await askS3(copy, 'GET', '/files/photo')).toBe(PHOTO);
       await expect(copy.patch({ restoreFrom: { time: null } })).rejects.toThrow('spec.restoreFrom');
+    });
+
+    test('after the cluster and its volumes are lost, a manifest with only spec.backup restores the latest data', async () => {
+      await orders.kubectl('delete', 'pvc', `--selector=${LABELS.cluster}=orders`, '--wait=false');
+      await waitFor('the claims are gone', async () =>
+        expect(await orders.kubectl('get', 'pvc', '--output=name')).not.toContain('data-orders'),
+      );
+      await orders.create({ ...SMALL, replicas: 1, backup: { storage } });
+      expect((await orders.ready(1)).status?.restore?.state).toBe('Completed');
+      expect(await call(orders, 'GET', 'last')).toBe('before the loss');
+      await orders.remove();
     });
 
     test('is degraded while archiving fails, and ready again without spec.backup', async () => {

@@ -13,6 +13,7 @@ import type { ContainerRequest } from '../../src/devcluster/model/kubelet/runtim
 import { SimulatedRuntime } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import { Operator } from '../../src/operator/main.ts';
+import type { OperatorParts } from '../../src/operator/main.ts';
 import type { KubernetesTransport } from '../../src/kubernetes/api.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { RenderSettings } from '../../src/operator/render/settings.ts';
@@ -46,6 +47,8 @@ export interface RunChoices {
   /** Where the operator registers its metrics. By default, nobody reads them. */
   readonly registry?: Registry;
   readonly nodes?: NodeClient;
+  /** Answers for the archivers. Without it, backups are not managed. */
+  readonly archivers?: OperatorParts['archivers'];
   /** The namespaces that the operator manages. The default is all. */
   readonly namespaces?: readonly string[] | null;
   readonly rendering?: Partial<RenderSettings>;
@@ -102,6 +105,7 @@ export class OperatorModel extends ModelFixture {
     {
       registry = new Registry(),
       nodes = this.nodes.client(),
+      archivers,
       namespaces = null,
       rendering = {},
       around = (reconciler) => reconciler,
@@ -129,6 +133,7 @@ export class OperatorModel extends ModelFixture {
       random,
       transport,
       nodes,
+      archivers,
       registry,
       createReconciler: (parts) => around(createReconciler(parts)),
     });

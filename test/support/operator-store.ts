@@ -164,8 +164,10 @@ export class ObjectWorld {
         const refusal = this.refuse(resource);
         if (refusal !== null) throw refusal;
         const [label = '', value] = (options?.labelSelector ?? '').split('=');
+        const matches = (found: string | undefined): boolean =>
+          label === '' || (value === undefined ? found !== undefined : found === value);
         const items = this.all(resource).filter(
-          ({ metadata }) => metadata.namespace === (namespace ?? undefined) && metadata.labels?.[label] === value,
+          ({ metadata }) => metadata.namespace === (namespace ?? undefined) && matches(metadata.labels?.[label]),
         );
         return { items, resourceVersion: String(this.#counter), continueToken: null };
       },

@@ -12,6 +12,7 @@ import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject } from '../../kubernetes/api.ts';
 import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
 import { PODS, SECRETS, STATEFUL_SETS } from '../../kubernetes/resources.ts';
+import { applyChild } from './apply-child.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
 import type { NodeAddress, NodeCallOptions, NodeFailure } from '../observe/node-client.ts';
@@ -83,7 +84,7 @@ export async function execute(
       await execution.carryOut(step);
       done.push(step);
     } catch (error) {
-      const attempt = { step, failure: failureOf(step, error) };
+      const attempt = { step, failure: failureOf(step, error, target.cluster.metadata.namespace) };
       failed.push(attempt);
       if (endsPlan(attempt)) break;
       if (claim !== null && prerequisites.has(step.type)) unfinished.add(claim);
@@ -253,8 +254,7 @@ class Execution {
       case 'apply-child': {
         const wanted = renderedChildren(cluster).find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
         const object = present(wanted, 'only children that are rendered are applied');
-        const stored = await api.apply(resourceOfChild(step.kind), object, options);
-        memory.applied(stored);
+        memory.applied(await applyChild(api, object, this.#signal));
         return;
       }
       case 'delete-child':

@@ -49,11 +49,11 @@ export interface StepFailure {
 }
 
 /** Rethrows unexpected errors, which are bugs. */
-export function failureOf(step: Step, error: unknown): StepFailure {
+export function failureOf(step: Step, error: unknown, namespace: string): StepFailure {
   if (error instanceof VolumeLostError || error instanceof OutdatedStepError)
     return { message: error.message, isPassing: true, gate: null, error };
   if (!(error instanceof NodeCallError) && !isKubernetesApiError(error)) throw error;
-  const held = gateOf(step, error);
+  const held = gateOf(step, error, namespace);
   const passes = !isRevisionGone(step, error) && !lacksCertManager(step, error) && (held !== null || isTransient(error));
   const reason = lacksCertManager(step, error) ? 'cert-manager is not installed' : error.message;
   return { message: `failed to ${stepText(step)}: ${reason}`, isPassing: passes, gate: held, error };
@@ -103,7 +103,7 @@ function lacksCertManager(step: Step, error: Error): boolean {
   return step.type === 'apply-child' && step.kind === CERTIFICATE_TYPE.kind && isKubernetesApiError(error, 'not-found');
 }
 
-function gateOf(step: Step, error: Error): Gate | null {
+function gateOf(step: Step, error: Error, namespace: string): Gate | null {
   if (lacksCertManager(step, error)) {
     const message = 'spec.tls.issuerRef is set, but cert-manager is not installed.';
     return gate('Certificate', null, message, 'Install cert-manager, or remove spec.tls.issuerRef.');
@@ -135,7 +135,7 @@ function gateOf(step: Step, error: Error): Gate | null {
   }
   if (step.type === 'delete-claim' && step.retainVolume && isRefusal) {
     const message = `Claim ${step.claim} must be replaced, but its volume ${step.volumeName ?? ''} cannot be kept: ${error.message}`;
-    const unblock = `Allow the operator to get and patch persistentvolumes. If nobody needs the volume: kubectl delete pvc ${step.claim}`;
+    const unblock = `Allow the operator to get and patch persistentvolumes. If nobody needs the volume: kubectl -n ${namespace} delete pvc ${step.claim}`;
     return gate('ClaimDeletion', null, message, unblock);
   }
   return null;

@@ -7,7 +7,7 @@ import { FIRST_GENERATION } from '../../shared/ids.ts';
 import { pause } from '../../shared/timing.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { PersistentVolume } from '../../kubernetes/objects.ts';
-import { CLAIMS, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
+import { CLAIMS, NAMESPACES, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import type { Step } from '../plan/step.ts';
 import { claimName, memberOfClaim, ownerReference, shardOfMember, statefulSetName } from '../render/names.ts';
@@ -98,7 +98,7 @@ export async function restoreReclaimPolicy(
 /**
  * After the deletion of a StorageCluster, nobody else restores the reclaim policy of its volumes. With `whenDeleted: Delete`, this
  * deletes the volumes that the operator kept. With `Retain`, the claims belong to the user, and deleting one deletes its volume as
- * usual. But a claim that was deleted before doesn't: its volume stays.
+ * usual. But a claim that was deleted before doesn't: its volume stays, unless the whole namespace is deleted.
  */
 export async function giveVolumesBack(
   api: KubernetesApi,
@@ -112,6 +112,10 @@ export async function giveVolumesBack(
     await deleteNewClaims(api, clock, cluster, signal);
     return;
   }
+  if (await isNamespaceDeleted(api, metadata.namespace, signal)) {
+    for (const kept of status?.retainedVolumes ?? []) await restoreReclaimPolicy(api, cluster, kept, signal);
+    return;
+  }
   const claims = await api.list(CLAIMS, metadata.namespace, { labelSelector: `${LABELS.cluster}=${metadata.name}`, signal });
   for (const claim of claims.items) {
     const [member, volume] = [memberOfClaim(claim.metadata.name), claim.spec?.volumeName];
@@ -119,6 +123,13 @@ export async function giveVolumesBack(
     if (volume === undefined || claim.metadata.deletionTimestamp !== undefined) continue;
     await restoreReclaimPolicy(api, cluster, { volume, member }, signal);
   }
+}
+
+function isNamespaceDeleted(api: KubernetesApi, name: string, signal: AbortSignal): Promise<boolean> {
+  return unlessForbidden(false, async () => {
+    const namespace = await api.find(NAMESPACES, { namespace: null, name }, { signal });
+    return namespace === null || namespace.metadata.deletionTimestamp !== undefined;
+  });
 }
 
 /**

@@ -49,11 +49,13 @@ export class ArchiverClient {
         !['Failed', 'Succeeded'].includes(status?.phase ?? ''),
     );
     if (pod === undefined) return refuse(`Deployment ${archiverName(cluster.metadata.name)} has no current pod; see its events`);
-    const { name } = pod.metadata;
+    const [{ name }, { namespace }] = [pod.metadata, cluster.metadata];
     const { problem } = podObservation(pod, null);
     const host = pod.status?.podIP ?? '';
     if (problem !== null || host === '')
-      return refuse(`the archiver is not running (${problem?.message ?? 'no address'}); see kubectl describe pod ${name}`);
+      return refuse(
+        `the archiver is not running (${problem?.message ?? 'no address'}); see kubectl -n ${namespace} describe pod ${name}`,
+      );
     if (token === null) return refuse('the Secret with the admin token is missing');
     try {
       return succeed(await this.#call(host, token, JSON.stringify({ atMs: this.#clock.wallMs(), wanted })));

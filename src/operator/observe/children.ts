@@ -1,11 +1,9 @@
 /**
- * Checks whether the child objects match their desired state. StatefulSets are watched. Others are read by name if their desired
- * state changed, while one of them differs, and every few minutes, since the operator may not list or watch Secrets. An idle
- * cluster causes almost no calls.
+ * Checks whether the child objects match their desired state. They are read by name if their desired state changed, if a watch
+ * reports a change, while one of them differs, and at intervals, since the operator may not list or watch Secrets.
  */
 import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Clock } from '../../shared/clock.ts';
 import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
 import type { KubernetesObject, Secret, StatefulSet } from '../../kubernetes/objects.ts';
 import { CERTIFICATES, DISRUPTION_BUDGETS, NETWORK_POLICIES, SECRETS, SERVICES } from '../../kubernetes/resources.ts';
@@ -27,8 +25,13 @@ import { present } from '../../shared/assert.ts';
 import { millisecondsOf, updateRevisionOf } from './objects.ts';
 import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
 import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';
+import type { ReconcileContext } from '../world.ts';
 
+/** The longest time for which a check is reused. */
 export const CHILDREN_CHECK_INTERVAL_MS = 300_000;
+/** Spreads the checks of all clusters, so that they cause about 25 calls per second at most. */
+const CHECK_INTERVAL_MS_PER_CLUSTER = 600;
+const CHECK_INTERVAL_MS_MIN = 5000;
 /** Number of cached objects; when it is reached, the cache is cleared. */
 export const CHILDREN_MEMORY_MAX = 100_000;
 const USER_SECRETS_CLUSTERS_MAX = 10_000;
@@ -72,6 +75,18 @@ export class ChildrenCache {
   readonly #checks = new Map<string, Check>();
   readonly #appliedVersions = new Map<string, string>();
   readonly #userSecrets = new Map<string, Map<string, SecretCheck>>();
+  readonly #clusterCount: () => number;
+
+  /** @param clusterCount how many clusters the operator manages; without it, checks are reused for as long as possible */
+  constructor(clusterCount: () => number = () => Infinity) {
+    this.#clusterCount = clusterCount;
+  }
+
+  /** How long to reuse what was read of objects that cannot be watched. */
+  get intervalMs(): number {
+    const spreadMs = this.#clusterCount() * CHECK_INTERVAL_MS_PER_CLUSTER;
+    return Math.min(CHILDREN_CHECK_INTERVAL_MS, Math.max(CHECK_INTERVAL_MS_MIN, spreadMs));
+  }
 
   /** The Secrets of a cluster's users as last read, by name. Delete one to have it read again. */
   userSecrets(clusterUid: string): Map<string, SecretCheck> {
@@ -98,8 +113,9 @@ export class ChildrenCache {
 
   last(clusterUid: string, wanted: string, nowMs: number): ObservedChildren | null {
     const check = this.#checks.get(clusterUid);
-    if (check === undefined || check.wanted !== wanted || nowMs - check.atMs >= CHILDREN_CHECK_INTERVAL_MS) return null;
-    return check;
+    if (check === undefined || check.wanted !== wanted) return null;
+    // Further shards have no Secrets, so all their children are watched.
+    return nowMs - check.atMs < (check.secrets.length === 0 ? CHILDREN_CHECK_INTERVAL_MS : this.intervalMs) ? check : null;
   }
 
   keep(clusterUid: string, wanted: string, nowMs: number, found: ObservedChildren): void {
@@ -120,14 +136,17 @@ function versionOf({ generation, resourceVersion }: KubernetesObject['metadata']
 }
 
 export async function observeChildren(
-  world: { readonly api: LookupApi; readonly clock: Clock; readonly memory: ChildrenCache },
+  world: { readonly api: LookupApi } & Pick<ReconcileContext, 'clock' | 'memory' | 'watchedChildren'>,
   cluster: StorageCluster,
   signal: AbortSignal,
 ): Promise<ObservedChildren> {
   const { api, clock, memory } = world;
   const desired = renderedChildren(cluster);
   const purposes = cluster.shard === undefined ? secretPurposes(cluster) : [];
-  const hash = hashOf([desired, purposes, cluster.spec.storage.retention.whenDeleted]);
+  const versions = desired.map(
+    ({ kind, metadata }) => world.watchedChildren?.get(kind)?.get(metadata.namespace, metadata.name)?.metadata.resourceVersion,
+  );
+  const hash = hashOf([desired, versions, purposes, cluster.spec.storage.retention.whenDeleted]);
   const last = memory.last(groupUidOf(cluster), hash, clock.monotonicMs());
   if (last !== null) return last;
   const [children, unwanted, secrets] = await Promise.all([

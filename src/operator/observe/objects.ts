@@ -192,6 +192,7 @@ export function claimObservation(
     uid: metadata.uid,
     terminating: metadata.deletionTimestamp !== undefined,
     labelled: metadata.labels?.[LABELS.cluster] === cluster.metadata.name,
+    fromTemplate: metadata.labels?.[LABELS.managedBy] === LABEL_VALUES.managedBy,
     clusterId: metadata.labels?.[LABELS.clusterId] ?? null,
     memberId: metadata.labels?.[LABELS.memberId] ?? null,
     generation: Number(metadata.labels?.[LABELS.generation] ?? FIRST_GENERATION.number),

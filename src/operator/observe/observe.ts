@@ -48,15 +48,16 @@ export async function observe(
   const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
   const answers = await queryNodes(world.nodes, pods, token, signal, ca);
   const hasArchiver = cluster.spec.backup !== undefined || cluster.status?.restore?.memberId !== undefined;
-  const [surroundings, podCreationFailure, archiver] = await Promise.all([
+  const [surroundings, podCreationFailure, archiver, zones] = await Promise.all([
     surroundingsOf(world, objects, cluster, answers, signal),
     missingPodsReason(world, { ...objects, pods }, signal),
     hasArchiver ? world.archivers?.report(cluster, listed.pods, token, null) : undefined,
+    world.zones.observe(world.api, pods, signal),
   ]);
   const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
   const users = { secrets: userSecrets, adminToken: token, authorities: published };
   return {
-    observation: { ...observation, tls, users, archiver },
+    observation: { ...observation, tls, users, archiver, zones },
     token,
     ca,
     pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),
@@ -72,16 +73,17 @@ export async function observeShard(
   signal: AbortSignal,
 ): Promise<Observed> {
   const pods = podsOf(listed, cluster);
-  const [children, unlabelled, answers, podCreationFailure] = await Promise.all([
+  const [children, unlabelled, answers, podCreationFailure, zones] = await Promise.all([
     observeChildren(world, cluster, signal),
     unlabelledClaims(world.api, listed, cluster, signal),
     queryNodes(world.nodes, pods, token, signal, ca),
     missingPodsReason(world, { ...listed, pods }, signal),
+    world.zones.observe(world.api, pods, signal),
   ]);
   const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
   const surroundings = await surroundingsOf(world, objects, cluster, answers, signal);
   const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
-  return { observation, token, ca, pods: new Map(pods.map((pod) => [pod.metadata.name, pod])) };
+  return { observation: { ...observation, zones }, token, ca, pods: new Map(pods.map((pod) => [pod.metadata.name, pod])) };
 }
 
 /** Only the claims that are being deleted, with their volumes. Members are not asked, because there may be no time. */

@@ -12,13 +12,13 @@ import type { CertificateChange, DeployedTls, TlsObservation } from '../plan/tls
 import { memberName } from '../render/names.ts';
 import { certificateHosts, memberHost, tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import { CHILDREN_MEMORY_MAX, ownershipOf } from './children.ts';
-import type { LookupApi } from './children.ts';
+import type { ChildrenCache, LookupApi } from './children.ts';
 
 /** On the members' Secret: the kind of source that its certificate came from. */
 export const SOURCE_ANNOTATION = 'quorate.io/source';
 /** On the applications' Secret: when its authorities last changed. */
 export const PUBLISHED_ANNOTATION = 'quorate.io/published-at';
-/** The operator may not watch Secrets, so it reads them this often while nothing is changing. */
+/** The operator may not watch Secrets, so it reads them at least this often while nothing is changing. */
 export const TLS_CHECK_INTERVAL_MS = 60_000;
 /** The operator renews its certificates when this part of their life is left, as cert-manager does. */
 const RENEWAL_FRACTION = 1 / 3;
@@ -160,13 +160,14 @@ export class TlsCache {
   }
 
   async observe(
-    { api, clock }: { readonly api: LookupApi; readonly clock: Clock },
+    { api, clock, memory }: { readonly api: LookupApi; readonly clock: Clock; readonly memory: ChildrenCache },
     cluster: StorageCluster,
     signal: AbortSignal,
   ): Promise<ObservedTls> {
     const { uid, generation } = cluster.metadata;
     const last = this.#checks.get(uid);
-    if (last?.generation === generation && clock.monotonicMs() - last.atMs < TLS_CHECK_INTERVAL_MS) return last.tls;
+    const intervalMs = Math.min(TLS_CHECK_INTERVAL_MS, memory.intervalMs);
+    if (last?.generation === generation && clock.monotonicMs() - last.atMs < intervalMs) return last.tls;
     const tls = await observeTls(api, cluster, clock.wallMs(), signal);
     const { conflict, source, deployed } = tls.observation;
     if (this.#checks.size >= CHILDREN_MEMORY_MAX) this.#checks.clear();

@@ -6,7 +6,7 @@ import { SECRETS } from '../../kubernetes/resources.ts';
 import type { UserSecret, UserSecrets } from '../plan/observation.ts';
 import { aclSecretName, bindingName, generatedPasswordName, passwordSource, recordsIn } from '../render/users.ts';
 import type { ReconcileContext } from '../world.ts';
-import { CHILDREN_CHECK_INTERVAL_MS, ownershipOf } from './children.ts';
+import { ownershipOf } from './children.ts';
 
 export const PASSWORDS_CHECK_INTERVAL_MS = 30_000;
 
@@ -16,14 +16,14 @@ export async function observeUserSecrets(
   signal: AbortSignal,
 ): Promise<UserSecrets> {
   const { name, namespace, uid, generation } = cluster.metadata;
-  const nowMs = clock.monotonicMs();
+  const [nowMs, { intervalMs }] = [clock.monotonicMs(), memory];
   const found = new Map<string, UserSecret | null>();
   const read = (names: readonly string[], role: 'source' | 'child'): Promise<unknown> =>
     Promise.all(
       [...new Set(names)].map(async (each) => {
         if (found.has(each)) return;
         const cache = memory.userSecrets(uid);
-        const ageMsMax = role === 'source' ? PASSWORDS_CHECK_INTERVAL_MS : CHILDREN_CHECK_INTERVAL_MS;
+        const ageMsMax = role === 'source' ? Math.min(PASSWORDS_CHECK_INTERVAL_MS, intervalMs) : intervalMs;
         const last = cache.get(each);
         if (last?.generation === generation && nowMs - last.atMs < ageMsMax) {
           found.set(each, last.secret);

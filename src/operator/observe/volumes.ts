@@ -20,6 +20,7 @@ export const VOLUMES_MEMORY_MAX = 100_000;
 /** Users and cloud controllers set this taint when a machine is shut down permanently, so its volumes are lost. */
 export const OUT_OF_SERVICE_TAINT = 'node.kubernetes.io/out-of-service';
 const HOSTNAME_LABEL = 'kubernetes.io/hostname';
+const NODES_SAMPLED = 16;
 
 interface CachedVolume {
   readonly claimUid: string;
@@ -123,58 +124,71 @@ async function volumeObservation(
   };
 }
 
-/** A node by its name, or by the hostname label, which most local volumes use. */
+/** A node by its name (`label` is null) or by a label. Most local volumes use the hostname, but some drivers have their own key. */
 interface NodeReference {
-  readonly by: 'name' | 'hostname';
+  readonly label: string | null;
   readonly value: string;
 }
 
 /** Null if some node can mount it or if this is unknown: a volume that is not tied to named nodes can move. */
 async function unreachableReason(api: ReadOnlyApi, volume: PersistentVolume, signal: AbortSignal): Promise<string | null> {
-  const references = nodesOf(volume);
-  if (references === null || references.length === 0) return null;
   const reasons: string[] = [];
-  for (const reference of references) {
-    const reason = await deadNodeReason(api, reference, signal);
-    if (reason === null) return null;
-    reasons.push(reason);
+  // One matching term is enough, but all requirements of a term must match.
+  for (const term of volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? []) {
+    const references = await nodesOf(api, term, signal);
+    if (references === null) return null;
+    for (const reference of references) {
+      const reason = await deadNodeReason(api, reference, signal);
+      if (reason === null) return null;
+      reasons.push(reason);
+    }
   }
-  return `no other node can mount its volume ${volume.metadata.name}: ${reasons.join(', ')}`;
+  return reasons.length === 0 ? null : `no other node can mount its volume ${volume.metadata.name}: ${reasons.join(', ')}`;
 }
 
-/**
- * One matching term is enough, but all requirements of a term must match. A term without node names allows the volume to move.
- */
-export function nodesOf({ spec }: Pick<PersistentVolume, 'spec'>): readonly NodeReference[] | null {
-  const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  const references: NodeReference[] = [];
-  for (const { matchExpressions = [], matchFields = [] } of terms) {
-    const byName = matchFields.find(({ key, operator }) => key === 'metadata.name' && operator === 'In');
-    const byLabel = matchExpressions.find(({ key, operator }) => key === HOSTNAME_LABEL && operator === 'In');
-    const requirement: NodeSelectorRequirement | undefined = byName ?? byLabel;
-    if (requirement === undefined) return null;
-    const by = byName === undefined ? 'hostname' : 'name';
-    references.push(...(requirement.values ?? []).map((value) => ({ by, value }) as const));
-  }
-  return references;
+/** Null if the term names no nodes, which allows the volume to move. */
+async function nodesOf(
+  api: ReadOnlyApi,
+  {
+    matchExpressions = [],
+    matchFields = [],
+  }: Partial<Record<'matchExpressions' | 'matchFields', readonly NodeSelectorRequirement[] | undefined>>,
+  signal: AbortSignal,
+): Promise<readonly NodeReference[] | null> {
+  const byName = matchFields.find(({ key, operator }) => key === 'metadata.name' && operator === 'In');
+  if (byName !== undefined) return (byName.values ?? []).map((value) => ({ label: null, value }));
+  for (const { key, operator, values = [] } of matchExpressions)
+    if (operator === 'In' && (await namesNodes(api, key, signal))) return values.map((value) => ({ label: key, value }));
+  return null;
 }
 
-async function deadNodeReason(api: ReadOnlyApi, { by, value }: NodeReference, signal: AbortSignal): Promise<string | null> {
-  const nodes = by === 'name' ? await nodeNamed(api, value, signal) : await nodesLabelled(api, value, signal);
-  if (nodes.length === 0) return `node ${value} is gone`;
+/** Whether the values of this label are names of nodes. A zone or a rack may have no node now, and get one later. */
+async function namesNodes(api: ReadOnlyApi, label: string, signal: AbortSignal): Promise<boolean> {
+  if (label === HOSTNAME_LABEL) return true;
+  const { items } = await api.list(NODES, null, { labelSelector: label, limit: NODES_SAMPLED, signal });
+  const isNamed = ({ metadata: { name, labels = {} } }: Node): boolean =>
+    [name, labels[HOSTNAME_LABEL]].includes(labels[label] ?? '');
+  return items.length > 0 && items.every(isNamed);
+}
+
+async function deadNodeReason(api: ReadOnlyApi, reference: NodeReference, signal: AbortSignal): Promise<string | null> {
+  const nodes = await nodesMatching(api, reference, signal);
+  if (nodes.length === 0) return `node ${reference.value} is gone`;
   const isOut = ({ spec }: Node): boolean => spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE_TAINT) === true;
-  return nodes.every(isOut) ? `node ${value} is tainted ${OUT_OF_SERVICE_TAINT}` : null;
+  return nodes.every(isOut) ? `node ${reference.value} is tainted ${OUT_OF_SERVICE_TAINT}` : null;
 }
 
-async function nodeNamed(api: ReadOnlyApi, name: string, signal: AbortSignal): Promise<readonly Node[]> {
-  const node = await api.find(NODES, { namespace: null, name }, { signal });
-  return node === null ? [] : [node];
-}
-
-/** The hostname label may differ from the node's name, so a lookup by name could report an existing node as gone. */
-async function nodesLabelled(api: ReadOnlyApi, hostname: string, signal: AbortSignal): Promise<readonly Node[]> {
-  const { items } = await api.list(NODES, null, { labelSelector: `${HOSTNAME_LABEL}=${hostname}`, signal });
-  return items;
+/** A label may differ from the node's name, so a lookup by name could report an existing node as gone. */
+async function nodesMatching(api: ReadOnlyApi, { label, value }: NodeReference, signal: AbortSignal): Promise<readonly Node[]> {
+  if (label === null) {
+    const node = await api.find(NODES, { namespace: null, name: value }, { signal });
+    return node === null ? [] : [node];
+  }
+  const { items } = await api.list(NODES, null, { labelSelector: `${label}=${value}`, signal });
+  if (items.length > 0 || label === HOSTNAME_LABEL) return items;
+  // A node that has registered again lacks the label until its storage driver runs.
+  const others = await Promise.all([null, HOSTNAME_LABEL].map((other) => nodesMatching(api, { label: other, value }, signal)));
+  return others.flat();
 }
 
 /** Checked only if a volume has to grow. */

@@ -60,7 +60,7 @@ export function waitReason({ observation }: Facts, member: MemberObservation): s
 }
 
 function awaitedGate(facts: Facts, member: MemberObservation): Gate {
-  const { name, pod, claim, node } = member;
+  const [{ name, pod, claim, node }, { namespace }] = [member, facts.cluster.metadata];
   const message = `Waiting for ${name}: ${waitReason(facts, member)}.`;
   if (claim?.classMissing === true)
     return gate(
@@ -74,11 +74,11 @@ function awaitedGate(facts: Facts, member: MemberObservation): Gate {
       'PodStart',
       name,
       message,
-      `Fix the problem in the message; see kubectl describe statefulset ${name.replace(/-\d+$/, '')}.`,
+      `Fix the problem in the message; see kubectl -n ${namespace} describe statefulset ${name.replace(/-\d+$/, '')}.`,
     );
   if (node.kind === 'silent' && pod.problem === null && !pod.terminating) {
     const lost = pod.ready ? '' : ` If node ${pod.nodeName ?? ''} is permanently lost, delete its Node object.`;
-    const unblock = `Allow the operator to connect to port 8080 of the pods: check NetworkPolicies and the service mesh. See also kubectl logs ${name}.${lost}`;
+    const unblock = `Allow the operator to connect to port 8080 of the pods: check NetworkPolicies and the service mesh. See also kubectl -n ${namespace} logs ${name}.${lost}`;
     return gate('Reachable', name, message, unblock);
   }
   if (pod.terminating) {
@@ -86,5 +86,10 @@ function awaitedGate(facts: Facts, member: MemberObservation): Gate {
     const unblock = `Waiting for its node to confirm that the pod has stopped. If node ${pod.nodeName ?? ''} is permanently lost, delete its Node object, or run: ${taint}`;
     return gate('DeadMemberEvidence', name, message, unblock);
   }
-  return gate('PodStart', name, message, `See kubectl describe pod ${name} and kubectl logs ${name}.`);
+  return gate(
+    'PodStart',
+    name,
+    message,
+    `See kubectl -n ${namespace} describe pod ${name} and kubectl -n ${namespace} logs ${name}.`,
+  );
 }

@@ -42,7 +42,8 @@ export function planBrokenPods(facts: Facts, nowMs: number): Proposal {
     const isYoung = pod.notReadySinceMs === null || nowMs - pod.notReadySinceMs < PENDING_REPORTED_MS;
     // awaited.ts then reports what the pod is waiting for.
     if (member.claim?.classMissing === true) continue;
-    if (pod.problem !== null && (pod.problem.kind !== 'pending' || !isYoung)) blockedBy.push(podStart(member, pod.problem));
+    if (pod.problem !== null && (pod.problem.kind !== 'pending' || !isYoung))
+      blockedBy.push(podStart(facts, member, pod.problem));
   }
   return proposal({ blockedBy });
 }
@@ -67,16 +68,17 @@ function reasonBroken(member: MemberObservation): string | null {
   return member.pod?.problem ? `${member.pod.problem.kind}: ${member.pod.problem.message}` : null;
 }
 
-function podStart({ name, claim }: MemberObservation, { kind, message }: PodProblem): Gate {
+function podStart({ cluster }: Facts, { name, claim }: MemberObservation, { kind, message }: PodProblem): Gate {
+  const { namespace } = cluster.metadata;
   const mayBeLost = kind === 'pending' && claim !== null && claim.volumeName !== null;
   return gate(
     'PodStart',
     name,
     `${name} does not start: ${message}`,
     kind === 'pending' && !mayBeLost
-      ? `See kubectl describe pod ${name}.`
+      ? `See kubectl -n ${namespace} describe pod ${name}.`
       : mayBeLost
-        ? `See kubectl describe pod ${name}. If the machine of its volume is permanently lost, delete its Node or taint it with node.kubernetes.io/out-of-service.`
-        : `See kubectl describe pod ${name}; a corrected spec is applied to it immediately.`,
+        ? `See kubectl -n ${namespace} describe pod ${name}. If the machine of its volume is permanently lost, delete its Node or taint it with node.kubernetes.io/out-of-service.`
+        : `See kubectl -n ${namespace} describe pod ${name}; a corrected spec is applied to it immediately.`,
   );
 }

@@ -44,13 +44,22 @@ export function planClaimsOfAnotherClass(facts: Facts): Proposal {
   for (const { name, claim, pod } of facts.observation.members) {
     if (claim === null || claim.volumeName !== null || claim.restored || !hasWrongClass(facts, claim)) continue;
     const because = `${claim.name} waits for a volume of StorageClass ${claim.storageClassName ?? ''}, which is no longer the one in the spec`;
-    const steps: Step[] = [];
-    if (!claim.terminating)
-      steps.push({ type: 'delete-claim', claim: claim.name, uid: claim.uid, volumeName: null, retainVolume: false, because });
-    if (pod !== null && !pod.terminating) steps.push({ type: 'delete-broken-pod', member: name, uid: pod.uid, because });
+    const steps = unboundClaimDeletion({ name, claim, pod }, because);
     if (steps.length > 0) return proposal({ steps, activity: { reason: 'Starting', message: because } });
   }
   return NOTHING;
+}
+
+/** Deletes a claim that has no volume, and the pod that waits for it. The StatefulSet creates both again. */
+export function unboundClaimDeletion(
+  { name, claim, pod }: Pick<MemberObservation, 'name' | 'pod'> & { readonly claim: ClaimObservation },
+  because: string,
+): readonly Step[] {
+  const steps: Step[] = [];
+  if (!claim.terminating)
+    steps.push({ type: 'delete-claim', claim: claim.name, uid: claim.uid, volumeName: null, retainVolume: false, because });
+  if (pod !== null && !pod.terminating) steps.push({ type: 'delete-broken-pod', member: name, uid: pod.uid, because });
+  return steps;
 }
 
 /**

@@ -33,7 +33,7 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
     const member = memberNamed(facts.observation, listed.name);
     const evidence = evidenceOfLoss(facts, leader, listed, member);
     if (evidence === null) {
-      if (member !== null) blockedBy.push(...foreignAnswer(facts, member), ...unreachableGate(member, nowMs));
+      if (member !== null) blockedBy.push(...foreignAnswer(facts, listed, member), ...unreachableGate(member, nowMs));
       continue;
     }
     if (facts.maintenance.get(listed.name) === 'hands-off') {
@@ -162,13 +162,13 @@ function isRequested({ replaceRequested }: Facts, leader: ConfirmedLeader, { nam
   return listed !== undefined && replaceRequested.has(listed.id);
 }
 
-function foreignAnswer(facts: Facts, member: MemberObservation): readonly Gate[] {
+function foreignAnswer(facts: Facts, { id }: NodeMember, member: MemberObservation): readonly Gate[] {
   const clusterId = foreignClusterOf(facts, member);
   if (clusterId === null) return [];
   const { name } = member;
   const { metadata } = facts.cluster;
   const message = `A member of cluster ${clusterId} answers at the address of ${name}.`;
-  const unblock = `Wait until the pod has its own address. If this persists, its volume belongs to that cluster. To replace the member: kubectl -n ${metadata.namespace} annotate stc ${metadata.name} ${ANNOTATIONS.replace}=${name}`;
+  const unblock = `Wait until the pod has its own address. If this persists, its volume belongs to that cluster. To replace the member: kubectl -n ${metadata.namespace} annotate --overwrite stc ${metadata.name} ${ANNOTATIONS.replace}=${id}`;
   return [gate('ForeignVolumes', name, message, unblock)];
 }
 

@@ -4,7 +4,9 @@
  * immutable, so new members start with the new size.
  */
 import { compareQuantities } from '../../api/storage-cluster.ts';
+import { unboundClaimDeletion } from './claims.ts';
 import type { Facts } from './facts.ts';
+import { isHandsOff } from './maintenance.ts';
 import type { ClaimObservation, MemberObservation } from './observation.ts';
 import { isUnmanaged } from './past.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
@@ -21,7 +23,7 @@ export function planClaimGrowth(facts: Facts): Proposal {
     if (isSmaller(claim.requested, size)) {
       if (claim.growable === false) stuck.push(claim);
       else steps.push(growth(claim, size));
-    } else if (isSmaller(claim.capacity, claim.requested)) blockedBy.push(resizing(name, claim));
+    } else if (isSmaller(claim.capacity, size)) blockedBy.push(resizing(facts, name, claim));
   }
   if (stuck.length > 0) blockedBy.push(notExpandable(stuck, size));
   return proposal({ steps, blockedBy });
@@ -54,9 +56,9 @@ function growth(claim: ClaimObservation, size: string): Step {
   return { type: 'grow-claim', claim: claim.name, uid: claim.uid, size, because };
 }
 
-function resizing(member: string, claim: ClaimObservation): Gate {
+function resizing({ cluster }: Facts, member: string, claim: ClaimObservation): Gate {
   const message = `The volume of ${member} has ${claim.capacity ?? ''} and must grow to ${claim.requested ?? ''}.`;
-  const unblock = `Waiting for the storage driver. kubectl describe pvc ${claim.name} shows its progress, and whether the pod must be restarted.`;
+  const unblock = `Waiting for the storage driver. kubectl -n ${cluster.metadata.namespace} describe pvc ${claim.name} shows its progress, and whether the pod must be restarted.`;
   return gate('VolumeResize', member, message, unblock);
 }
 
@@ -64,8 +66,27 @@ function notExpandable(claims: readonly ClaimObservation[], size: string): Gate 
   const names = claims.map(({ name }) => name).join(', ');
   const classes = [...new Set(claims.map(({ storageClassName }) => storageClassName ?? ''))].join(', ');
   const message = `${names} cannot grow to ${size}: StorageClass ${classes} does not allow volume expansion.`;
-  const unblock = `Set allowVolumeExpansion on that class if its driver supports it, or replace the members one at a time (annotation quorate.io/replace): new volumes have the new size.`;
+  const unblock = `If the size is a mistake, set spec.storage.size back. Otherwise, set allowVolumeExpansion on that class if its driver supports it, or replace the members one at a time (annotation quorate.io/replace): new volumes have the new size.`;
   return gate('VolumeExpansion', null, message, unblock);
+}
+
+/** Whether this size is above `storage.size`, and the volumes have not all grown beyond that. Otherwise, their data may need it. */
+function isTakenBack({ cluster, observation }: Facts, requested: string | null): boolean {
+  const { size } = cluster.spec.storage;
+  const capacities = observation.members.flatMap(({ claim }) => claim?.capacity ?? []);
+  return isSmaller(size, requested) && (capacities.length === 0 || capacities.some((capacity) => !isSmaller(size, capacity)));
+}
+
+/** A claim from an earlier template may wait forever for a volume of the mistaken size. It has no data, and gets created again. */
+function planOversizedClaim(facts: Facts): Proposal {
+  for (const { name, claim, pod } of facts.observation.members) {
+    if (claim?.volumeName !== null || claim.fromTemplate !== true || claim.restored || claim.clusterId !== null) continue;
+    if (!isTakenBack(facts, claim.requested) || isHandsOff(facts, name)) continue;
+    const because = `${claim.name} waits for a volume of ${claim.requested ?? ''}, which is no longer the size in the spec`;
+    const steps = unboundClaimDeletion({ name, claim, pod }, because);
+    if (steps.length > 0) return proposal({ steps, activity: { reason: 'Starting', message: because } });
+  }
+  return NOTHING;
 }
 
 /** Only if the StatefulSet has no other difference: one change at a time. */
@@ -73,7 +94,7 @@ export function planTemplateGrowth(facts: Facts): Proposal {
   const { statefulSet, cluster } = facts;
   const { size } = cluster.spec.storage;
   if (statefulSet === null || isUnmanaged(facts)) return NOTHING;
-  if (!isSmaller(statefulSet.claimSize, size)) return NOTHING;
+  if (!isSmaller(statefulSet.claimSize, size) && !isTakenBack(facts, statefulSet.claimSize)) return planOversizedClaim(facts);
   const { uid, resourceVersion } = statefulSet;
   const because = `storage.size is ${size}, but new claims would request ${statefulSet.claimSize ?? ''}, so the StatefulSet is recreated while its pods keep running`;
   return proposal({ steps: [{ type: 'recreate-stateful-set', uid, resourceVersion, because }] });

@@ -137,7 +137,9 @@ function isToBeTold(facts: Facts, initialMember: InitialMember): boolean {
 function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): Proposal {
   const { cluster } = facts;
   const epoch = cluster.status?.bootstrap?.epoch ?? 0;
-  const isRetryRequested = cluster.metadata.annotations?.[ANNOTATIONS.retryBootstrap] === String(epoch);
+  const isRetryRequested = [ANNOTATIONS.retryBootstrap, ANNOTATIONS.foundAnew].some(
+    (name) => cluster.metadata.annotations?.[name] === String(epoch),
+  );
   if (isRetryRequested) return planBootstrapRetry(facts, epoch);
   const { name, namespace } = cluster.metadata;
   const resource = cluster.shard === undefined ? `stc ${name}` : `storageshard ${statefulSetName(cluster)}`;

@@ -28,6 +28,8 @@ export interface Observation {
   readonly leader: ConfirmedLeader | null;
   /** The report of the archiver, or why there is none; absent if it wasn't asked. */
   readonly archiver?: Result<ArchiverReport, string> | undefined;
+  /** By the name of a node that has a member; absent if they were not read. */
+  readonly zones?: ReadonlyMap<string, string | null> | undefined;
   /** Absent if the cluster has one shard. */
   readonly otherShards?: OtherShards | undefined;
 }
@@ -161,6 +163,8 @@ export interface ClaimObservation {
   readonly terminating: boolean;
   /** Whether it has the label by which claims are listed and watched. */
   readonly labelled: boolean;
+  /** Whether it has the labels of the StatefulSet's claim template, unlike one that a user has prepared. */
+  readonly fromTemplate?: boolean;
   /** Label: the cluster that wrote to the volume (S5). */
   readonly clusterId: string | null;
   /** Label: the generation of that cluster. */

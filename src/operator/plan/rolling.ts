@@ -105,7 +105,8 @@ function divergenceGate({ name, node }: MemberObservation): Gate {
 
 function planNext(facts: Facts, leader: ConfirmedLeader, outdated: readonly MemberObservation[]): Proposal {
   const waitFor = facts.observation.members.find((member) => !isSteady(facts, member) && !canBeNext(member, outdated));
-  if (waitFor !== undefined && waitFor.ordinal < facts.target) return proposal({ blockedBy: [gateOf(waitFor)] });
+  if (waitFor !== undefined && waitFor.ordinal < facts.target)
+    return proposal({ blockedBy: [gateOf(waitFor, facts.cluster.metadata.namespace)] });
   const followers = outdated.filter(({ name }) => name !== leader.member.name);
   const victim = followers.find((member) => !isSteady(facts, member)) ?? followers[0];
   if (victim !== undefined) return planEviction(facts, victim);
@@ -117,7 +118,7 @@ function canBeNext(member: MemberObservation, outdated: readonly MemberObservati
   return outdated.includes(member) && member.pod?.terminating === false;
 }
 
-function gateOf(member: MemberObservation): Gate {
+function gateOf(member: MemberObservation, namespace: string): Gate {
   const { name, pod } = member;
   const halt = answerOf(member)?.halt ?? null;
   if (halt?.reason === 'UnknownFormat') {
@@ -141,7 +142,7 @@ function gateOf(member: MemberObservation): Gate {
       'PodStart',
       name,
       `${name} does not start: ${pod.problem.message}`,
-      `See kubectl describe pod ${name}; a corrected spec is applied to it immediately.`,
+      `See kubectl -n ${namespace} describe pod ${name}; a corrected spec is applied to it immediately.`,
     );
   }
   return gate('CaughtUp', name, `${name} is not ready and caught up yet.`, 'Waiting for it; the next pod is updated afterwards.');

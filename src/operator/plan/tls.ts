@@ -94,7 +94,7 @@ function planSource({ cluster }: Facts, source: TlsObservation['source']): Propo
     return proposal({ steps: [{ type: 'issue-authority', because: `the authority in Secret ${secret} is ${source.state}` }] });
   if (source.state === 'invalid')
     return proposal({ blockedBy: [gate('Certificate', null, source.problem, 'Correct that Secret: see docs/guides/tls.md.')] });
-  const unblock = `Waiting for cert-manager; see kubectl describe certificate ${secret}.`;
+  const unblock = `Waiting for cert-manager; see kubectl -n ${cluster.metadata.namespace} describe certificate ${secret}.`;
   return proposal({ blockedBy: [gate('TlsRollout', null, source.problem, unblock)] });
 }
 

@@ -38,14 +38,18 @@ export function userFactsOf(observation: Observation, seen: UsersObservation, no
   return [{ name: DEFAULT_USER, rules: ALL_PERMISSIONS }, ...(cluster.spec.users ?? [])].map(({ name, rules: text }) => {
     const before = records.find((record) => record.name === name);
     const rules = parseRules(text);
-    const { password, problems } = passwordOf(cluster, seen, name);
+    const { password, exact, problems } = passwordOf(cluster, seen, name);
     if (!rules.ok) problems.push(`rules: ${rules.reason}`);
     const binding = bindingName(cluster.metadata.name, name);
     if (seen.secrets.get(binding)?.owner === 'other') problems.push(`the Secret ${binding} belongs to another owner`);
     const hash = password === null ? (before?.hash ?? null) : passwordHash(password);
-    const previous = earlierPasswords(before, seen.secrets.get(binding), nowMs)
+    // Applications that read the Secret themselves send its exact value, such as with the newline that `echo` appends.
+    const also = exact === undefined || exact === password ? [] : [{ hash: passwordHash(exact), replacedAtMs: null }];
+    const earlier = earlierPasswords(before, seen.secrets.get(binding), nowMs)
       .filter((old) => old.hash !== hash && Math.max(0, nowMs - (old.replacedAtMs ?? nowMs)) < previousPasswordMs(cluster))
+      .filter((old) => old.hash !== also[0]?.hash)
       .slice(0, PREVIOUS_PASSWORDS_MAX);
+    const previous = [...earlier, ...also];
     const record = { name, rules: rules.ok ? rules.value.text : (before?.rules ?? null), hash, previous };
     const revision = revisionOf(lineOf(record) ?? '', seen.adminToken ?? '');
     return { record, password, problems, awaited: members.filter((member) => mayDiffer(member, name, revision)) };
@@ -72,16 +76,17 @@ function passwordOf(
   cluster: StorageCluster,
   { secrets }: UsersObservation,
   user: string,
-): { password: string | null; problems: string[] } {
+): { password: string | null; exact?: string; problems: string[] } {
   const { name, key } = passwordSource(cluster, user);
   const secret = secrets.get(name);
   if (!secret || secret.owner === 'leaving') {
     const isGenerated = name === generatedPasswordName(cluster.metadata.name, user);
     return { password: null, problems: isGenerated ? [] : [`passwordSecretRef: the Secret ${name} does not exist`] };
   }
-  const password = new Map(Object.entries(secret.values)).get(key)?.trim() ?? '';
+  const exact = new Map(Object.entries(secret.values)).get(key) ?? '';
+  const password = exact.trim();
   if (password === '') return { password: null, problems: [`the Secret ${name} has no password in the key "${key}"`] };
-  return { password, problems: [] };
+  return { password, exact, problems: [] };
 }
 
 /**

@@ -16,6 +16,9 @@ function isNamed(item: unknown): boolean {
 /** Text in `requests` and `limits` is a quantity: `1000m` is stored as `1`. */
 const quantityFields: ReadonlySet<string> = new Set(['requests', 'limits']);
 
+/** These have one owner as a whole, and an addition changes their meaning: a selector with one more label selects no pods. */
+const atomicFields: ReadonlySet<string> = new Set(['selector', 'podSelector', 'ingress']);
+
 function holdsAt(stored: unknown, wanted: unknown, isQuantity: boolean): boolean {
   if (wanted === undefined) return true;
   if (Array.isArray(wanted)) {
@@ -29,7 +32,11 @@ function holdsAt(stored: unknown, wanted: unknown, isQuantity: boolean): boolean
     if (typeof stored !== 'object' || stored === null || Array.isArray(stored))
       return fields.length === 0 && stored === undefined;
     const storedFields = new Map(Object.entries(stored));
-    return fields.every(([name, field]) => holdsAt(storedFields.get(name), field, isQuantity || quantityFields.has(name)));
+    return fields.every(
+      ([name, field]) =>
+        holdsAt(storedFields.get(name), field, isQuantity || quantityFields.has(name)) &&
+        (!atomicFields.has(name) || holdsAt(field, storedFields.get(name), false)),
+    );
   }
   if (stored === wanted) return true;
   return isQuantity && typeof stored === 'string' && typeof wanted === 'string' && compareQuantities(stored, wanted) === 0;

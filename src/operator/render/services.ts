@@ -14,16 +14,19 @@ import { leaderServiceName, membersServiceName, memberLabels } from './names.ts'
 const clientPort = { name: 'client', port: PORTS.client, targetPort: 'client', protocol: 'TCP' } as const;
 const clusterPort = { name: 'cluster', port: PORTS.cluster, targetPort: 'cluster', protocol: 'TCP' } as const;
 const peerPort = { name: 'peer', port: PORTS.peer, targetPort: 'peer', protocol: 'TCP' } as const;
-const httpPort = { name: 'http', port: PORTS.http, targetPort: 'http', protocol: 'TCP' } as const;
+/** It also accepts TLS. From its name alone, a service mesh would expect plain HTTP. */
+const httpPort = { name: 'http', port: PORTS.http, targetPort: 'http', protocol: 'TCP', appProtocol: 'tcp' } as const;
 
 const serviceType = { apiVersion: 'v1', kind: 'Service' } as const;
 
+/** The number of our port with this name; undefined for other names. */
+export function portNumberOf(name: string | undefined): number | undefined {
+  return Object.entries(PORTS).find(([known]) => known === name)?.[1];
+}
+
 export function clientService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  // Cluster clients connect to the names of pods, so their port is of no use outside of Kubernetes.
-  const isInternal = (cluster.spec.service?.type ?? 'ClusterIP') === 'ClusterIP';
-  const otherPorts = [...(isInternal ? [clusterPort] : []), ...interfacePorts(cluster)];
-  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, otherPorts);
+  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, [clusterPort, ...interfacePorts(cluster)]);
 }
 
 function interfacePorts({ spec }: StorageCluster): readonly JsonObject[] {

@@ -87,6 +87,7 @@ function viewOf(cluster: StorageCluster, { metadata, spec, status }: StorageShar
     ...requestsFor(cluster, (shard, request) => shard === spec.shard || isMemberId(memberInRequest(request))),
     // Each shard has its own epochs.
     [ANNOTATIONS.retryBootstrap]: metadata.annotations?.[ANNOTATIONS.retryBootstrap] ?? '',
+    [ANNOTATIONS.foundAnew]: '',
   };
   return {
     ...withAnnotations(cluster, annotations),

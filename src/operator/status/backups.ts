@@ -110,7 +110,8 @@ function nextTimeMs({ spec: { schedule, timeZone } }: ScheduledBackup, afterMs: 
     return refuse(`spec.schedule must have five fields, such as "0 3 * * *" (got "${schedule}")`);
   if (!isTimeZone(timeZone)) return refuse(`spec.timeZone must be a name such as Europe/Berlin (got "${timeZone}")`);
   try {
-    const next = new Cron(schedule, { timezone: timeZone }).nextRun(new Date(afterMs));
+    // As in a CronJob, `5/15` means every 15 from 5 on.
+    const next = new Cron(schedule, { timezone: timeZone, sloppyRanges: true }).nextRun(new Date(afterMs));
     return next === null ? refuse(`spec.schedule "${schedule}" never occurs`) : succeed(next.getTime());
   } catch (error) {
     return refuse(`spec.schedule is invalid: ${errorMessage(error)}`);

@@ -236,7 +236,8 @@ function unfinishedUsers({ facts, users }: Snapshot): string | null {
 function unfinishedRestore(facts: Facts): string | null {
   const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
   const chunks = chunksLackingCopies - chunksWithoutCopies;
-  const isWaiting = chunks > 0 && (facts.cluster.spec.restoreFrom ?? facts.cluster.status?.restore) !== undefined && !wasTrue(facts, 'Ready');
+  const isWaiting =
+    chunks > 0 && (facts.cluster.spec.restoreFrom ?? facts.cluster.status?.restore) !== undefined && !wasTrue(facts, 'Ready');
   return isWaiting ? lackingText(chunks) : null;
 }
 

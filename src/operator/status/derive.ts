@@ -20,6 +20,7 @@ import { statusPatch } from './difference.ts';
 import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
+import { placementWarningOf } from './placement.ts';
 import { truncate, timestampOf } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
@@ -56,6 +57,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...provenOf(facts, previous),
     ...archive,
     ...crossSlotWarningOf(observation),
+    ...placementWarningOf(facts),
     blockedBy,
     conditions,
     phase: phaseOf(conditions),

@@ -1,6 +1,6 @@
 /**
- * Status of a cluster that could not be observed, because its resource is invalid or an API call failed. Its conditions say so,
- * and nothing that was observed earlier is reported as current (S20). Identity, initial members and other explicitly stored fields
+ * Status of a cluster that could not be observed, because its resource is invalid, an API call failed, or its members are too old.
+ * Its conditions say so, and nothing that was observed earlier is reported as current (S20). Identity, initial members and other explicitly stored fields
  * are kept.
  */
 import { CONDITION_TYPES, CONDITION_STATUSES, parseStatus, phaseOf } from '../../api/storage-cluster.ts';
@@ -17,7 +17,7 @@ import { condition } from './conditions.ts';
 import { truncate, timestampOf } from './text.ts';
 
 export interface Unobserved {
-  readonly reason: 'InvalidSpec' | 'ReconcileFailed';
+  readonly reason: 'InvalidSpec' | 'ReconcileFailed' | 'UpgradeRequired';
   readonly message: string;
 }
 

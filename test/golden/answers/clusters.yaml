@@ -908,15 +908,17 @@
     details:
       causes:
         - field: spec.storage.size
-          message: 'Forbidden: storage.size cannot be reduced: volumes can only grow (currently 20Gi)'
+          message: >-
+            Forbidden: storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can
+            only grow
           reason: FieldValueForbidden
       group: quorate.io
       kind: StorageCluster
       name: orders
     kind: Status
     message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.storage.size: Forbidden: storage.size cannot be reduced: volumes can
-      only grow (currently 20Gi)
+      StorageCluster.quorate.io "orders" is invalid: spec.storage.size: Forbidden: storage.size cannot be reduced below the size
+      of the volumes (status.members[].volumeSize): volumes can only grow
     metadata: {}
     reason: Invalid
     status: Failure

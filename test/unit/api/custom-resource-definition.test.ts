@@ -252,7 +252,7 @@ describe('essential rules', () => {
     ['an even number of voters is rejected', '.spec.replicas: self == 0 || self in [1, 3, 5, 7]'],
     [
       'a volume can only grow',
-      '.spec.storage.size: !isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0',
+      expect.stringContaining('quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0'),
     ],
     [
       'only protocols of this version',
@@ -264,6 +264,6 @@ describe('essential rules', () => {
       ".spec.storage.size: !isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0",
     ],
   ])('%s', (_claim, rule) => {
-    expect(rules).toContain(rule);
+    expect(rules).toContainEqual(rule);
   });
 });

@@ -2,11 +2,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
 import { logPage } from '../../../src/api/admin-calls.ts';
+import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
 import { GAPS_MAX } from '../../../src/api/archive-fields.ts';
-import { Archive, partName, segmentName } from '../../../src/archive/archive.ts';
+import { Archive, manifestName, partName, segmentName } from '../../../src/archive/archive.ts';
 import { LogShipper } from '../../../src/archive/log-shipper.ts';
 import type { MemberClient } from '../../../src/archive/member-client.ts';
-import { restore } from '../../../src/archive/restore.ts';
+import { chooseBackup, restore } from '../../../src/archive/restore.ts';
 import type { RestoreTarget } from '../../../src/archive/restore.ts';
 import { sealedStore } from '../../../src/archive/sealed-store.ts';
 import type { ObjectStore } from '../../../src/archive/store.ts';
@@ -17,6 +18,7 @@ import { NodeHttpBackend } from '../../../src/node/http-backend.ts';
 import type { HttpBackendParts } from '../../../src/node/http-backend.ts';
 import { assert } from '../../../src/shared/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../../../src/shared/build.ts';
+import { parseClusterId } from '../../../src/shared/ids.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 
@@ -195,4 +197,70 @@ test('S16: an archiver that is too old for the log keeps failing, and marks noth
   await archive.writeSegment(folder, { after: last, last: last + 2, throughMs: timeMs }, entries);
   for (let attempt = 0; attempt < 2; attempt += 1) await expect(verifier.run(folder, [])).rejects.toThrow('newer version');
   expect([...objects.keys()].join()).not.toContain('damaged');
+});
+
+/** Adds a backup of another cluster, with the same content as ours. */
+async function addCluster(name: string, laterMs: number): Promise<void> {
+  const ours = timeline().backups[0]!;
+  const timeMs = ours.timeMs + laterMs;
+  const backup = { ...ours, id: `${timeMs}-00`, clusterId: parseClusterId(name)!, timeMs, verifiedAtMs: timeMs, parts: 0 };
+  await openArchive().writeManifest(backup);
+}
+
+async function chosenCluster(): Promise<string> {
+  const opened = openArchive();
+  await opened.refresh();
+  return chooseBackup(opened, {}).clusterId;
+}
+
+test('after each rebuild, a restore follows the last cluster', async () => {
+  for (const [rebuild, name] of ['second', 'a-third'].entries()) {
+    await addCluster(name, (rebuild + 1) * 60_000);
+    expect(await chosenCluster()).toBe(name);
+  }
+});
+
+test('a restore needs no key of an earlier cluster, but never ignores a later one whose key is missing', async () => {
+  key = 'other';
+  await addCluster('earlier', -60_000);
+  key = 'first';
+  expect(await keysAt()).toEqual(['a']);
+  key = 'other';
+  await addCluster('later', 60_000);
+  key = 'first';
+  await expect(keysAt()).rejects.toThrow('key that is missing');
+});
+
+test('a restore does not choose between clusters that wrote at the same time', async () => {
+  await addCluster('twin', 1000);
+  await group.time.advance(5000);
+  await set('b');
+  await round();
+  await expect(chosenCluster()).rejects.toThrow('several clusters match');
+});
+
+test('only an archive without files counts as empty', async () => {
+  objects.delete(manifestName(timeline().backups[0]!));
+  await expect(keysAt()).rejects.toThrow('damaged or unfinished');
+  objects.clear();
+  await expect(keysAt()).rejects.toThrow(EMPTY_ARCHIVE);
+});
+
+test('after the storage has failed, a restore continues with the segment that it could not read', async () => {
+  for (const name of 'bcd') {
+    await set(name);
+    await round();
+  }
+  const failing = new Set([segmentName(timeline().folder, timeline().segments.at(-1)!)]);
+  const reads: string[] = [];
+  const get = async (name: string) => {
+    if (failing.delete(name)) throw new Error('SlowDown');
+    reads.push(name);
+    return raw.get(name);
+  };
+  const [flaky, progress] = [new Archive(sealedStore({ ...raw, get }, () => [Buffer.from(key)])), { replay: null }];
+  await expect(restore(flaky, {}, progress)).rejects.toThrow('SlowDown');
+  expect((await restore(flaky, {}, progress)).state.keys).toBe(4);
+  const contents = reads.filter((name) => !name.includes('/backups/'));
+  expect(contents).toEqual([...new Set(contents)]);
 });

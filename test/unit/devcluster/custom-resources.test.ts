@@ -222,7 +222,7 @@ describe("errors of the schema, in the API's own words", () => {
     model.call('POST', clusters, cluster({ storage: { size: '10Gi', storageClassName: 'fast' } }));
     const refusal = (spec: object): string => model.refusal('PATCH', orders, { spec }, merge).message;
     expect(refusal({ storage: { size: '9Gi' } })).toContain(
-      'spec.storage.size: Forbidden: storage.size cannot be reduced: volumes can only grow (currently 10Gi)',
+      'spec.storage.size: Forbidden: storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can only grow',
     );
     expect(refusal({ storage: { storageClassName: 'slow' } })).toContain('spec.storage.storageClassName: Forbidden');
     expect(refusal({ auth: { enabled: false } })).toContain('spec.auth.enabled: Forbidden');

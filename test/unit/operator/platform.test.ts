@@ -142,7 +142,7 @@ test('without cluster-wide permissions, a member is replaced once the user delet
   model.sync({ version: '0.1.1' }, { 'quorate.io/replace': 'orders-shard-0-2' });
   const claim = 'data-orders-shard-0-2';
   await model.until('the status asks for help', () =>
-    JSON.stringify(model.status.blockedBy).includes(`kubectl delete pvc ${claim}`),
+    JSON.stringify(model.status.blockedBy).includes(`kubectl -n shop delete pvc ${claim}`),
   );
   model.call('DELETE', `${CORE}/persistentvolumeclaims/${claim}`);
   await model.untilReason('Reconciling', 'Reconciled');

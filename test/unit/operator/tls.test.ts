@@ -171,7 +171,7 @@ test('with an issuer, the operator requests a certificate, waits for it, and wit
 test('without cert-manager, the failure says so instead of quoting the API server', () => {
   const step = { type: 'apply-child', kind: 'Certificate', name: 'orders-issued', because: 'it is missing' } as const;
   const error = new KubernetesApiError({ kind: 'not-found', status: 404, reason: '', message: '404 page not found' });
-  expect(failureOf(step, error).message).toBe('failed to apply Certificate orders-issued: cert-manager is not installed');
+  expect(failureOf(step, error, 'shop').message).toBe('failed to apply Certificate orders-issued: cert-manager is not installed');
 });
 
 test("somebody else's Secret with the name of ours is never overwritten", async () => {

@@ -161,7 +161,7 @@ describe('failures that affect no other step', () => {
     await world.untilReady(3);
     world.annotate({ 'quorate.io/replace': `${NAME}-shard-0-2` });
     const claim = `data-${NAME}-shard-0-2`;
-    const gate = () => world.status.blockedBy?.find(({ unblock }) => unblock.includes(`kubectl delete pvc ${claim}`));
+    const gate = () => world.status.blockedBy?.find(({ unblock }) => unblock.includes(`kubectl -n shop delete pvc ${claim}`));
     await world.until('a gate says so', () => gate()?.gate === 'ClaimDeletion');
     world.objects.terminate(CLAIMS, claim);
     await world.untilReady(3);

@@ -94,6 +94,9 @@ function errors(service: JsonObject): readonly FieldError[] {
     }
     if (ports.length > 1 && (stringAt(port, 'name') ?? '') === '')
       found.push(fieldError('FieldValueRequired', `spec.ports[${index}].name`, ''));
+    const name = stringAt(port, 'name') ?? '';
+    if (name !== '' && ports.slice(0, index).some((earlier) => stringAt(earlier, 'name') === name))
+      found.push(fieldError('FieldValueDuplicate', `spec.ports[${index}].name`, '', name));
   }
   return found;
 }

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../src/shared/clock.ts';
 import type { KubernetesApi } from '../../../../src/kubernetes/api.ts';
 import type { PersistentVolumeClaim } from '../../../../src/kubernetes/objects.ts';
 import { NODES, STORAGE_CLASSES, VOLUMES } from '../../../../src/kubernetes/resources.ts';
-import { nodesOf, observeVolumes, VolumesCache, VOLUMES_CHECK_INTERVAL_MS } from '../../../../src/operator/observe/volumes.ts';
+import { observeVolumes, VolumesCache, VOLUMES_CHECK_INTERVAL_MS } from '../../../../src/operator/observe/volumes.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
 import { failure, ObjectWorld } from '../../../support/operator-store.ts';
 
@@ -77,15 +77,26 @@ describe('S9: the state of a volume', () => {
     expect(await cluster.look()).toMatchObject({ volume: { unreachable: null } });
   });
 
-  test('is never unreachable if it is bound to a zone or to anything but nodes', () => {
-    const zone = { matchExpressions: [{ key: 'topology.kubernetes.io/zone', operator: 'In', values: ['z'] }] };
-    const node = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n'] }] };
-    const spec = (...nodeSelectorTerms: object[]) => ({ spec: { nodeAffinity: { required: { nodeSelectorTerms } } } });
-    expect(nodesOf(spec(zone))).toBeNull();
-    expect(nodesOf(spec(node, zone))).toBeNull();
-    expect(nodesOf(spec({ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: ['n'] }] }))).toBeNull();
-    expect(nodesOf(spec(node))).toEqual([{ by: 'name', value: 'n' }]);
-    expect(nodesOf({ spec: {} })).toEqual([]);
+  const having = (key: string, value: string, operator = 'In') => ({ matchExpressions: [{ key, operator, values: [value] }] });
+  const [ZONE, LVM] = ['topology.kubernetes.io/zone', 'topology.topolvm.io/node'];
+  const named = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['gone'] }] };
+
+  test.each<[string, readonly object[], boolean]>([
+    ['a deleted node by its name', [named], true],
+    ["a deleted node by its driver's label", [having(LVM, 'gone')], true],
+    ["an existing node by its driver's label", [having(LVM, 'a')], false],
+    ["a node that doesn't have its driver's label yet", [having(LVM, 'b')], false],
+    ['a zone without nodes', [having(ZONE, 'empty')], false],
+    ['a deleted node or a zone', [named, having(ZONE, 'empty')], false],
+    ['a label that no node has', [having('example.com/rack', 'gone')], false],
+    ['all nodes but one', [having('kubernetes.io/hostname', 'gone', 'NotIn')], false],
+    ['nothing', [], false],
+  ])('if it is tied to %s', async (_name, nodeSelectorTerms, isLost) => {
+    const cluster = new Cluster();
+    cluster.objects.put(NODES, { metadata: { name: 'a', labels: { [LVM]: 'a', [ZONE]: 'north' } } });
+    cluster.objects.put(NODES, { metadata: { name: 'b', labels: { [ZONE]: 'south' } } });
+    cluster.volume({ nodeAffinity: { required: { nodeSelectorTerms } } });
+    expect(await cluster.look()).toMatchObject({ volume: { unreachable: isLost ? expect.stringContaining('node gone') : null } });
   });
 
   test('is unknown without permission to read it', async () => {

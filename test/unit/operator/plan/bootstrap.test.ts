@@ -124,17 +124,17 @@ describe('S6: creating a cluster', () => {
     expect(stepsOf(observation)).toEqual([`bootstrap-node ${nameOf(0)}`]);
   });
 
-  test('only the annotation with the epoch creates the cluster again, and volumes are kept', () => {
+  test.each(['retry-bootstrap', 'found-anew'])('only %s with the epoch creates the cluster again, and keeps volumes', (name) => {
     const lost = (ordinal: number) =>
       memberOf(ordinal, { node: answered(freshStatus(ordinal, 2)), claim: claimOf(ordinal, unlabelled) });
     const told = memberOf(0, { node: answered(bootstrappedStatus(0)) });
     const wrong = seen({
       status: bootstrapped,
-      annotations: { 'quorate.io/retry-bootstrap': '2' },
+      annotations: { [`quorate.io/${name}`]: '2' },
       members: [told, lost(1), lost(2)],
     });
     expect(gatesOf(wrong)).toEqual(['InitialMembers']);
-    const annotations = { 'quorate.io/retry-bootstrap': '1' };
+    const annotations = { [`quorate.io/${name}`]: '1' };
     const first = planOf(seen({ status: bootstrapped, annotations, members: [told, lost(1), lost(2)] }));
     expect(first.steps).toMatchObject([
       { type: 'delete-claim', uid: 'claim-0', retainVolume: true },

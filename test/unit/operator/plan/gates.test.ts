@@ -186,7 +186,7 @@ function statusOf(scene: (typeof closed)[BlockingGate]): StorageClusterStatus {
   if ('conditions' in scene) return scene;
   if (!('members' in scene)) {
     const [step, error] = scene as readonly [Step, Error];
-    const { gate } = failureOf(step, error);
+    const { gate } = failureOf(step, error, 'shop');
     return deriveStatus(healthy(3), planOf(healthy(3)), { ...NOTHING_DONE, blockedBy: gate === null ? [] : [gate] }, NOW_MS);
   }
   const observation = scene as Observation;

@@ -103,6 +103,11 @@ describe('calls to a member', () => {
   };
   const options = { token: 'admin-token' };
 
+  test('reach a pod with an IPv6 address', async () => {
+    respond = answering(200, status);
+    expect(await client.status({ ...address, host: '::ffff:127.0.0.1' }, options)).toMatchObject({ ok: true });
+  });
+
   test('unknown fields of a newer member are ignored, and S19: reading the status sends no token', async () => {
     respond = answering(200, { ...status, ofTomorrow: 1 });
     expect(await client.status(address, options)).toEqual({ ok: true, value: status });

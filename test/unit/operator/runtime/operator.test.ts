@@ -19,7 +19,7 @@ import { kubeConfigFor, silentLog } from './fixture.ts';
 const clusters = 'quorate.io/v1alpha1/storageclusters';
 const leases = 'coordination.k8s.io/v1/leases';
 const ordersLabels = { 'quorate.io/cluster': 'orders' };
-const watchesPerNamespace = 4;
+const watchesPerNamespace = 7;
 
 interface Operating {
   readonly port: number;
@@ -168,6 +168,9 @@ describe('the operator', () => {
       'v1/pods': 'quorate.io/cluster',
       'v1/persistentvolumeclaims': 'quorate.io/cluster',
       'apps/v1/statefulsets': 'quorate.io/cluster',
+      'v1/services': 'quorate.io/cluster',
+      'networking.k8s.io/v1/networkpolicies': 'quorate.io/cluster',
+      'policy/v1/poddisruptionbudgets': 'quorate.io/cluster',
     });
   });
 

@@ -162,6 +162,15 @@ describe('a ScheduledBackup', () => {
     ]);
   });
 
+  test.each([
+    ['0/15 * * * *', '12:15'],
+    ['5/20 * * * *', '12:05'],
+    ['0 1/6 * * *', '13:00'],
+    ['0,50/5 * ? * *', '12:50'],
+  ])('reads %s as a CronJob does', (schedule, time) => {
+    expect(planned({ schedule }, 0).status.nextScheduleTime).toContain(`T${time}:00`);
+  });
+
   test('makes up for missed times once, and not while it is suspended or a Backup runs', () => {
     const lateMs = 9.5 * HOUR_MS;
     const plans = [

@@ -1,0 +1,75 @@
+/** The operator and the archiver: rebuilds from Git, and mistakes in the spec. */
+import { readFileSync } from 'node:fs';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { load } from 'js-yaml';
+import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
+import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
+import { refuse, succeed } from '../../../src/shared/result.ts';
+import type { Result } from '../../../src/shared/result.ts';
+import { GitOpsModel } from '../../support/gitops-model.ts';
+import { field } from '../../support/model-api.ts';
+
+const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';
+const storage = { s3: { bucket: 'backups', credentialsSecret: 's3' } };
+const backup = { storage };
+const EMPTY = succeed({ task: 'restore' as const, problem: `s3://backups/shop/orders ${EMPTY_ARCHIVE}` });
+
+let model: GitOpsModel;
+let restoring: Result<ArchiverReport, string>;
+const container = (path: string): unknown => field(model.get(ARCHIVER), `spec.template.spec.containers.0.${path}`);
+
+beforeEach(() => {
+  model = new GitOpsModel();
+  for (const plural of ['backups', 'scheduledbackups']) {
+    const definition = load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8'));
+    model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+  }
+  restoring = EMPTY;
+  const archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
+  model.run('operator', undefined, { archivers: { report: async ({ status }) => (status?.clusterId ? archiving : restoring) } });
+});
+
+afterEach(() => model.stop());
+
+describe('a new cluster with spec.backup', () => {
+  test.each([{}, { restoreFrom: { storage, cluster: 'orders' } }])('starts empty if its archive is empty: %j', async (more) => {
+    await model.deploy({ replicas: 1, backup, ...more });
+    expect([model.status.phase, model.status.restore, container('args.1')]).toEqual(['Ready', undefined, 'run']);
+  });
+
+  test.each<[string, object, typeof restoring]>([
+    ['is being restored', {}, succeed({ task: 'restore', problem: null })],
+    ['cannot be read', {}, succeed({ task: 'restore', problem: 'access denied' })],
+    ['has no archiver that answers', {}, refuse('timeout')],
+    ['is empty, but a time was requested', { restoreFrom: { storage, cluster: 'orders', time: '2026-01-01T00:00:00Z' } }, EMPTY],
+    ['is that of another cluster, and empty', { restoreFrom: { storage, cluster: 'typo' } }, EMPTY],
+  ])('is not created if the archive %s', async (_name, more, report) => {
+    restoring = report;
+    model.sync({ replicas: 1, backup, ...more });
+    await model.until('the archiver exists', () => model.exists(ARCHIVER));
+    await model.clock.advance(15_000);
+    expect([model.status.clusterId, container('args.1')]).toEqual([undefined, 'seed']);
+  });
+
+  test('starts empty once spec.backup is removed', async () => {
+    restoring = refuse('timeout');
+    model.sync({ replicas: 1, backup });
+    await model.until('the archiver exists', () => model.exists(ARCHIVER));
+    await model.deploy({ replicas: 1 });
+    expect([model.status.restore, model.exists(ARCHIVER)]).toEqual([undefined, false]);
+  });
+});
+
+test('the archiver gets a template only after the members work with it, even if it was deleted meanwhile', async () => {
+  await model.deploy({ backup });
+  const { template } = model.get(ARCHIVER).spec;
+  const podTemplate = { metadata: { labels: { a: 'b' } }, spec: { resources: { limits: { memory: '1Gi' } } } };
+  model.sync({ backup, version: '9.9.9', podTemplate });
+  await model.until('the canary fails', () => model.status.blockedBy?.some(({ gate }) => gate === 'PodStart') === true);
+  expect(model.get(ARCHIVER).spec['template']).toEqual(template);
+  model.call('DELETE', ARCHIVER);
+  await model.until('the archiver is back', () => model.exists(ARCHIVER), 2000);
+  expect(model.get(ARCHIVER).spec['template']).toEqual(template);
+  await model.deploy({ backup, version: '0.1.1' });
+  await model.until('the archiver follows', () => container('image') === 'registry.example/quorate:0.1.1', 2000);
+});

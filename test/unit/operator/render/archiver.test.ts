@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { loadAll } from 'js-yaml';
+import type { ArchiveStorage } from '../../../../src/api/archive-fields.ts';
+import type { Deployment, PodTemplateSpec } from '../../../../src/kubernetes/objects.ts';
+import { archiverDeployment } from '../../../../src/operator/render/archiver.ts';
+import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
+import { field } from '../../../support/model-api.ts';
+import { healthy } from '../../../support/operator-observation.ts';
+
+const s3 = { bucket: 'backups', credentialsSecret: 's3' };
+
+function rendered(storage: ArchiveStorage, readyReplicas = 0) {
+  const { cluster } = healthy(3, { backup: { storage } });
+  const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
+  return { members, archiver: archiverDeployment(cluster, members, { status: { readyReplicas } } as Deployment)!.spec };
+}
+
+test('a pod that archives to S3 is only stopped when its successor is ready', () => {
+  const { archiver } = rendered({ s3 }, 1);
+  expect(archiver['strategy']).toEqual({ type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } });
+  expect(field(archiver, 'template.spec.containers.0.readinessProbe.httpGet.path')).toBe('/readyz');
+  for (const other of [rendered({ s3 }, 0), rendered({ volume: { claimName: 'archive' } }, 1)])
+    expect(other.archiver['strategy']).toEqual({ type: 'Recreate' });
+});
+
+test('the archiver gets the variables of a proxy', () => {
+  const variables = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'].map((key) => ({
+    name: key,
+    valueFrom: { secretKeyRef: { name: 'proxy', key, optional: true } },
+  }));
+  const { archiver } = rendered({ s3: { ...s3, proxySecret: 'proxy' } });
+  expect(field(archiver, 'template.spec.containers.0.env')).toEqual(expect.arrayContaining(variables));
+});
+
+test('the egress policies in the docs select the members and the archiver', () => {
+  const { members, archiver } = rendered({ s3 });
+  const [, yaml = ''] = /## Egress.*?```yaml(.*?)```/s.exec(readFileSync('docs/security.md', 'utf8')) ?? [];
+  const [all, own] = loadAll(yaml).map((policy) => field(policy, 'spec.podSelector.matchLabels') as Record<string, string>);
+  expect(members.metadata?.labels).toMatchObject(all!);
+  expect(members.metadata?.labels).not.toMatchObject(own!);
+  expect(field(archiver, 'template.metadata.labels')).toMatchObject({ ...all, ...own });
+});
