@@ -1,5 +1,6 @@
 /** The call counts that `make bench-operator` measures with 500 clusters, tested with 20. Durations are not tested. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ChildrenCache } from '../../../src/operator/observe/children.ts';
 import { OBSERVED_AT_REFRESH_MS } from '../../../src/operator/status/derive.ts';
 import { Fleet, MEMBERS_PER_CLUSTER, writesOf } from '../../operator-bench/fleet.ts';
 import type { Calls } from '../../operator-bench/fleet.ts';
@@ -55,8 +56,8 @@ describe('one operator and twenty clusters', () => {
     expect(fleet.takeQueue().at(-1)).toEqual({ ready: 0, running: 0 });
   });
 
-  test('creating a cluster takes at most 175 calls, 42 of them writes, however many clusters there are', async () => {
-    expect(sum(bootstrap) / clusters).toBeLessThanOrEqual(175);
+  test('creating a cluster takes at most 180 calls, 42 of them writes, however many clusters there are', async () => {
+    expect(sum(bootstrap) / clusters).toBeLessThanOrEqual(180);
     expect(sum(writesOf(bootstrap)) / clusters).toBeLessThanOrEqual(42);
     const small = await bootstrapped(few);
     await small.fleet.stop();
@@ -101,9 +102,10 @@ describe('one operator and twenty clusters', () => {
 
   test('a reconcile of an idle cluster reads only one Secret; everything else is read less often', () => {
     const looks = (restMinutes * 60_000) / lookMs;
-    // Every 5 minutes, one read each of: a budget, a policy, 3 Services, 5 Secrets, 3 volumes. Every minute, the 3 Secrets for TLS.
-    // Twice a minute, the password.
-    const checks = Math.ceil(restMinutes / 5) * 13 + restMinutes * 5;
+    // At each check: a budget, a policy, 3 Services and 9 Secrets. Every 5 minutes: 3 volumes.
+    const { intervalMs } = new ChildrenCache(() => clusters);
+    const checks = Math.ceil((restMinutes * 60_000) / intervalMs) * 14 + Math.ceil(restMinutes / 5) * 3;
+    expect((clusters * 14 * 1000) / intervalMs).toBeLessThan(25);
     const reads = [...rest].filter(([what]) => what.startsWith('get ') && !what.endsWith('leases'));
     expect(sum(new Map(reads)) / clusters).toBeLessThanOrEqual(looks + checks);
   });

@@ -87,7 +87,8 @@ describe('a mistyped storage.size', () => {
 
 test('if the namespace is deleted, the volumes get their reclaim policy back', async () => {
   await model.deploy();
-  const policies = () => model.get('/api/v1/persistentvolumes').items.map(({ spec }) => spec['persistentVolumeReclaimPolicy']);
+  const policies = () =>
+    model.get('/api/v1/persistentvolumes').items.map((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy'));
   await model.until('they are protected', () => policies().join() === 'Retain,Retain,Retain');
   model.call('DELETE', CORE);
   await model.until('they are deleted', () => policies().length === 0, 60_000);
