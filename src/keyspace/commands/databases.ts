@@ -1,4 +1,5 @@
 /** Commands that move keys between databases, and OBJECT. */
+import { helpReply } from '../command-docs.ts';
 import { bulkReply, errorReply, integerReply, NULL, OK } from '../../shared/reply.ts';
 import { argumentAt, integerAt, optionAt } from '../arguments.ts';
 import { Collection } from '../collection.ts';
@@ -42,28 +43,13 @@ function parseSwapdb(command: CommandArguments): Action {
   });
 }
 
-const OBJECT_HELP = [
-  'OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
-  'ENCODING <key>',
-  '    Return the kind of internal representation used in order to store the value',
-  '    associated with a <key>.',
-  'FREQ <key>',
-  '    Always an error: Quorate never evicts keys, so it does not count how often they are used.',
-  'IDLETIME <key>',
-  '    Always 0, for the same reason.',
-  'REFCOUNT <key>',
-  '    Always 1: values are not shared.',
-  'HELP',
-  '    Prints this help.',
-];
-
 const NO_FREQUENCIES = errorReply(
   'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
 );
 
 function parseObject(command: CommandArguments, keys: readonly Key[]): Action {
   const subcommand = optionAt(command, 1);
-  if (subcommand === 'HELP') return read(() => ({ type: 'array', items: OBJECT_HELP.map((text) => ({ type: 'simple', text })) }));
+  if (subcommand === 'HELP') return read(() => helpReply('object'));
   const isKnown = ['ENCODING', 'FREQ', 'IDLETIME', 'REFCOUNT'].includes(subcommand);
   if (!isKnown) {
     const given = argumentAt(command, 1).toString('latin1', 0, 128);

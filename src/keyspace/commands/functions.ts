@@ -1,4 +1,5 @@
 /** FUNCTION and FCALL: libraries of functions that are stored in the cluster. */
+import { helpReply } from '../command-docs.ts';
 import { dumpLibraries, librariesOfDump } from '../../rdb/functions.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -49,28 +50,6 @@ function parseFcall(isReadOnly: boolean): CommandDefinition['parse'] {
   };
 }
 
-const FUNCTION_HELP = [
-  'FUNCTION <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
-  'LOAD [REPLACE] <FUNCTION CODE>',
-  '    Create a new library with the given library name and code.',
-  'DELETE <LIBRARY NAME>',
-  '    Delete the given library.',
-  'LIST [LIBRARYNAME PATTERN] [WITHCODE]',
-  '    Return general information on all the libraries.',
-  'STATS',
-  '    Return the number of libraries and functions.',
-  'KILL',
-  '    Always an error: functions end by themselves when they exceed their limit of steps.',
-  'FLUSH [ASYNC|SYNC]',
-  '    Delete all the libraries.',
-  'DUMP',
-  '    Return a payload with all the libraries, for FUNCTION RESTORE.',
-  'RESTORE <PAYLOAD> [FLUSH|APPEND|REPLACE]',
-  '    Restore the libraries of the payload. The default is APPEND, which fails if one of them exists.',
-  'HELP',
-  '    Prints this help.',
-];
-
 const subcommands: Readonly<Record<string, readonly [min: number, max: number]>> = {
   LOAD: [3, Infinity],
   DELETE: [3, 3],
@@ -116,7 +95,7 @@ function parseFunction(command: CommandArguments): Action {
     case 'KILL':
       return read(() => NOT_BUSY);
     default:
-      return read(() => ({ type: 'array', items: FUNCTION_HELP.map((text) => ({ type: 'simple', text })) }));
+      return read(() => helpReply('function'));
   }
 }
 

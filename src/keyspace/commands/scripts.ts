@@ -1,4 +1,5 @@
 /** EVAL and its relatives, and SCRIPT. Every member runs every script that may write, with the same result. */
+import { helpReply } from '../command-docs.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { RunResult, ScriptHost } from '../../scripting/engine.ts';
@@ -174,20 +175,6 @@ function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['pars
   };
 }
 
-const SCRIPT_HELP = [
-  'SCRIPT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
-  'EXISTS <sha1> [<sha1> ...]',
-  '    Return information about the existence of the scripts in the script cache.',
-  'FLUSH [ASYNC|SYNC]',
-  '    Flush the Lua scripts cache.',
-  'KILL',
-  '    Always an error: scripts end by themselves when they exceed their limit of steps.',
-  'LOAD <script>',
-  '    Load a script into the scripts cache without executing it.',
-  'HELP',
-  '    Prints this help.',
-];
-
 export const NOT_BUSY = errorReply('NOTBUSY No scripts in execution right now.');
 
 /** The number of words for each subcommand; negative for a minimum. */
@@ -214,7 +201,7 @@ function parseScript(command: CommandArguments): Action {
     case 'KILL':
       return read(() => NOT_BUSY);
     default:
-      return read(() => ({ type: 'array', items: SCRIPT_HELP.map((text) => ({ type: 'simple', text })) }));
+      return read(() => helpReply('script'));
   }
 }
 

@@ -1,4 +1,5 @@
 /** XGROUP, and the commands that acknowledge entries or list those that are pending. */
+import { helpReply } from '../command-docs.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../arguments.ts';
@@ -25,26 +26,9 @@ import type { Group } from '../values/consumer-groups.ts';
 import { StreamValue } from '../values/stream.ts';
 import { collectionAt, editable } from './collections.ts';
 import { endAt, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
-import { help, subcommandOf } from './subcommands.ts';
+import { subcommandOf } from './subcommands.ts';
 
 const XGROUP_ARITIES = { CREATE: -5, SETID: -5, DESTROY: 4, CREATECONSUMER: 5, DELCONSUMER: 5, HELP: 2 };
-
-const XGROUP_HELP = [
-  'CREATE <key> <groupname> <id|$> [option]',
-  '    Create a new consumer group. Options are:',
-  '    * MKSTREAM',
-  '      Create the empty stream if it does not exist.',
-  '    * ENTRIESREAD entries_read',
-  "      Set the group's entries_read counter (internal use).",
-  'CREATECONSUMER <key> <groupname> <consumer>',
-  '    Create a new consumer in the specified group.',
-  'DELCONSUMER <key> <groupname> <consumer>',
-  '    Remove the specified consumer.',
-  'DESTROY <key> <groupname>',
-  '    Remove the specified group.',
-  'SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]',
-  '    Set the current group ID and entries_read counter.',
-];
 
 const NO_STREAM = errorReply(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
@@ -55,7 +39,7 @@ const BUSY_GROUP = errorReply('BUSYGROUP Consumer Group name already exists');
 function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
   const subcommand = subcommandOf(command, 'XGROUP', XGROUP_ARITIES);
   if (typeof subcommand !== 'string') return invalid(subcommand);
-  if (subcommand === 'HELP') return help('XGROUP', XGROUP_HELP);
+  if (subcommand === 'HELP') return read(() => helpReply('xgroup'));
   const [key, name, last] = [keyAt(keys, 0), argumentAt(command, 3), argumentAt(command, 4)];
   if (Math.max(name.length, last.length) > KEY_BYTES_MAX) return invalid(NAME_TOO_LONG);
   if (subcommand === 'CREATE' || subcommand === 'SETID') return parsePosition(command, key, name, subcommand);

@@ -1,4 +1,5 @@
 /** XINFO. */
+import { helpReply } from '../command-docs.ts';
 import { arrayReply, bulkReply, integerReply, NULL } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt } from '../arguments.ts';
@@ -15,18 +16,9 @@ import { GroupProgress } from '../values/group-progress.ts';
 import { StreamValue } from '../values/stream.ts';
 import { collectionAt, take } from './collections.ts';
 import { entriesReply, entryReply, idReply } from './stream-ids.ts';
-import { help, subcommandOf } from './subcommands.ts';
+import { subcommandOf } from './subcommands.ts';
 
 const XINFO_ARITIES = { CONSUMERS: 4, GROUPS: 3, STREAM: -3, HELP: 2 };
-
-const XINFO_HELP = [
-  'CONSUMERS <key> <groupname>',
-  '    Show consumers of <groupname>.',
-  'GROUPS <key>',
-  '    Show the stream consumer groups.',
-  'STREAM <key> [FULL [COUNT <count>]',
-  '    Show information about the stream.',
-];
 
 const DEFAULT_COUNT = 10;
 
@@ -40,7 +32,7 @@ const NODE_ENTRIES = 100;
 function parseXinfo(command: CommandArguments, keys: readonly Key[]): Action {
   const subcommand = subcommandOf(command, 'XINFO', XINFO_ARITIES);
   if (typeof subcommand !== 'string') return invalid(subcommand);
-  if (subcommand === 'HELP') return help('XINFO', XINFO_HELP);
+  if (subcommand === 'HELP') return read(() => helpReply('xinfo'));
   const key = keyAt(keys, 0);
   const count = subcommand === 'STREAM' ? parseFull(command) : null;
   return read((view) => {

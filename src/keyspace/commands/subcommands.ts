@@ -1,8 +1,8 @@
 /** Commands with subcommands, such as XINFO. */
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt, optionAt } from '../arguments.ts';
-import { fitsArity, read } from '../command.ts';
-import type { Action, CommandArguments } from '../command.ts';
+import { fitsArity } from '../command.ts';
+import type { CommandArguments } from '../command.ts';
 import { unknownSubcommand, wrongNumberOfArguments } from '../errors.ts';
 
 /** @param arities by name in upper case; they include both words of the name */
@@ -18,11 +18,4 @@ export function subcommandOf<Name extends string>(
     return fits ? name : wrongNumberOfArguments(`${container}|${name}`.toLowerCase());
   }
   return unknownSubcommand(container, argumentAt(command, 1));
-}
-
-/** The reply to HELP, with one line per item. */
-export function help(container: string, lines: readonly string[]): Action {
-  const title = `${container} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`;
-  const texts = [title, ...lines, 'HELP', '    Prints this help.'];
-  return read(() => ({ type: 'array', items: texts.map((text) => ({ type: 'simple', text })) }));
 }

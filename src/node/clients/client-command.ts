@@ -1,4 +1,5 @@
 /** CLIENT: lists, names and kills connections. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { DEFAULT_USER } from '../../acl/users-file.ts';
 import { NULL, OK, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -14,7 +15,6 @@ import {
   HELP_FLAGS,
   SYNTAX_ERROR,
   container,
-  helpReply,
   parseInteger,
 } from './local-command.ts';
 import type { Container, Handler, LocalCommand } from './local-command.ts';
@@ -278,34 +278,9 @@ export function answerOtherMember(registry: ClientRegistry, { origin, words }: C
   return { counts: [result ? countOf(result) : 0], names: result?.type === 'verbatim' ? [firstLines(result.text)] : [] };
 }
 
-const helpLines = [
-  'GETNAME',
-  '    Return the name of the current connection.',
-  'ID',
-  '    Return the ID of the current connection.',
-  'INFO',
-  '    Return information about the current client connection.',
-  'KILL <option> ...',
-  '    Kill connections of all members. Options are: ADDR, LADDR, TYPE, USER, ID, each with a value, and SKIPME (YES|NO).',
-  'LIST [TYPE (NORMAL|MASTER|REPLICA|PUBSUB) | ID <client-id> ...]',
-  '    Return information about the connections of all members.',
-  'NO-EVICT (ON|OFF)',
-  '    Has no effect: clients are never evicted.',
-  'NO-TOUCH (ON|OFF)',
-  '    Has no effect: access times are not tracked.',
-  'REPLY (ON|OFF|SKIP)',
-  '    Control the replies sent to the current connection.',
-  'SETINFO <LIB-NAME|LIB-VER> <value>',
-  '    Set the library name or version of the current connection.',
-  'UNBLOCK <client-id> [TIMEOUT|ERROR]',
-  '    End the blocked command of a connection, as after its timeout or with an error.',
-  'SETNAME <name>',
-  '    Assign the name <name> to the current connection.',
-];
-
 export const clientCommand: Container = container('client', CONNECTION, [
   ['getname', 2, CONNECTION_FLAGS, ({ client }) => (client.name === '' ? NULL : bulkReply(client.name))],
-  ['help', 2, HELP_FLAGS, () => helpReply('client', helpLines)],
+  ['help', 2, HELP_FLAGS, () => helpReply('client')],
   ['id', 2, CONNECTION_FLAGS, ({ client }) => integerReply(client.id)],
   ['info', 2, CONNECTION_FLAGS, ({ client, environment }, words) => linesReply(environment.registry, client, [client], words)],
   ['kill', -3, ADMIN_FLAGS, forOwnClients(kill)],

@@ -1,11 +1,12 @@
 /** CLUSTER, READONLY and READWRITE: what clients of Redis Cluster need. The leader of each shard is a master, and its followers are replicas. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { createHash } from 'node:crypto';
 import { slotOf } from '../../keyspace/key.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { countSlots, slotsText, SLOTS } from '../../shared/slots.ts';
 import type { Topology, TopologyMember, TopologyShard } from '../shards/topology.ts';
-import { container, HELP_FLAGS, helpReply } from './local-command.ts';
+import { container, HELP_FLAGS } from './local-command.ts';
 import type { Container, Handler, LocalCommand } from './local-command.ts';
 import { NOT_OPEN } from './outcome-reply.ts';
 
@@ -96,22 +97,13 @@ const views: ReadonlyMap<string, (topology: Topology) => Reply> = new Map([
   ['slots', slots],
 ]);
 
-const helpLines = [
-  ...['INFO', '    Return information about the cluster.'],
-  ...['KEYSLOT <key>', '    Return the hash slot for <key>.'],
-  ...['MYID', '    Return the ID of this member.'],
-  ...['NODES', '    Return the members, their roles and their slots.'],
-  ...['SHARDS', '    Return the shards with their slots and members.'],
-  ...['SLOTS', '    Return the ranges of slots with their members.'],
-];
-
 const FLAGS = ['stale'];
 
 const subcommands = container(
   'cluster',
   [],
   [
-    ['help', 2, HELP_FLAGS, () => helpReply('cluster', helpLines)],
+    ['help', 2, HELP_FLAGS, () => helpReply('cluster')],
     ['keyslot', 3, FLAGS, (_context, words) => integerReply(slotOf(words[2] ?? Buffer.alloc(0)))],
     ...[...views.keys()].map((name) => [name, 2, FLAGS, () => IN_TRANSACTION] as const),
   ],

@@ -1,11 +1,12 @@
 /** COMMAND: describes the supported commands. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { fitsArity, isKeyAt } from '../../keyspace/command.ts';
 import type { CommandInformation } from '../../keyspace/command.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
 import { NULL_ARRAY, arrayReply, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { documentation } from './command-documentation.ts';
-import { CONNECTION, HELP_FLAGS, SYNTAX_ERROR, container, helpReply } from './local-command.ts';
+import { CONNECTION, HELP_FLAGS, SYNTAX_ERROR, container } from './local-command.ts';
 import type { Container, Handler } from './local-command.ts';
 
 export interface CatalogueEntry {
@@ -85,23 +86,6 @@ function list(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
   return arrayReply(commands.map(({ name }) => bulkReply(name)));
 }
 
-const helpLines = [
-  '(no subcommand)',
-  '    Return details about all commands.',
-  'COUNT',
-  '    Return the total number of commands.',
-  'DOCS [<command-name> ...]',
-  '    Return documentation details about multiple commands.',
-  '    If no command names are given, documentation details for all',
-  '    commands are returned.',
-  'GETKEYS <full-command>',
-  '    Return the keys from a full command.',
-  'INFO [<command-name> ...]',
-  '    Return details about multiple commands.',
-  'LIST [FILTERBY (MODULE <name>|ACLCAT <category>|PATTERN <pattern>)]',
-  '    Return the names of all commands.',
-];
-
 /** @param catalogue called for each command, because COMMAND itself is part of the catalogue */
 export function commandCommand(catalogue: () => CommandCatalogue): Container {
   const describeAll = (): Reply => arrayReply([...catalogue().values()].map(description));
@@ -114,7 +98,7 @@ export function commandCommand(catalogue: () => CommandCatalogue): Container {
     ['count', 2, HELP_FLAGS, () => integerReply(catalogue().size)],
     ['docs', -2, HELP_FLAGS, (_context, words) => documentation(words.slice(2).map(nameOf))],
     ['getkeys', -4, HELP_FLAGS, (_context, words) => keysOf(catalogue(), words.slice(2))],
-    ['help', 2, HELP_FLAGS, () => helpReply('command', helpLines)],
+    ['help', 2, HELP_FLAGS, () => helpReply('command')],
     ['info', -2, HELP_FLAGS, describe],
     ['list', -2, HELP_FLAGS, (_context, words) => list(catalogue(), words)],
   ]);

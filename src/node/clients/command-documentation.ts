@@ -1,15 +1,9 @@
-/** COMMAND DOCS, from command-docs.json: by group and name, the Redis version that introduced a command, its syntax and a summary. */
+/** COMMAND DOCS. */
+import { commandDocs } from '../../keyspace/command-docs.ts';
 import { arrayReply, bulkReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import groups from './command-docs.json' with { type: 'json' };
 import { argumentsOf } from './command-syntax.ts';
 import type { Argument } from './command-syntax.ts';
-
-const byName = new Map(
-  Object.entries<Readonly<Record<string, readonly string[]>>>(groups).flatMap(([group, commands]) =>
-    Object.entries(commands).map(([name, [since = '', syntax = '', summary = '']]) => [name, { summary, since, group, syntax }]),
-  ),
-);
 
 /** Leaves out what is undefined. */
 function mapOf(fields: readonly (readonly [string, Reply | undefined])[]): Reply {
@@ -31,9 +25,9 @@ function argumentsReply(all: readonly Argument[] = []): Reply | undefined {
 }
 
 function describe(name: string): Reply | undefined {
-  const command = byName.get(name);
+  const command = commandDocs.get(name);
   if (command === undefined) return undefined;
-  const subcommands = [...byName.keys()].filter((other) => other.startsWith(`${name}|`));
+  const subcommands = [...commandDocs.keys()].filter((other) => other.startsWith(`${name}|`));
   return mapOf([
     ['summary', bulkReply(command.summary)],
     ['since', bulkReply(command.since)],
@@ -45,6 +39,6 @@ function describe(name: string): Reply | undefined {
 
 /** @param names commands and subcommands such as `client|list`, in lower case; none for all commands */
 export function documentation(names: readonly string[]): Reply {
-  const wanted = names.length === 0 ? [...byName.keys()].filter((name) => !name.includes('|')) : names;
+  const wanted = names.length === 0 ? [...commandDocs.keys()].filter((name) => !name.includes('|')) : names;
   return mapOf(wanted.map((name) => [name, describe(name)]));
 }

@@ -2,6 +2,7 @@
  * CONFIG: reports the configuration under Redis' names. It cannot be changed here, only in the StorageCluster or the
  * configuration file.
  */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../keyspace/values/stream-nodes.ts';
 import { DATABASES } from '../../keyspace/database.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
@@ -10,12 +11,15 @@ import { OK, bulkReply, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { BULK_BYTES_MAX } from '../../wire/resp/parser.ts';
 import type { Outcome } from './command-service.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, parseInteger, wrongArity } from './local-command.ts';
+import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
 import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
 import { outcomeReply } from './outcome-reply.ts';
 import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
 const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
+/** They tune how Redis lays out values in memory. Quorate chooses that itself, so it accepts them without effect. */
+const LAYOUT_SETTING =
+  /^((hash|list|set|zset)-max-(listpack|ziplist|intset)-(entries|value|size)|list-compress-depth|hll-sparse-max-bytes|stream-node-max-(bytes|entries))$/;
 const PATTERNS_MAX = 64;
 const PATTERN_BYTES_MAX = 1024;
 
@@ -67,7 +71,8 @@ const set: Handler = ({ environment }, words): Reply => {
     const name = given[at]?.toLowerCase() ?? '';
     if (seen.has(name)) return notSet(name, 'duplicate parameter');
     seen.add(name);
-    if (!current.has(name)) return errorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${given[at]}'`);
+    if (!current.has(name) && !LAYOUT_SETTING.test(name))
+      return errorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${given[at]}'`);
   }
   const { slowLog } = environment.registry;
   let { slowerThanMicroseconds, lengthMax } = slowLog;
@@ -87,7 +92,7 @@ const set: Handler = ({ environment }, words): Reply => {
       if (length < 0 || length > SLOW_LOG_LENGTH_MAX)
         return notSet(name, `argument must be between 0 and ${SLOW_LOG_LENGTH_MAX} inclusive`);
       lengthMax = length;
-    } else if (current.get(name) !== given[at + 1]) {
+    } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1]) {
       const advice = name === 'maxmemory' ? '; change spec.limits.dataBytesMax of the StorageCluster' : '';
       return notSet(name, `can't set immutable config${advice}`);
     }
@@ -122,24 +127,12 @@ const resetStatistics: Handler = ({ environment }) => {
   return OK;
 };
 
-const helpLines = [
-  'GET <pattern>',
-  '    Return parameters matching the glob-like <pattern> and their values.',
-  'SET <directive> <value>',
-  '    Changes notify-keyspace-events for all members, and slowlog-* for this member.',
-  '    Other parameters accept only their current value.',
-  'REWRITE',
-  '    Always fails: there is no Redis configuration file.',
-  'RESETSTAT',
-  '    Reset statistics reported by the INFO command.',
-];
-
 export const configCommand: Container = container(
   'config',
   [],
   [
     ['get', -3, ADMIN_FLAGS, get],
-    ['help', 2, HELP_FLAGS, () => helpReply('config', helpLines)],
+    ['help', 2, HELP_FLAGS, () => helpReply('config')],
     ['resetstat', 2, ADMIN_FLAGS, resetStatistics],
     ['rewrite', 2, ADMIN_FLAGS, () => NO_CONFIG_FILE],
     ['set', -4, ADMIN_FLAGS, set],

@@ -104,12 +104,6 @@ export function container(name: string, categories: readonly string[], rows: rea
   return { subcommands, run };
 }
 
-/** The reply to HELP, with one line per item. */
-export function helpReply(name: string, lines: readonly string[]): Reply {
-  const title = `${name.toUpperCase()} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`;
-  return { type: 'array', items: [title, ...lines, 'HELP', '    Prints this help.'].map((text) => ({ type: 'simple', text })) };
-}
-
 const INTEGER = /^(0|-?[1-9][0-9]{0,17})$/;
 
 /** Null if Redis would not accept the text as a 64-bit integer, or if it has more than 18 digits, which no command here needs. */

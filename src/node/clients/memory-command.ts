@@ -1,7 +1,8 @@
 /** MEMORY, except for MEMORY USAGE, which reads a key (src/keyspace/commands/memory.ts); and LATENCY. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { OK, arrayReply, bulkReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, information } from './local-command.ts';
+import { ADMIN_FLAGS, HELP_FLAGS, container, information } from './local-command.ts';
 import type { Container, Handler } from './local-command.ts';
 
 /** The fields of Redis that exist here. */
@@ -42,25 +43,12 @@ const diagnose: Handler = ({ environment }): Reply => {
   return { type: 'verbatim', text };
 };
 
-const memoryHelp = [
-  'DOCTOR',
-  '    Return memory problems reports.',
-  'MALLOC-STATS',
-  '    Not available: there is no jemalloc.',
-  'PURGE',
-  '    Accepted; the memory is managed automatically.',
-  'STATS',
-  '    Return information about the memory usage of the connected member.',
-  'USAGE <key> [SAMPLES <count>]',
-  '    Return how many bytes <key> and its value count towards the memory limit.',
-];
-
 const aboutMember = container(
   'memory',
   [],
   [
     ['doctor', 2, [], diagnose],
-    ['help', 2, HELP_FLAGS, () => helpReply('memory', memoryHelp)],
+    ['help', 2, HELP_FLAGS, () => helpReply('memory')],
     ['malloc-stats', 2, [], () => bulkReply('Stats not supported for the current allocator')],
     ['purge', 2, [], () => OK],
     ['stats', 2, [], statistics],
@@ -72,24 +60,13 @@ export const memoryCommand: Container = {
   subcommands: [...aboutMember.subcommands, information('memory|usage', -3, ['readonly'], [], [2, 2, 1])],
 };
 
-const latencyHelp = [
-  'DOCTOR',
-  '    Return how to find slow commands.',
-  'HISTORY <event>',
-  '    Always empty: events are not sampled.',
-  'LATEST',
-  '    Always empty, for the same reason.',
-  'RESET [<event> ...]',
-  '    Always 0, for the same reason.',
-];
-
 /** Monitoring tools ask for the latency events of Redis, such as forks. There are none here. */
 export const latencyCommand: Container = container(
   'latency',
   [],
   [
     ['doctor', 2, ADMIN_FLAGS, () => ({ type: 'verbatim', text: 'Use SLOWLOG, INFO commandstats and the metrics instead.' })],
-    ['help', 2, HELP_FLAGS, () => helpReply('latency', latencyHelp)],
+    ['help', 2, HELP_FLAGS, () => helpReply('latency')],
     ['history', 3, ADMIN_FLAGS, () => arrayReply([])],
     ['latest', 2, ADMIN_FLAGS, () => arrayReply([])],
     ['reset', -2, ADMIN_FLAGS, () => integerReply(0)],

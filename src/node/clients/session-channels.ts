@@ -1,4 +1,5 @@
 /** The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { assert, present } from '../../shared/assert.ts';
 import { PATTERN_BYTES_MAX } from '../../keyspace/limits.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
@@ -11,7 +12,7 @@ import type { CommandService } from './command-service.ts';
 import { NOT_OPEN, outcomeReply } from './outcome-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
-import { helpReply, unknownSubcommand, wrongArity } from './local-command.ts';
+import { unknownSubcommand, wrongArity } from './local-command.ts';
 import type { SessionEnvironment } from './local-command.ts';
 
 interface SubscriptionCommand {
@@ -168,22 +169,8 @@ function parsePubsub(words: readonly Buffer[]): Reply | readonly [ChannelCall, (
       if (rest.length > 0) return wrongArity('pubsub|numpat');
       return [{ type: 'patterns' }, ({ names }) => integerReply(names.length)];
     case 'help':
-      return helpReply('pubsub', helpLines);
+      return helpReply('pubsub');
     default:
       return unknownSubcommand('pubsub', subcommand);
   }
 }
-
-const helpLines = [
-  'CHANNELS [<pattern>]',
-  "    Return the currently active channels matching a <pattern> (default: '*').",
-  'NUMPAT',
-  '    Return number of subscriptions to patterns.',
-  'NUMSUB [<channel> ...]',
-  '    Return the number of subscribers for the specified channels, excluding',
-  '    pattern subscriptions(default: no channels).',
-  'SHARDCHANNELS [<pattern>]',
-  "    Return the currently active shard level channels matching a <pattern> (default: '*').",
-  'SHARDNUMSUB [<shardchannel> ...]',
-  '    Return the number of subscribers for the specified shard level channel(s)',
-];

@@ -1,11 +1,12 @@
 /** SLOWLOG: the latest commands of this member that took long, from their arrival to their reply. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../keyspace/command.ts';
 import { commandBytes } from '../../keyspace/command-table.ts';
 import { present } from '../../shared/assert.ts';
 import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, helpReply, parseInteger } from './local-command.ts';
+import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger } from './local-command.ts';
 import type { Container, Handler } from './local-command.ts';
 import { withoutSecrets } from './shown-command.ts';
 
@@ -123,18 +124,6 @@ const get: Handler = ({ environment }, words): Reply => {
   );
 };
 
-const helpLines = [
-  'GET [<count>]',
-  '    Return top <count> entries from the slowlog (default: 10, -1 mean all).',
-  '    Entries are made of:',
-  '    id, timestamp, time in microseconds, arguments array, client IP and port,',
-  '    client name',
-  'LEN',
-  '    Return the length of the slowlog.',
-  'RESET',
-  '    Reset the slowlog.',
-];
-
 const FLAGS = ADMIN_FLAGS.filter((flag) => flag !== 'noscript');
 
 export const slowlogCommand: Container = container(
@@ -142,7 +131,7 @@ export const slowlogCommand: Container = container(
   [],
   [
     ['get', -2, FLAGS, get],
-    ['help', 2, HELP_FLAGS, () => helpReply('slowlog', helpLines)],
+    ['help', 2, HELP_FLAGS, () => helpReply('slowlog')],
     ['len', 2, FLAGS, ({ environment }) => integerReply(environment.registry.slowLog.length)],
     [
       'reset',

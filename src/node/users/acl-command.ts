@@ -1,4 +1,5 @@
 /** ACL: shows users and tests their rules. It cannot change them, because the change would reach only this member. */
+import { helpReply } from '../../keyspace/command-docs.ts';
 import { randomBytes } from 'node:crypto';
 import { CATEGORIES, commandsIn } from '../../acl/commands.ts';
 import { describeRules, describeSelector } from '../../acl/rules.ts';
@@ -15,7 +16,6 @@ import {
   CONNECTION_FLAGS,
   container,
   HELP_FLAGS,
-  helpReply,
   NOT_AN_INTEGER,
   parseInteger,
   wrongArity,
@@ -129,27 +129,6 @@ function dryRun(catalogue: CommandCatalogue, context: LocalContext, name: Buffer
   return bulkReply(`This user has no permissions to ${reason === 'command' ? 'run' : 'access'} the '${shown(object)}' ${reason}`);
 }
 
-const helpLines = [
-  'CAT [<category>]',
-  '    List all commands that belong to <category>, or all command categories.',
-  'DRYRUN <username> <command> [<arg> ...]',
-  '    Return whether the user can execute the given command, without executing it.',
-  'GETUSER <username>',
-  "    Get the user's details.",
-  'GENPASS [<bits>]',
-  '    Generate a secure password, of 256 bits by default.',
-  'LIST',
-  '    Show all users in the format of the users file.',
-  'LOG [<count> | RESET]',
-  '    Show the commands and logins that this member denied.',
-  'SETUSER, DELUSER, LOAD, SAVE',
-  '    Always an error: declare users in spec.users or in the users file.',
-  'USERS',
-  '    List all usernames.',
-  'WHOAMI',
-  '    Return the username of the current connection.',
-];
-
 /** @param catalogue called for each command, because ACL itself is part of the catalogue */
 export function aclCommand(catalogue: () => CommandCatalogue): Container {
   return container(
@@ -161,7 +140,7 @@ export function aclCommand(catalogue: () => CommandCatalogue): Container {
       ['dryrun', -4, ADMIN_FLAGS, (context, words) => dryRun(catalogue(), context, argumentAt(words, 2), words.slice(3))],
       ['genpass', -2, CONNECTION_FLAGS, generatePassword],
       ['getuser', 3, ADMIN_FLAGS, getUser],
-      ['help', 2, HELP_FLAGS, () => helpReply('acl', helpLines)],
+      ['help', 2, HELP_FLAGS, () => helpReply('acl')],
       ['list', 2, ADMIN_FLAGS, list],
       ['load', 2, ADMIN_FLAGS, declaredElsewhere],
       ['log', -2, ADMIN_FLAGS, log],

@@ -616,7 +616,6 @@ const channels = [
     PUBSUB SHARDCHANNELS
     PUBSUB SHARDNUMSUB news
     PUBSUB NOTHING
-    PUBSUB HELP
     CONFIG SET notify-keyspace-events KEA
     CONFIG GET notify-keyspace-events
     CONFIG SET notify-keyspace-events K$

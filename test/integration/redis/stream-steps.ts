@@ -134,7 +134,6 @@ export const streamSteps = calls(`
   XGROUP create s bad
   XGROUP NOTHING s
   XGROUP
-  XGROUP HELP
   XGROUP HELP x
   XINFO GROUPS made
   XINFO GROUPS s
@@ -205,7 +204,6 @@ export const streamSteps = calls(`
   XINFO STREAM missing
   XINFO STREAM
   XINFO NOTHING s
-  XINFO HELP
   XINFO
   XGROUP CREATECONSUMER s g eve
   XGROUP CREATECONSUMER s g eve

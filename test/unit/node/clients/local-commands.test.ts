@@ -317,6 +317,11 @@ describe('other commands', () => {
     ]);
   });
 
+  test('CONFIG SET accepts the settings of encodings, which have no effect', () => {
+    const said = ['CONFIG SET hash-max-ziplist-entries 5 stream-node-max-entries 7', 'CONFIG SET hash-max-nothing 5'];
+    expect(new Conversation().say(...said).heard()).toEqual(['+OK', expect.stringContaining('Unknown option')]);
+  });
+
   test('CONFIG SET reports a duplicate parameter before it checks the values', () => {
     expect(new Conversation().say('CONFIG SET maxmemory 1 maxmemory 2').heard()).toEqual([expect.stringContaining('duplicate')]);
   });

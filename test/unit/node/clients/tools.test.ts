@@ -1,6 +1,7 @@
 /** SLOWLOG, MONITOR and COMMAND DOCS. */
 import { expect, test } from '@jest/globals';
 import { catalogue } from '../../../../src/node/clients/local-commands.ts';
+import { helpReply } from '../../../../src/keyspace/command-docs.ts';
 import { argumentsOf } from '../../../../src/node/clients/command-syntax.ts';
 import { documentation } from '../../../../src/node/clients/command-documentation.ts';
 import { quotedCommand } from '../../../../src/node/clients/shown-command.ts';
@@ -147,4 +148,15 @@ test('the syntax of a command becomes the arguments from which clients make thei
     { name: 'field_value', type: 'block', flags: ['multiple'], arguments: [field, value] },
     { ...field, token: 'GET', flags: ['optional', 'multiple', 'multiple_token'] },
   ]);
+});
+
+test('HELP shows the syntax and the purpose of each subcommand', () => {
+  const reply = helpReply('xgroup');
+  const lines = reply.type === 'array' ? reply.items.map((item) => item.type === 'simple' && item.text) : [];
+  expect(lines.slice(0, 3)).toEqual([
+    expect.stringMatching(/^XGROUP <subcommand> /),
+    'CREATE key groupname (id | $) [MKSTREAM] [ENTRIESREAD entries_read]',
+    '    Adds a consumer group to a stream.',
+  ]);
+  expect(lines).toHaveLength(13);
 });
