@@ -119,11 +119,11 @@ lua: ## compile Lua for scripts into src/scripting/program.ts; needs emcc; REDIS
 	scripts/lua/build.sh
 
 .PHONY: redis-suite
-redis-suite: build ## run Redis' own tests against three members; needs tclsh; JOBS=3; REDIS_SOURCE=FOLDER uses your copy of Redis
+redis-suite: build ## run Redis' own tests against three members; needs tclsh and REDIS_SOURCE=FOLDER; JOBS=3
 	test/redis-suite/run.sh
 
 .PHONY: bullmq-suite
-bullmq-suite: build node redis ## run BullMQ's own tests while leaders are killed: KILL_SECONDS=15, ONLY=flow, SERVER=redis; BULLMQ_SOURCE=FOLDER uses your copy
+bullmq-suite: build node redis ## run BullMQ's own tests while leaders are killed: KILL_SECONDS=15, ONLY=flow, SERVER=redis; needs BULLMQ_SOURCE=FOLDER
 	@suite=$$(test/bullmq-suite/prepare.sh); exec node test/bullmq-suite/run.ts dist/quorate.cjs $$suite
 
 mutants: install node ## plant known bugs in the store and check that the tests find them (writes a report)
@@ -212,7 +212,7 @@ shard-clients: client-programs node redis ## test eight Redis clients, plain and
 
 # The commands run on the file system, so Node.js needs a thread for each that waits.
 .PHONY: juicefs
-juicefs: build node redis python ## keep the metadata and content of JuiceFS in Quorate: POSIX tests, speed, leader kills; needs root and FUSE (writes a report): ONLY=rename,open
+juicefs: build node redis python ## keep the metadata and content of JuiceFS in Quorate: POSIX tests, speed, leader kills; needs root, FUSE and PJDFSTEST_SOURCE=FOLDER (writes a report): ONLY=rename,open
 	@tools=$$(test/juicefs/tools.sh); UV_THREADPOOL_SIZE=32 ONLY='$(ONLY)' exec node test/juicefs/run.ts dist/quorate.cjs $$tools
 
 .PHONY: etcd-suite

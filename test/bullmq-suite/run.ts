@@ -29,7 +29,7 @@ interface Outage {
 const [program = '', suite = ''] = process.argv.slice(2);
 const killSeconds = Number(process.env['KILL_SECONDS'] || 15);
 const only = process.env['ONLY'] ? process.env['ONLY'].split(',') : [];
-const VITEST = 'node_modules/vitest/vitest.mjs';
+const VITEST = '../node_modules/vitest/vitest.mjs';
 /** Some tests connect to this port, whatever REDIS_PORT says. */
 const PORT = 6379;
 /** Many tests have time limits that a busy machine can exceed. */

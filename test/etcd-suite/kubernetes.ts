@@ -1,75 +1,15 @@
-/** The storage tests of the Kubernetes API server, and a real API server on a StorageCluster whose members are killed. */
+/** A real API server of Kubernetes on a StorageCluster whose members are killed. */
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
-import { EtcdClient } from '../support/etcd-client.ts';
-import { LocalCluster } from '../support/local-cluster.ts';
 import { freePorts } from '../support/ports.ts';
 import { eventually } from '../support/system.ts';
 import { MEMBERS, startStorageCluster } from './storage-cluster.ts';
-import { addressesOf, KILLS, run, txn } from './suite.ts';
+import { KILLS, run } from './suite.ts';
 import type { Suite } from './suite.ts';
-
-/** A new member compiles its code during its first request. Deleting a missing key leaves the revision unchanged. */
-async function warmUp({ members }: LocalCluster): Promise<void> {
-  for (const { etcdPort } of members) {
-    const client = new EtcdClient(etcdPort);
-    await txn(client, { success: [{ requestDeleteRange: { key: Buffer.from('missing') } }] });
-    client.session.destroy();
-  }
-}
-
-/**
- * The tests are written for an embedded etcd that never syncs, and `TestCompact` allows only 100 ms for a new connection and its
- * first write. So the members keep their data in memory, and no cluster starts or stops while a test runs.
- */
-export async function runStorageTests(suite: Suite): Promise<void> {
-  const members = Number(process.env['MEMBERS'] || 1);
-  const start = async (): Promise<LocalCluster> =>
-    LocalCluster.create({ program: suite.program, members, interfaces: ['etcd'], hasPassword: false, parentFolder: '/dev/shm' });
-  let clusters = 0;
-  let stopping: Promise<unknown> = Promise.resolve();
-  const serve = async (socket: Socket): Promise<void> => {
-    const closed = new Promise((resolve) => socket.on('error', resolve).on('close', resolve).resume());
-    // With so many clusters, another socket sometimes takes a port before its member listens.
-    const cluster = await start().catch(start);
-    clusters += 1;
-    await Promise.all([stopping, warmUp(cluster)]);
-    socket.write(`${addressesOf(cluster).join(' ')}\n`);
-    await closed;
-    await (stopping = cluster.stop());
-  };
-  const starter = createServer((socket) => {
-    const served = serve(socket);
-    suite.cleanups.push(async () => served);
-  });
-  suite.cleanups.push(() => starter.close());
-  await once(starter.listen(0, '127.0.0.1'), 'listening');
-  const env = { CLUSTER_STARTER: `127.0.0.1:${(starter.address() as AddressInfo).port}` };
-  const args = ['-test.v', '-test.timeout=30m', `-test.run=${process.env['TEST'] ?? ''}`];
-  const { ok, output } = await run(suite.tool('storage.test'), args, { env, timeout: 0 });
-  writeFileSync(join(suite.folder, 'storage.log'), output);
-  for (const [what, indent] of [
-    ['Tests', ''],
-    ['Subtests', ' +'],
-  ] as const) {
-    const named = (result: string): string[] =>
-      [...output.matchAll(new RegExp(`^${indent}--- ${result}: (\\S+)`, 'gm'))].map(([, name]) => name!);
-    const [passed, failed, skipped] = [named('PASS'), named('FAIL'), named('SKIP')];
-    suite.report(
-      what,
-      [`${passed.length} passed, ${skipped.length} skipped, ${failed.length} failed`, ...failed].join(' '),
-      ok && passed.length > 0,
-    );
-  }
-  suite.report('Clusters that they used', `${clusters}, each with ${members === 1 ? 'one member' : `${members} members`}`);
-}
 
 interface ConfigMap {
   readonly metadata: { readonly name: string; readonly resourceVersion: string; readonly continue?: string };

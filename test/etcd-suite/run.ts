@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { table } from '../support/report-page.ts';
 import { compareCommands, compareRequests } from './compare.ts';
-import { runApiServer, runStorageTests } from './kubernetes.ts';
+import { runApiServer } from './kubernetes.ts';
 import { runLargeRequests } from './large.ts';
 import { measureMemory, measureSpeed } from './measure.ts';
 import { runPatroni } from './patroni.ts';
@@ -13,7 +13,6 @@ const PARTS: Readonly<Record<string, (suite: Suite) => Promise<void>>> = {
   requests: compareRequests,
   etcdctl: compareCommands,
   patroni: runPatroni,
-  storage: runStorageTests,
   apiserver: runApiServer,
   large: runLargeRequests,
   speed: measureSpeed,

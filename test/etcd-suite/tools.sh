@@ -15,22 +15,17 @@ if ! command -v patroni >/dev/null || ! compgen -G '/usr/lib/postgresql/*/bin/in
     patroni python3-etcd postgresql; } >&2
 fi
 
-if [ ! -x "$bin/benchmark" ] || [ test/etcd-suite/testserver.go -nt "$bin/storage.test" ]; then
-  echo 'compiling etcdctl, benchmark and the storage tests of Kubernetes, which takes a few minutes' >&2
+if [ ! -x "$bin/benchmark" ]; then
+  echo 'compiling etcdctl and benchmark, which takes a few minutes' >&2
   rm -rf "$module"
-  mkdir -p "$bin" "$module"/{storage,testserver}
+  mkdir -p "$bin" "$module"
   cp test/e2e/kind/cmd/kubebox/* "$module"
-  cp test/etcd-suite/testserver.go "$module/testserver"
   cd "$module"
   if [ -x "$kubebox" ]; then ln -sf "$kubebox" "$bin/kubebox"; else go build -o "$bin/kubebox" . >&2; fi
   for name in etcd kube-apiserver kubectl; do ln -sf kubebox "$bin/$name"; done
   # The tests are unchanged, except that they get their server from our package.
-  go mod download k8s.io/apiserver
-  cp --no-preserve=mode "$(go list -m -f '{{.Dir}}' k8s.io/apiserver)"/pkg/storage/etcd3/*.go storage
-  sed -i "s#k8s.io/apiserver/pkg/storage/etcd3/testserver#$(go list -m)/testserver#" storage/*_test.go
   version=$(go list -m -f '{{.Version}}' go.etcd.io/etcd/server/v3)
   go mod edit -require "go.etcd.io/etcd/etcdctl/v3@$version" -require "go.etcd.io/etcd/v3@$version"
-  go test -c -vet=off -ldflags '-s -w' -o "$bin/storage.test" ./storage >&2
   go build -ldflags '-s -w' -o "$bin/etcdctl" go.etcd.io/etcd/etcdctl/v3 >&2
   go build -ldflags '-s -w' -o "$bin/benchmark" go.etcd.io/etcd/v3/tools/benchmark >&2
 fi

@@ -3,18 +3,18 @@
 #
 #   test/redis-suite/run.sh [OPTION …]     options of Redis' runtest, for example --only 'SET and GET an item'
 #
-# REDIS_SOURCE is a folder with the source of Redis 7.2. Without it, the source is cloned into .cache/. Needs tclsh.
+# REDIS_SOURCE is your folder with the source of Redis 7.2.6. Its tests run unchanged; skipped.txt lists those that can't pass. Needs tclsh.
 # JOBS=3 divides the tests among three clusters that run at the same time.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-source=${REDIS_SOURCE:-$root/.cache/redis-7.2.6}
+source=${REDIS_SOURCE:?must name a folder with the source of Redis 7.2.6}
 # The other files test what only a Redis server has, such as its buffers, eviction, replication and modules.
 units=(type/{string,incr,hash,list,list-2,list-3,set,zset,stream,stream-cgroups} bitfield bitops sort expire keyspace scan
   multi scripting functions pubsub pubsubshard protocol quit slowlog info-command introspection introspection-2 other geo hyperloglog)
 
 command -v tclsh >/dev/null || { echo 'tclsh is needed: install the package tcl' >&2; exit 1; }
-[ -d "$source/tests" ] || git clone --quiet --depth 1 --branch 7.2.6 https://github.com/redis/redis "$source"
+[ -d "$source/tests" ] || { echo "REDIS_SOURCE has no folder tests (got $source)" >&2; exit 1; }
 
 work=$(mktemp -d)
 started=()
@@ -26,10 +26,6 @@ for ((job = 0; job < jobs; job++)); do
   folder=$work/$job
   mkdir "$folder"
   cp -r "$source/tests" "$source/runtest" "$folder"
-  # Our values have no encodings, so the settings that choose one have no effect.
-  sed -i '/^proc r {args} {/a\
-    if {[string match -nocase "config set *" $args] \&\& [regexp {^(hash|hll|list|set|stream|zset)-} [lindex $args 2]]} { return OK }' \
-    "$folder/tests/test_helper.tcl"
 
   port=$((${QUORATE_LOCAL_PORT:-17100} + 100 * job))
   QUORATE_LOCAL_PORT=$port QUORATE_LOCAL_PASSWORD=no "$root/examples/local-three.sh" "$folder/members" >"$folder/members.log" 2>&1 &

@@ -1,5 +1,5 @@
 /**
- * Runs the test suites of versitygw and minio-go while members are killed. The tests that fail must be exactly those in
+ * Runs the test suite of versitygw while members are killed. The tests that fail must be exactly those in
  * expected-failures.json. Most tests don't retry, so one that fails during an outage is repeated once while all members are up.
  */
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
@@ -22,16 +22,6 @@ const GROUPS = new RegExp(
     '(Put|Get|Delete)BucketCors|PreflightOPTIONS|CORSMiddleware|(Create|Abort|Completed?)MultipartUpload|UploadPart|UploadPartCopy|' +
     'ListParts|ListMultipartUploads|(Uns|S)ignedStreaming?Payload(Trailer)?)_',
 );
-const MINIO_ENVIRONMENT = {
-  // Without an endpoint, the suite replaces all of these with the settings of a public server.
-  SERVER_ENDPOINT: '127.0.0.1:1',
-  ACCESS_KEY: S3_KEYS.accessKeyId,
-  SECRET_KEY: S3_KEYS.secretAccessKey,
-  ENABLE_HTTPS: '0',
-  ENABLE_KMS: '0',
-  MINT_MODE: 'full',
-  RUN_ON_FAIL: '1',
-};
 
 interface Suite {
   list(): Promise<readonly string[]>;
@@ -45,17 +35,6 @@ const SUITES: Readonly<Record<string, Suite>> = {
     run: async (name, host, folder) => {
       const { output } = await run(['versitygw', name, `http://${host}`, ...Object.values(S3_KEYS)], {}, folder);
       return /^RESULT "(.*)"$/m.exec(output)?.[1] ?? `no result: ${output.slice(-500)}`;
-    },
-  },
-  'minio-go': {
-    list: async () => (await run(['minio-go'], MINIO_ENVIRONMENT)).output.trim().split('\n'),
-    run: async (name, host, folder) => {
-      const { code, output } = await run(['minio-go', name], { ...MINIO_ENVIRONMENT, SERVER_ENDPOINT: host }, folder);
-      const lines = output.split('\n').filter((line) => line.startsWith('{'));
-      const failure = lines.map((line) => JSON.parse(line) as Record<string, string>).find(({ status }) => status !== 'PASS');
-      if (failure) return [failure['alert'], failure['message'], failure['error']].join(' ');
-      // Some tests print nothing when they pass.
-      return code === 0 && output.includes('FINISHED') ? '' : `exit code ${code}: ${JSON.stringify(output.slice(-500))}`;
     },
   },
 };

@@ -1,5 +1,3 @@
-//go:build ignore
-
 // Runs one test of versitygw. Usage: TEST ENDPOINT ACCESS_KEY SECRET_KEY. Without arguments, it lists the tests.
 package main
 
