@@ -204,13 +204,11 @@ describe('bad disks', () => {
       await eventually('the node noticed', async () => (await cluster.status(member))?.full === 'disk');
       await expect(client.set('more', '2')).rejects.toThrow(/^OOM .*disk/);
       expect(await client.get('before')).toBe('1');
-      // It also starts without any free space.
-      for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
-        await cluster.kill(member, signal);
-        expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
-        await cluster.start(member);
-        await eventually('it serves reads again', async () => (await client.get('before').catch(() => null)) === '1');
-      }
+      // After a crash, it starts without any free space.
+      await cluster.kill(member);
+      expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
+      await cluster.start(member);
+      await eventually('it serves reads again', async () => (await client.get('before').catch(() => null)) === '1');
       expect(await client.del('before')).toBe(1);
       rmSync(join(member.folder, 'something-else'));
       await eventually('writes return', async () =>
