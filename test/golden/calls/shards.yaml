@@ -98,7 +98,7 @@
   body: { metadata: { uid: $shard, resourceVersion: $first }, status: { term: 2 } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { members: [], blockedBy: [], retainedVolumes: null, bootstrap: null } }
+  body: { status: { members: [], blockedBy: [], retainedVolumes: null, bootstrap: null, placementWarning: null } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1?fieldManager=quorate-operator
   as: merge
   body: { metadata: { uid: $shard }, spec: { removing: true } }
