@@ -221,13 +221,14 @@ describe('rendered objects', () => {
     expect(JSON.parse(data['quorate.json'] ?? '')).toMatchObject({ title: 'Quorate' });
   });
 
-  test('with watchNamespaces, the cluster-wide permissions only cover nodes, classes, leases and volumes', () => {
+  test('with watchNamespaces, the cluster-wide permissions only cover nodes, volumes, namespaces, classes and leases', () => {
     const manifests = render('watchNamespaces={red,blue}');
     const roles = manifests.filter(({ kind, metadata }) => kind === 'Role' && metadata.name === 'quorate-system-quorate');
     expect(roles.map(({ metadata }) => metadata.namespace)).toEqual(['red', 'blue']);
     expect(find(manifests, 'ClusterRole').rules!.flatMap(({ resources }) => resources)).toEqual([
       'nodes',
       'persistentvolumes',
+      'namespaces',
       'storageclasses',
       'leases',
     ]);
