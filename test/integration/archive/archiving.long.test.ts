@@ -231,7 +231,7 @@ test('an empty member accepts complete data once, with any protocol and without 
     if (protocol === 'Raft') await archiverOf(cluster, storeOf(source)).round();
     await cluster.stop();
   }
-  await expect(restored(source)).rejects.toThrow('several clusters');
+  expect((await restored(source)).backup.clusterId).toBe('Raft');
   expect([await keysAt(source, { clusterId: 'local-test' }), await keysAt(source, { clusterId: 'Raft' })]).toEqual([
     ['a', 'b'],
     ['a', 'b', 'jobs'],
