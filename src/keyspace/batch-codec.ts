@@ -32,6 +32,7 @@ const FORGET_WAITERS = 6;
 const NOTIFY_EVENTS = 7;
 const SHARD = 8;
 const SPACE = 9;
+const FORGET_HISTORY = 10;
 
 /** The upper four bits of a command's opcode are the number of its database. */
 const OPCODE_BYTES = 2;
@@ -91,6 +92,7 @@ function operationBytes(operation: Operation): number {
       return bytes;
     }
     case 'tick':
+    case 'forget-history':
       return OPCODE_BYTES;
     case 'raise-feature-level':
       return OPCODE_BYTES + 4;
@@ -153,6 +155,8 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number): n
     }
     case 'tick':
       return buffer.writeUInt16LE(TICK, offset);
+    case 'forget-history':
+      return buffer.writeUInt16LE(FORGET_HISTORY, offset);
     case 'raise-feature-level':
       return buffer.writeUInt32LE(operation.level, buffer.writeUInt16LE(RAISE_FEATURE_LEVEL, offset));
     case 'blocking':
@@ -222,6 +226,8 @@ function readOperation(cursor: Cursor): Operation {
       return { type: 'transaction', watches: readWatches(cursor), commands: readCommands(cursor) };
     case TICK:
       return { type: 'tick' };
+    case FORGET_HISTORY:
+      return { type: 'forget-history' };
     case RAISE_FEATURE_LEVEL:
       return { type: 'raise-feature-level', level: cursor.uint32() };
     case BLOCKING:

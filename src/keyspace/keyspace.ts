@@ -52,7 +52,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   /** Set by the state machine, which knows the commands. */
   runForScript: KeyspaceWriter['callFromScript'] | null = null;
   #announcements: Announcement[] = [];
-  #hash = new StateHash();
+  hash = new StateHash();
   #owner: object = {};
   #timeMs = 0;
   #index = 0;
@@ -96,10 +96,6 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return this.#dataBytes + this.spaces.bytes;
   }
 
-  get hash(): StateHash {
-    return this.#hash;
-  }
-
   get waiters(): Waiters {
     return this.#waiters;
   }
@@ -125,7 +121,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
       database.tombstones.raiseFloor(this.#revision);
       this.#databases[database.number] = database;
     }
-    this.#hash.add(SWAPPED + 8 * (first + DATABASES * second));
+    this.hash.add(SWAPPED + 8 * (first + DATABASES * second));
     for (const database of [first, second]) {
       for (const key of this.#awaitedIn(database)) this.#waiters.keyChanged(key, this.find(key)?.type ?? null);
       this.announce({ type: 'stream', database, key: null });
@@ -147,7 +143,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     copy.spaces = this.spaces.clone();
     copy.shard = this.shard;
     if (this.shard) copy.slotWrites = this.slotWrites.clone();
-    copy.#hash = this.#hash.clone();
+    copy.hash = this.hash.clone();
     copy.#timeMs = this.#timeMs;
     copy.#index = this.#index;
     copy.#revision = this.#revision;
@@ -366,7 +362,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     emptied.tombstones = tombstones;
     this.#databases[number] = emptied;
     this.#dataBytes -= dataBytes;
-    this.#hash.add(FLUSHED + 8 * number);
+    this.hash.add(FLUSHED + 8 * number);
     for (const key of this.#awaitedIn(number)) this.#waiters.keyChanged(key, null);
   }
 
@@ -414,20 +410,25 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
     if (this.shard) this.slotWrites.add(slotAt(position));
     this.hasChanged = true;
-    const hash = this.#hash;
+    const hash = this.hash;
     hash.add(position);
     hash.add((value.length * DATABASES + database) * 8 + kind);
     if (deadlineMs !== null) hash.add(deadlineMs);
     if (Buffer.isBuffer(value) && value.length <= HASHED_VALUE_BYTES_MAX) hash.add(hashOf(value));
   }
 
+  /** Resets everything in database 0 that depends on earlier entries, except for its live keys. Also renews the limits of the entry. */
+  forgetHistory(): void {
+    this.removeExpired(Infinity);
+    this.databaseAt(0).tombstones.raiseFloor(0);
+    [this.#revision, this.hash] = [0, new StateHash()];
+    this.resetForEntry(Infinity);
+  }
+
   /** Creates an empty keyspace; `restoreEntry` then adds the keys. */
   static restore(at: KeyspacePoint): Keyspace {
     const restored = new Keyspace();
-    restored.#timeMs = at.timeMs;
-    restored.#index = at.index;
-    restored.#revision = at.revision;
-    restored.#hash = at.hash;
+    [restored.#timeMs, restored.#index, restored.#revision, restored.hash] = [at.timeMs, at.index, at.revision, at.hash];
     // Snapshots don't store this flag. The next entry corrects it.
     restored.#mayContainExpired = true;
     return restored;

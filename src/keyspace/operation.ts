@@ -55,6 +55,8 @@ export type Operation =
   | { readonly type: 'notify-events'; readonly flags: string }
   | ShardOperation
   | SpaceOperation
+  /** Only in entries that were migrated from data format 1 (src/recovery/format-1). */
+  | { readonly type: 'forget-history' }
   /** Only advances log time, so that keys expire (rule S13). */
   | { readonly type: 'tick' }
   /** Raises the feature level. Levels that are not higher than the current one change nothing (rule S16). */

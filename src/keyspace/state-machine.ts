@@ -177,6 +177,9 @@ export class StateMachine extends StateFacts {
         return this.#runTransaction(operation);
       case 'tick':
         return OK;
+      case 'forget-history':
+        this.#keyspace.forgetHistory();
+        return OK;
       case 'raise-feature-level':
         this.#featureLevel = Math.max(this.#featureLevel, operation.level);
         this.#keyspace.hash.add(this.#featureLevel);

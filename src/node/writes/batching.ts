@@ -32,6 +32,7 @@ export function operationBytes(operation: OrderedOperation): number {
     case 'blocking':
       return partsBytes(operation.command.arguments);
     case 'tick':
+    case 'forget-history':
     case 'raise-feature-level':
     case 'stop-waiting':
     case 'forget-waiters':
