@@ -16,6 +16,7 @@ import { NodeHttpBackend } from './http-backend.ts';
 import { interfaceProblem, startInterfaces } from './interfaces.ts';
 import type { Log } from './log.ts';
 import { NodeMetrics } from './metrics.ts';
+import { migrateWhileProbed } from './migration.ts';
 import type { NodeConfig } from './node-config.ts';
 import { NodeService } from './node-service.ts';
 import { ObjectActivity } from './objects/object-metrics.ts';
@@ -72,14 +73,15 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   await disk.makeFolder('');
   const lock = await lockFolder(config.dataFolder);
   if (!lock.ok) return refuse(lock.reason.message);
-  const opened = await openDataFolder(disk, systemRandom);
+  const httpAddress = addresses({ host: config.host, port: config.httpPort });
+  let opened = await openDataFolder(disk, systemRandom);
+  if (opened.ok && opened.value.identity.isFormat1) {
+    log.info({ event: 'data-folder-migrating' }, 'migrating the data folder of release 0.1.0');
+    opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress, config.memoryLimitBytes);
+  }
   if (!opened.ok) {
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
-  }
-  if (opened.value.identity.isFormat1) {
-    await lock.value.release();
-    return refuse(`release 0.1.0 wrote the data folder ${config.dataFolder}; convert it with \`quorate recover\``);
   }
   const ports: NodePorts = {
     disk,
@@ -126,7 +128,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       stop: stopRequested,
     }),
   );
-  const httpAddress = addresses({ host: config.host, port: config.httpPort });
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
   await node.start();
   await clients.listen();

@@ -72,7 +72,7 @@ function protocolOf({ protocol }: Identity): ProtocolName {
   return protocol ?? 'Raft';
 }
 
-function initialBase({ bootstrap }: Membership): LogBase {
+export function initialBase({ bootstrap }: Membership): LogBase {
   return { index: 0, term: 0, configuration: bootstrap?.configuration ?? EMPTY_CONFIGURATION };
 }
 

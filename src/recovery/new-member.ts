@@ -5,7 +5,7 @@
  */
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { REMOVALS_MAX } from '../consensus/core.ts';
-import type { Configuration, HardState, LogBase, LogPosition } from '../consensus/core.ts';
+import type { Configuration, Entry, LogBase, LogPosition, Persist } from '../consensus/core.ts';
 import type { SpaceOperation } from '../keyspace/operation.ts';
 import { applyOffline, revisionJumpOperations } from '../keyspace/spaces/offline.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
@@ -15,7 +15,7 @@ import type { Generation, MemberId } from '../shared/ids.ts';
 import type { Random } from '../shared/random.ts';
 import type { Disk, DiskError } from '../wal/disk.ts';
 import { installFolder } from '../wal/data-folder.ts';
-import type { Identity } from '../wal/types.ts';
+import type { Identity, PeerRecord } from '../wal/types.ts';
 import { openSnapshotFiles } from '../wal/snapshot-files.ts';
 import { openLog } from '../wal/write-ahead-log.ts';
 
@@ -72,7 +72,7 @@ export async function writeNewMember(parts: NewMemberParts): Promise<string | nu
     const files = await openSnapshotFiles({ disk, folder: snapshots });
     await files.write({ base, featureLevel: state.featureLevel }, state.chunks());
     const log = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
-    await writeFirstLog(log, base, { term: base.term, vote: null });
+    await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });
   });
 }
 
@@ -85,8 +85,17 @@ interface FirstLogParts {
   readonly featureLevel: number;
 }
 
-/** Writes a new log whose first record is the base that the snapshot refers to. */
-async function writeFirstLog({ featureLevel, ...parts }: FirstLogParts, base: LogBase, hardState: HardState): Promise<void> {
+interface FirstLog extends Pick<Persist, 'base' | 'hardState'> {
+  readonly peers?: readonly PeerRecord[];
+  /** Those after the base. */
+  readonly entries?: Iterable<Entry>;
+}
+
+/** Writes a new log whose first record is the base that the snapshot refers to. @throws DiskError */
+export async function writeFirstLog(
+  { featureLevel, ...parts }: FirstLogParts,
+  { base, hardState, peers = [], entries = [] }: FirstLog,
+): Promise<void> {
   const failures: DiskError[] = [];
   const opened = await openLog({
     ...parts,
@@ -96,8 +105,15 @@ async function writeFirstLog({ featureLevel, ...parts }: FirstLogParts, base: Lo
     failed: (error) => failures.push(error),
   });
   assert(opened.ok, 'an empty folder holds no damaged log');
-  opened.value.log.append({ sequence: 1, hardState, base, truncateFrom: null, entries: [] });
-  await opened.value.log.close();
+  const { log } = opened.value;
+  let sequence = 1;
+  log.append({ sequence, hardState, base, truncateFrom: null, entries: [] }, peers);
+  try {
+    for (const entry of entries)
+      log.append({ sequence: (sequence += 1), hardState, base: null, truncateFrom: null, entries: [entry] });
+  } finally {
+    await log.close();
+  }
   const [failure] = failures;
   if (failure) throw failure;
 }

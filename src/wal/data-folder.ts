@@ -127,8 +127,13 @@ async function replaceCurrent(disk: Disk, memberId: MemberId): Promise<string> {
   return aside;
 }
 
+export interface MemberFolders {
+  readonly wal: string;
+  readonly snapshots: string;
+}
+
 /** Writes a log and a snapshot durably to the given folders. */
-export type FillFolder = (folders: { readonly wal: string; readonly snapshots: string }) => Promise<void>;
+export type FillFolder = (folders: MemberFolders) => Promise<void>;
 
 /** Reads the identity without changing anything, for a folder that no node is using. */
 export async function readIdentity(disk: Disk): Promise<Result<Identity, FolderDamage>> {
@@ -146,15 +151,9 @@ export async function readIdentity(disk: Disk): Promise<Result<Identity, FolderD
  * changed. The caller must have locked the folder. @throws DiskError, and everything that `fill` throws
  */
 export async function installFolder(disk: Disk, identity: Identity, fill: FillFolder): Promise<string | null> {
-  await disk.remove(NEXT_FOLDER);
   const before = (await disk.exists(CURRENT_FOLDER)) ? await readIdentityIn(disk, CURRENT_FOLDER) : null;
   assert(before?.ok !== false, 'a folder that cannot be read is not replaced');
-  try {
-    await prepareNext(disk, identity, fill);
-  } catch (error) {
-    await disk.remove(NEXT_FOLDER);
-    throw error;
-  }
+  await prepareNextOrNothing(disk, identity, fill);
   if (before !== null) {
     assert(identity.formerIds[0] === before.value.memberId, 'the folder set aside is that of the newest former id');
     for (const name of await disk.list('')) if (name.startsWith(ASIDE_PREFIX)) await disk.remove(name);
@@ -163,6 +162,25 @@ export async function installFolder(disk: Disk, identity: Identity, fill: FillFo
   await disk.rename(NEXT_FOLDER, CURRENT_FOLDER);
   await disk.syncFolder('');
   return null;
+}
+
+/**
+ * Replaces the files of a member, which keeps its id. `openDataFolder` then deletes the old ones. If anything fails before the folders
+ * are swapped, nothing has changed. @throws DiskError, and everything that `fill` throws
+ */
+export async function rewriteFolder(disk: Disk, identity: Identity, fill: FillFolder): Promise<void> {
+  await prepareNextOrNothing(disk, identity, fill);
+  await replaceCurrent(disk, identity.memberId);
+}
+
+async function prepareNextOrNothing(disk: Disk, identity: Identity, fill: FillFolder): Promise<void> {
+  await disk.remove(NEXT_FOLDER);
+  try {
+    await prepareNext(disk, identity, fill);
+  } catch (error) {
+    await disk.remove(NEXT_FOLDER);
+    throw error;
+  }
 }
 
 async function readIdentityIn(disk: Disk, folder: string): Promise<Result<Identity, FolderDamage>> {

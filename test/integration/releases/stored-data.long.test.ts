@@ -2,9 +2,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { readEtcd, readEverything, readRedis, readScripts } from '../../releases/contents.ts';
+import { readEtcd, readEverything, readRedis, readScripts, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
 import { expectEqualStates } from '../../releases/equal-states.ts';
+import { stringCommands } from '../../releases/redis-data.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import type { Recorded, Sample } from '../../releases/stored.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
@@ -51,6 +52,17 @@ describe('of release 0.1.0', () => {
     expect(JSON.parse(inspected)).toMatchObject({ keys: Object.keys(saved).length });
     await restoreSaved();
     expect(await readRedis(first)).toEqual(saved);
+  });
+
+  // Two members start first, so that the last one has a shorter log than the leader, or an uncommitted tail.
+  test.each([1, 2, 3])('data folders are migrated when their members start, member-%d last', async (number) => {
+    const { last } = await prepare('0.1.0/cluster');
+    const late = cluster.member(`member-${number}`);
+    await start(...cluster.members.filter((member) => member !== late));
+    await writeRedis(await cluster.leader(), stringCommands(UNCERTAIN));
+    await start(late);
+    await expectEqualStates(cluster);
+    for (const member of cluster.members) expect(await readRedis(member)).toEqual(last);
   });
 
   test('a data folder is recovered', async () => {
