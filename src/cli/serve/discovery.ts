@@ -23,7 +23,12 @@ const EXCHANGE_MS_MAX = 2000;
 const MESSAGE_BYTES_MAX = 64 * 1024;
 
 /** `own` are the members of the sender, and `others` those that it has just reached. */
-const message = z.object({ clusterId: z.string().nullable(), own: memberAddress.array(), others: memberAddress.array() });
+const message = z.object({
+  clusterId: z.string().nullable(),
+  flags: z.string().array(),
+  own: memberAddress.array(),
+  others: memberAddress.array(),
+});
 type Message = z.output<typeof message>;
 
 export interface ExchangeFailure {
@@ -35,6 +40,8 @@ export interface ExchangeFailure {
 export interface DiscoveryParts {
   readonly secret: string;
   readonly bind: string;
+  /** The given ones of those flags that all members need if one has them. */
+  readonly flags: readonly string[];
   readonly own: readonly MemberAddress[];
   /** From the previous run. */
   readonly others: readonly MemberAddress[];
@@ -74,10 +81,10 @@ export class Discovery {
       const received = message.safeParse(call.body);
       const host = call.socket.remoteAddress?.replace(/^::ffff:/, '');
       if (!received.success || host === undefined) response.status(400).end('it does not understand this version');
-      else if (this.#isForeign(received.data)) response.status(409).end(`it belongs to another cluster (${this.clusterId})`);
       else {
-        this.#learn(received.data, host);
-        response.json(this.#message());
+        const objection = this.#objectionTo(received.data);
+        if (objection === null) this.#learn(received.data, host);
+        response.status(objection === null ? 200 : 409).send(objection ?? this.#message());
       }
     });
     for (const { ports } of this.#parts.own) {
@@ -131,11 +138,18 @@ export class Discovery {
 
   #message(): Message {
     const others = [...this.#others.values()].filter(({ name }) => this.#reached.has(name));
-    return { clusterId: this.clusterId, own: [...this.#parts.own], others };
+    return { clusterId: this.clusterId, flags: [...this.#parts.flags], own: [...this.#parts.own], others };
   }
 
-  #isForeign({ clusterId }: Message): boolean {
-    return clusterId !== null && this.clusterId !== null && clusterId !== this.clusterId;
+  /** Members may differ in their flags while they are restarted one by one, but a new one must match. */
+  #objectionTo({ clusterId, flags }: Message): string | null {
+    if (this.clusterId === null || clusterId === this.clusterId) return null;
+    if (clusterId !== null) return `it belongs to another cluster (${this.clusterId})`;
+    const own = this.#parts.flags;
+    const differing = [...own, ...flags].find((flag) => own.includes(flag) !== flags.includes(flag));
+    return differing === undefined
+      ? null
+      : `it runs ${own.includes(differing) ? 'with' : 'without'} ${differing}, and so must every member`;
   }
 
   #learn({ own, others }: Message, senderHost: string): void {

@@ -55,8 +55,9 @@ export class LocalStore {
   static async prepare(settings: StoreSettings, context: CommandContext): Promise<LocalStore> {
     const { folder, bind, ports, memberCount } = settings;
     const others = folder.addresses().filter(({ isLocal }) => !isLocal);
-    const names = folder.members();
     // Numbers would collide with those on other machines.
+    if (settings.join !== null) folder.removeEmptyNumberedMembers();
+    const names = folder.members();
     const isNumbered = settings.join === null && others.length === 0;
     for (let number = 1; names.length < memberCount; number += 1) {
       const name = `member-${isNumbered ? number : randomBytes(4).toString('hex')}`;
@@ -82,7 +83,11 @@ export class LocalStore {
     this.#context = context;
     this.#own = own;
     this.#membership = new Membership(settings.secret);
-    this.#discovery = new Discovery({ ...settings, own, others, onChange: () => this.#updateFiles() });
+    const flags = [
+      ...(settings.passwordFile === null ? [] : ['--requirepass']),
+      ...(settings.ports.s3 === undefined ? [] : ['--s3-port']),
+    ];
+    this.#discovery = new Discovery({ ...settings, flags, own, others, onChange: () => this.#updateFiles() });
   }
 
   /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
@@ -112,17 +117,19 @@ export class LocalStore {
 
   /** Takes one step. Returns the leader once all local members are ready voters, and until then what it waits for. */
   async #advance(): Promise<Leader | string> {
-    for (const [name, { end }] of this.#processes) if (end !== null) throw new Error(`${name} ${end}`);
+    for (const [name, { end }] of this.#processes) if (end !== null) throw new Error(`${name} ${end}${this.#remedyFor(name)}`);
     const seen = await this.#seeOwn();
     const halted = seen.find(({ status }) => status.halt !== null);
-    if (halted) throw new Error(haltText(halted.status));
+    if (halted) throw new Error(haltText(halted.status) + this.#remedyFor(halted.status.name));
     const [first] = seen;
     if (first === undefined || seen.length < this.#own.length) return 'the members are loading their data';
     // Not before: the cluster ID must be known, so that the members of another cluster are told apart.
     await this.#discovery.listen();
     const unreachable = await this.#exchangeAddresses();
-    const isAlone = this.#settings.join === null && this.#discovery.members.length === this.#own.length;
-    if (isAlone && this.#discovery.clusterId === null) return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
+    // Until it has met the others, this store must not serve in place of the one that the user asked for.
+    if (this.#isAlone && unreachable !== null) return unreachable;
+    if (this.#isAlone && this.#discovery.clusterId === null)
+      return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
     const leader = await this.#membership.leaderAmong(this.#discovery.members);
     if (leader === null) return unreachable ?? NO_LEADER;
     const voters = leader.configuration.members.filter(({ role }) => role === 'voter');
@@ -132,13 +139,26 @@ export class LocalStore {
     return waiting ? `${waiting.name} is not ready: ${waiting.readyReason}` : leader;
   }
 
+  get #isAlone(): boolean {
+    return this.#discovery.members.length === this.#own.length;
+  }
+
+  #remedyFor(name: string): string {
+    const { folder, memberCount } = this.#settings;
+    if (this.#discovery.members.length < 3) return '';
+    const flags = this.#isAlone
+      ? `--members ${memberCount}`
+      : `--members ${memberCount}; then remove ${name} with \`quorate remove-member\``;
+    return `\nIf its data is damaged, move ${join(folder.path, name)} away, and start with ${flags}. It then copies the data of the others.`;
+  }
+
   async #seeOwn(): Promise<readonly SeenMember[]> {
     const seen = (await Promise.all(this.#own.map((member) => this.#membership.see(member)))).filter((one) => one !== null);
     this.#discovery.clusterId ??= seen.find(({ status }) => status.clusterId !== null)?.status.clusterId ?? null;
     return seen;
   }
 
-  /** Returns why the address of `--join` didn't work, or null. @throws if it rejects a member that has no cluster yet */
+  /** Returns why the address of `--join` didn't work, or null. @throws if it rejects a store that has never joined */
   async #exchangeAddresses(): Promise<string | null> {
     const { join: address } = this.#settings;
     const asked = address && this.#discovery.exchange({ ...address, port: derivedPort(address.port, 'discovery') });
@@ -147,6 +167,7 @@ export class LocalStore {
     const text = `cannot join ${addressText(address)}: ${answer.reason.message}`;
     if (!answer.reason.isRejected) return `${text}; is \`quorate serve\` running there, with --bind?`;
     if (this.#discovery.clusterId === null) throw new Error(text);
+    if (this.#isAlone) throw new Error(`${text}; ${this.#settings.folder.path} has a store of its own, so pass an empty --dir`);
     this.#say(`Warning: ${text}`);
     return text;
   }

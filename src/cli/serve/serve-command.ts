@@ -1,5 +1,5 @@
 /** `quorate serve`: a store without configuration, with the flags that users of redis-server know. */
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
@@ -92,7 +92,7 @@ async function serve(options: ServeOptions, context: CommandContext): Promise<vo
   const folder = new StoreFolder(options.dir);
   const secret = options.secretFile === undefined ? context.env['QUORATE_SERVE_SECRET']?.trim() : readSecret(options.secretFile);
   checkOptions(options, folder, Boolean(secret));
-  mkdirSync(folder.path, { recursive: true, mode: 0o700 });
+  folder.prepare();
   const lock = await lockFolder(folder.path);
   if (!lock.ok) throw new Error(lock.reason.message);
   try {

@@ -1,6 +1,7 @@
 /** The folder of `quorate serve`: one data folder and one configuration file for each local member, the secrets, and addresses. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { renameSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { readSecret } from '../../node/secrets.ts';
@@ -31,6 +32,26 @@ export class StoreFolder {
     return readdirSync(this.path)
       .filter((name) => MEMBER_NAME.test(name))
       .sort();
+  }
+
+  removeEmptyNumberedMembers(): void {
+    for (const path of this.members()
+      .filter((name) => /-\d$/.test(name))
+      .map((name) => join(this.path, name)))
+      if (readdirSync(path).length === 0) rmdirSync(path);
+  }
+
+  /** Creates the folder if it is missing. @throws if this user can't write there */
+  prepare(): void {
+    mkdirSync(this.path, { recursive: true, mode: 0o700 });
+    try {
+      accessSync(this.path, constants.W_OK | constants.R_OK);
+    } catch (error) {
+      const users = `it belongs to user ${statSync(this.path).uid}, and this is user ${process.getuid?.()}`;
+      throw new Error(`cannot write to ${this.path}: ${users}; change its owner, or choose another --dir or volume`, {
+        cause: error,
+      });
+    }
   }
 
   /** @param given from the user; without it, the folder keeps its secret, or gets a random one */

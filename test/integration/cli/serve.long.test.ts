@@ -104,6 +104,9 @@ test('members on other machines join with the secret, find each other again, and
   writeFileSync(join(home, 'wrong'), 'another secret');
   const stranger = on(3, `--join 127.0.0.2:${port} --secret-file wrong`);
   expect([await stranger.closed, stranger.output]).toEqual([1, expect.stringContaining('it has another cluster secret')]);
+  const protectedOne = on(3, `--join 127.0.0.2:${port} --secret-file 2/cluster-secret --requirepass secret`);
+  expect([await protectedOne.closed, protectedOne.output]).toEqual([1, expect.stringContaining('it runs without --requirepass')]);
+  mkdirSync(join(home, '4/member-1'), { recursive: true });
   const second = await on(3, `--join 127.0.0.2:${port} --secret-file 2/cluster-secret`).ready();
   const third = await on(4, `--join 127.0.0.3:${port} --secret-file 2/cluster-secret`).ready();
   expect(third.output).toContain('3 members');
@@ -126,9 +129,12 @@ test('a machine that lost its folder does not replace the cluster for the member
   const others = await serve(`--port ${port + 1} --dir 2 --members 2 --join localhost:${port}`, env).ready();
   await first.stop();
   rmSync(join(home, '1'), { recursive: true });
-  await serve(`--port ${port} --dir 1`, env).ready();
+  const replaced = await serve(`--port ${port} --dir 1`, env).ready();
   await others.printed('it belongs to another cluster');
   expect(await askStore({ port: port + 2 }, 'GET', 'key')).toBe('kept');
+  await replaced.stop();
+  const joiner = serve(`--port ${port} --dir 1 --join localhost:${port + 1}`, env);
+  expect([await joiner.closed, joiner.output]).toEqual([1, expect.stringContaining('has a store of its own')]);
 });
 
 test('a local cluster serves objects from every member', async () => {
