@@ -10,9 +10,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export type SettingDescriptions<Key extends string = string> = Readonly<Record<Key, string>>;
 
 export const logLevel = z
-  .enum(['trace', 'debug', 'info', 'warn', 'error', 'fatal'])
+  .enum(['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'])
   .default('info')
-  .describe('one of trace, debug, info, warn, error and fatal');
+  .describe('one of trace, debug, info, warn, error, fatal and silent');
 
 /** Also accepts the number as text, as in an environment variable. */
 export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER) {

@@ -111,12 +111,11 @@ export class SegmentFiles {
     await file.writeDurably(0, [header, ...batch.chunks]);
   }
 
+  /** The spare file stays. The next start deletes it, which gives it room for its new segment even if the disk has filled up. */
   async close(): Promise<void> {
     const spare = await this.#spare;
     this.#spare = null;
-    if (!spare || spare instanceof DiskError) return;
-    await spare.file.close();
-    await this.#disk.remove(pathIn(this.#folder, spare.name));
+    if (spare && !(spare instanceof DiskError)) await spare.file.close();
   }
 
   async #takeSpare(reserveBytes: number): Promise<Spare> {

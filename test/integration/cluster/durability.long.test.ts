@@ -204,11 +204,13 @@ describe('bad disks', () => {
       await eventually('the node noticed', async () => (await cluster.status(member))?.full === 'disk');
       await expect(client.set('more', '2')).rejects.toThrow(/^OOM .*disk/);
       expect(await client.get('before')).toBe('1');
-      // After a crash, it starts without any free space.
-      await cluster.kill(member);
-      expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
-      await cluster.start(member);
-      await eventually('it serves reads again', async () => (await client.get('before').catch(() => null)) === '1');
+      // After a clean stop and after a crash, it starts without any free space.
+      for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+        await cluster.kill(member, signal);
+        expect(() => appendFileSync(join(member.folder, 'something-else'), Buffer.alloc(bavail * bsize))).toThrow(/ENOSPC/);
+        await cluster.start(member);
+        await eventually('it serves reads again', async () => (await client.get('before').catch(() => null)) === '1');
+      }
       expect(await client.del('before')).toBe(1);
       rmSync(join(member.folder, 'something-else'));
       await eventually('writes return', async () =>
