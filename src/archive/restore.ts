@@ -129,6 +129,8 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
   if (!chosen) throw fail(target.timeMs === undefined ? 'nothing to restore' : `cannot restore to ${timeText(target.timeMs)}`);
   if (candidates.some(({ clusterId }) => clusterId !== chosen.clusterId))
     throw fail('several clusters match, so set the cluster ID');
+  const later = last && laterClusterWithoutBackup(archive, chosen);
+  if (later) throw fail(`cluster ${later} wrote last, but has no intact backup; to restore an earlier one, set its cluster ID`);
   if (target.backup === undefined && target.timeMs === undefined && hasUnreachableLog(archive, chosen)) {
     throw fail('the newest writes follow a gap in the log and cannot be restored, so set a time');
   }
@@ -145,6 +147,14 @@ function lastCluster({ timelines }: Archive): Manifest | null {
   if (first === undefined) return null;
   const others = timelines.filter(({ folder }) => generationIn(folder, first.clusterId) === null);
   return others.flatMap(periodsOf).every(({ toMs }) => toMs <= first.verifiedAtMs) ? first : null;
+}
+
+/** Restoring the cluster before it would silently go back in time. */
+function laterClusterWithoutBackup({ timelines }: Archive, chosen: Manifest): string | undefined {
+  const isChosen = ({ folder }: Timeline): boolean => generationIn(folder, chosen.clusterId) !== null;
+  const endOf = ({ segments }: Timeline): number => segments.reduce((latest, { throughMs }) => Math.max(latest, throughMs), 0);
+  const chosenEndMs = Math.max(chosen.verifiedAtMs, ...timelines.filter(isChosen).map(endOf));
+  return timelines.find((timeline) => !isChosen(timeline) && endOf(timeline) > chosenEndMs)?.folder.split('/')[0];
 }
 
 /** After a recovery, the log of the new generation is archived before its first backup. */

@@ -111,11 +111,14 @@ export class SegmentFiles {
     await file.writeDurably(0, [header, ...batch.chunks]);
   }
 
-  /** The spare file stays. The next start deletes it, which gives it room for its new segment even if the disk has filled up. */
+  /** On a disk that is filling up, the spare file stays. The next start deletes it, and then has room for its new segment. */
   async close(): Promise<void> {
     const spare = await this.#spare;
     this.#spare = null;
-    if (spare && !(spare instanceof DiskError)) await spare.file.close();
+    if (!spare || spare instanceof DiskError) return;
+    await spare.file.close();
+    const space = await this.#disk.space().catch(() => null);
+    if (!space || space.freeBytes >= 2 * this.#segmentBytes) await this.#disk.remove(pathIn(this.#folder, spare.name));
   }
 
   async #takeSpare(reserveBytes: number): Promise<Spare> {

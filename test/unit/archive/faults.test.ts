@@ -220,6 +220,12 @@ test('after each rebuild, a restore follows the last cluster', async () => {
   }
 });
 
+test('a restore never goes back to an earlier cluster because the last one has no intact backup', async () => {
+  const { timeMs } = timeline().backups[0]!;
+  await openArchive().writeSegment('second/1-0000000000000000', { after: 5, last: 5, throughMs: timeMs + 3_600_000 }, []);
+  await expect(chosenCluster()).rejects.toThrow('cluster second wrote last, but has no intact backup');
+});
+
 test('a restore needs no key of an earlier cluster, but never ignores a later one whose key is missing', async () => {
   key = 'other';
   await addCluster('earlier', -60_000);

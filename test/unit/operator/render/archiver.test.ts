@@ -10,16 +10,17 @@ import { healthy } from '../../../support/operator-observation.ts';
 
 const s3 = { bucket: 'backups', credentialsSecret: 's3' };
 
-function rendered(storage: ArchiveStorage, readyReplicas = 0) {
+function rendered(storage: ArchiveStorage, readyReplicas = 0, type = 'Recreate') {
   const { cluster } = healthy(3, { backup: { storage } });
   const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
-  return { members, archiver: archiverDeployment(cluster, members, { status: { readyReplicas } } as Deployment)!.spec };
+  return { members, archiver: archiverDeployment(cluster, members, { spec: { strategy: { type } }, status: { readyReplicas } } as Deployment)!.spec };
 }
 
 test('a pod that archives to S3 is only stopped when its successor is ready', () => {
   const { archiver } = rendered({ s3 }, 1);
   expect(archiver['strategy']).toEqual({ type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } });
   expect(field(archiver, 'template.spec.containers.0.readinessProbe.httpGet.path')).toBe('/readyz');
+  expect(rendered({ s3 }, 0, 'RollingUpdate').archiver['strategy']).toEqual(archiver['strategy']);
   for (const other of [rendered({ s3 }, 0), rendered({ volume: { claimName: 'archive' } }, 1)])
     expect(other.archiver['strategy']).toEqual({ type: 'Recreate' });
 });
