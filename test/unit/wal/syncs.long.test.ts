@@ -1,4 +1,4 @@
-/** Every sync is necessary: if one is removed or delayed, the sweeps of `crash.test.ts` find a broken promise. */
+/** Every sync is necessary: if one is removed or delayed, the sweeps of `crash.long.test.ts` find a broken promise. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { Disk, DiskFile } from '../../../src/wal/disk.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';

@@ -1,4 +1,4 @@
-/** `kubectl quorate advise` without a cluster. test/integration/cli/plugin.test.ts measures a running one. */
+/** `kubectl quorate advise` without a cluster. test/integration/cli/plugin.long.test.ts measures a running one. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -13,7 +13,11 @@ const s3 = { bucket: 'backups', credentialsSecret: 's3' };
 function rendered(storage: ArchiveStorage, readyReplicas = 0, type = 'Recreate') {
   const { cluster } = healthy(3, { backup: { storage } });
   const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
-  return { members, archiver: archiverDeployment(cluster, members, { spec: { strategy: { type } }, status: { readyReplicas } } as Deployment)!.spec };
+  return {
+    members,
+    archiver: archiverDeployment(cluster, members, { spec: { strategy: { type } }, status: { readyReplicas } } as Deployment)!
+      .spec,
+  };
 }
 
 test('a pod that archives to S3 is only stopped when its successor is ready', () => {
