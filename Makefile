@@ -114,10 +114,6 @@ only: install node ## run the tests whose path matches, including long ones: mak
 	$(JEST) --selectProjects unit integration scenarios pages -w 1 --testPathPatterns '$(or $(FILES),$(error FILES= is missing))' \
 	  $(if $(TEST),--testNamePattern '$(TEST)')
 
-.PHONY: lua
-lua: ## compile Lua for scripts into src/scripting/program.ts; needs emcc; REDIS_SOURCE=FOLDER uses your copy of Redis 7.2
-	scripts/lua/build.sh
-
 .PHONY: redis-suite
 redis-suite: build ## run Redis' own tests against three members; needs tclsh and REDIS_SOURCE=FOLDER; JOBS=3
 	test/redis-suite/run.sh

@@ -138,7 +138,7 @@ export const COPIED_PART_BYTES_MAX = 64 * KIB;
 /** Approximate size of a snapshot chunk: a chunk ends with the first item that exceeds it. */
 export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 
-/** Instructions of Lua's virtual machine that a script may run: a fraction of a second. It then ends with an error. */
+/** Operations of Lua that a script may run: a fraction of a second. It then ends with an error. */
 export const SCRIPT_STEPS_MAX = 20_000_000;
 
 /** After this many steps, the further scripts of a transaction or an entry don't start. */

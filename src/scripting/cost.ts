@@ -1,37 +1,37 @@
 /** What scripts cost. All numbers are the same on every member, although their caches of compiled scripts differ. */
 
-export const CACHE_BYTES_MAX = 32 * 1024 * 1024;
-/** Each run begins with a copy of its image. */
-const IMAGE_BYTES_PER_STEP = 256;
+/** Of the sources of the compiled scripts that a member keeps. Their code is about twenty times as large. */
+export const CACHE_BYTES_MAX = 2 * 1024 * 1024;
 
-/** The cost of the saved memory of a compiled script or a loaded library. */
-export interface ImageCost {
+/** The cost of a compiled script or a loaded library. */
+export interface CodeCost {
   readonly key: string | object;
+  /** Its share of the cache. */
   readonly bytes: number;
   /** For creating it if it isn't in the cache. */
   readonly steps: number;
 }
 
 export interface ScriptCost {
-  /** Excludes creating and restoring the image. */
+  /** Excludes creating the code. */
   readonly steps: number;
-  readonly image?: ImageCost;
+  readonly code?: CodeCost;
   /** The script exceeded a limit. */
   readonly isStopped?: boolean;
 }
 
 /** Counts the steps of a series of scripts as if the cache had been empty before the first one. */
 export class ScriptSeries {
-  readonly #used = new Set<ImageCost['key']>();
+  readonly #used = new Set<CodeCost['key']>();
   #usedBytes = 0;
 
-  stepsOf({ steps, image }: ScriptCost): number {
-    if (!image) return steps;
-    const isFirst = !this.#used.has(image.key);
-    if (isFirst) this.#usedBytes += image.bytes;
-    // Once the images don't fit, each may have been evicted.
+  stepsOf({ steps, code }: ScriptCost): number {
+    if (!code) return steps;
+    const isFirst = !this.#used.has(code.key);
+    if (isFirst) this.#usedBytes += code.bytes;
+    // Once the scripts don't fit, each may have been evicted.
     const isFull = this.#usedBytes > CACHE_BYTES_MAX;
-    if (!isFull) this.#used.add(image.key);
-    return steps + Math.floor(image.bytes / IMAGE_BYTES_PER_STEP) + (isFirst || isFull ? image.steps : 0);
+    if (!isFull) this.#used.add(code.key);
+    return steps + (isFirst || isFull ? code.steps : 0);
   }
 }

@@ -3,11 +3,12 @@ import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
 import { splitInline } from '../shared/inline.ts';
 
-/** What a script or function declares about itself. In this order, they are the bits of `function_flags` in engine.c. */
+/** What a script or function declares about itself. */
 export const SCRIPT_FLAGS = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'] as const;
 export type ScriptFlag = (typeof SCRIPT_FLAGS)[number];
 
-const NAME_RULE = 'Library names can only contain letters, numbers, or underscores(_) and must be at least one character long';
+export const NAME_RULE =
+  'Library names can only contain letters, numbers, or underscores(_) and must be at least one character long';
 
 interface Shebang {
   /** With `#!`. */

@@ -8,7 +8,7 @@ import type { ByteReader, ByteWriter } from '../shared/bytes.ts';
 import { NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 
-/** Maximum nesting depth. Scripts can return 100 levels (scripts/lua/engine.c), and EXEC adds one. */
+/** Maximum nesting depth. Scripts can return 100 levels (src/scripting/replies.ts), and EXEC adds one. */
 export const REPLY_DEPTH_MAX = 110;
 
 const typeCodes = {

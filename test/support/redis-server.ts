@@ -44,12 +44,16 @@ export async function freePort(): Promise<number> {
  * @param options further settings, as on its command line
  * @param givenPort by default, a free one
  */
-export async function startRedisServer(options: readonly string[] = [], givenPort?: number): Promise<RedisServer> {
+export async function startRedisServer(
+  options: readonly string[] = [],
+  givenPort?: number,
+  program = '/usr/bin/redis-server',
+): Promise<RedisServer> {
   await ensureRedisInstalled();
   const port = givenPort ?? (await freePort());
   const folder = await mkdtemp(join(tmpdir(), 'quorate-redis-'));
   const child = spawn(
-    '/usr/bin/redis-server',
+    program,
     ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--appendonly', 'no', '--dir', folder, ...options],
     { stdio: 'ignore' },
   );

@@ -6,6 +6,8 @@ import type { ScriptHost } from '../../../src/scripting/engine.ts';
 import { OK, NULL, arrayReply, bulkReply, errorReply, integerReply } from '../../../src/shared/reply.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
 import { encodeReply } from '../../../src/wire/resp/encoder.ts';
+import { programInPath } from '../../../src/system/program-path.ts';
+import { luaProgram } from '../../support/lua-programs.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
 import { libraries, scripts } from './lua-scripts.ts';
@@ -96,4 +98,24 @@ test('libraries and their functions get the same replies as from Redis', async (
     }
   }
   expect(differences).toEqual([]);
+});
+
+test('generated programs get the same replies as from Valkey, or from Redis if Valkey is not installed', async () => {
+  const valkey = programInPath('valkey-server', process.env) ?? undefined;
+  const server = await startRedisServer([], undefined, valkey);
+  try {
+    const connection = await RespConnection.open(server.port);
+    const first = Number(process.env['FIRST'] || 0);
+    for (let seed = first; seed < first + Number(process.env['SEEDS'] || 100); seed += 1) {
+      const text = luaProgram(seed, { isUnordered: valkey !== undefined });
+      const source = Buffer.from(text);
+      const { reply } = engine.run({ source, sha: createHash('sha1').update(source).digest('hex') }, [], [], host, OPTIONS);
+      const [ours, theirs] = [encodeReply(reply, 2), (await connection.call('eval', text, '0')).raw];
+      // The lines with lengths would only repeat a difference.
+      const linesOf = (bytes: Buffer) => [`seed ${seed}`, ...bytes.toString('latin1').split(/\r\n(?:\$\d+\r\n)?/)];
+      expect(linesOf(ours)).toEqual(linesOf(theirs));
+    }
+  } finally {
+    await server.stop();
+  }
 });

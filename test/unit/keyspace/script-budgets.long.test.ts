@@ -18,8 +18,8 @@ test.each([
 });
 
 test('a source that takes too long to compile is rejected', () => {
-  const source = `local a return a${' or a'.repeat(40_000)}`;
-  expect(new Driver().run('SCRIPT', 'LOAD', source)).toMatch(/^-ERR Error compiling .* too many steps/);
+  const source = `local a return a${' or a'.repeat(300_000)}`;
+  expect(new Driver().run('SCRIPT', 'LOAD', source)).toMatch(/^-ERR Error compiling .* too large/);
 });
 
 test('a reply with too many elements is not built, even for a read', () => {
@@ -36,7 +36,7 @@ test('positions beyond 32 bits do not reach the memory around a string', () => {
 
 test.each([
   ['of a command', `redis.call('mget'${", 'long'".repeat(7)})`],
-  ['for compiling', `local a return a${' or a'.repeat(40_000)}`],
+  ['for compiling', `local a return a${' or a'.repeat(300_000)}`],
   ['for steps', 'while true do end'],
   ['for memory', "string.rep('x', 1e8)"],
 ])('a transaction skips its writes after a script has exceeded the limit %s', (_, script) => {
@@ -48,11 +48,11 @@ test.each([
 test('loading a library counts again only if the libraries of an entry do not fit into the cache', () => {
   const driver = new Driver();
   for (const name of ['a', 'b', 'c']) {
-    const code = `local s = ('x'):rep(6e6) for i = 1, 1e7 do end redis.register_function('${name}', function() return #s end)`;
+    const code = `local s = ('x'):rep(12e6) for i = 1, 1e7 do end redis.register_function('${name}', function() return #s end)`;
     expect(driver.run('FUNCTION', 'LOAD', `#!lua name=${name}\n${code}`)).toBe(name);
   }
   const calls = (names: string) => driver.exec({}, ...names.split('').map((name) => `FCALL ${name} 0`));
-  expect(calls('ab'.repeat(9)).at(-1)).toBe(':6000000');
+  expect(calls('ab'.repeat(9)).at(-1)).toBe(':12000000');
   expect(calls('abc'.repeat(6))).toContainEqual(expect.stringMatching(/^-ERR the scripts of this transaction exceed/));
 });
 

@@ -1,0 +1,122 @@
+/** Runs compiled scripts and libraries, and turns their results and errors into replies. */
+import { errorReply } from '../shared/reply.ts';
+import type { Reply } from '../shared/reply.ts';
+import { LAST_BUILT_IN_ID, sharedGlobals } from './globals.ts';
+import { protect, toDisplayed } from './libraries/base.ts';
+import { tableOf } from './libraries/library.ts';
+import { callNested } from './lua/calls.ts';
+import { LuaError } from './lua/errors.ts';
+import { reachableBytes } from './lua/memory.ts';
+import { beforeZeroByte } from './lua/numbers.ts';
+import { toText } from './lua/operations.ts';
+import { run } from './lua/run-state.ts';
+import { Table } from './lua/table.ts';
+import { first, LuaFunction, NO_VALUES } from './lua/values.ts';
+import type { Box, Code, Value } from './lua/values.ts';
+import { session } from './redis-api.ts';
+import { registration } from './registration.ts';
+import type { Registered } from './registration.ts';
+import { lineOf, ReplyBuilder, stringOfBytes } from './replies.ts';
+
+export interface CompiledScript {
+  readonly code: Code;
+  /** How many functions its source has. */
+  readonly functions: number;
+  /** Its share of the cache. */
+  readonly bytes: number;
+}
+
+/** A library after its code has run. Each call of a function finds it in this state. */
+export interface LoadedLibrary {
+  readonly functions: ReadonlyMap<string, Registered>;
+  readonly environment: Table;
+  readonly variables: readonly (readonly [Box, Value])[];
+  readonly lastId: number;
+  readonly codeBytes: number;
+  /** Of its values. */
+  readonly bytes: number;
+}
+
+export type ScriptArguments = readonly [keys: readonly Uint8Array[], values: readonly Uint8Array[]];
+
+function tablesOf(lists: ScriptArguments): Table[] {
+  return lists.map((list) => Table.of(list.map(stringOfBytes)));
+}
+
+export function runScript({ code, functions }: CompiledScript, given: ScriptArguments, label: string): Reply {
+  const globals = (run.globals = sharedGlobals().ofScripts);
+  run.lastId = LAST_BUILT_IN_ID + functions;
+  const main = new LuaFunction(code, NO_VALUES, globals);
+  const [keys, values] = tablesOf(given);
+  globals.set('KEYS', keys);
+  globals.set('ARGV', values);
+  run.held[0] = [keys, values];
+  try {
+    return replyOf(main, [], label);
+  } finally {
+    globals.set('KEYS', undefined);
+    globals.set('ARGV', undefined);
+  }
+}
+
+/** @returns the library, or the message of its error */
+export function loadLibrary({ code, functions, bytes: codeBytes }: CompiledScript): LoadedLibrary | string {
+  run.lastId = LAST_BUILT_IN_ID;
+  // It has globals of its own, so that they can lead to those of scripts after loading.
+  const environment = (run.globals = new Table());
+  const metatable = (environment.metatable = tableOf({ __index: sharedGlobals().ofLoading }));
+  environment.access = metatable.access = 'read-only';
+  run.lastId += functions;
+  const [registered, boxes] = [(registration.functions = new Map<string, Registered>()), (run.boxes = [])];
+  try {
+    const outcome = protect(() => callNested(new LuaFunction(code, NO_VALUES, environment), []));
+    if (outcome instanceof LuaError) {
+      const { value } = outcome;
+      return lineOf(value instanceof Table ? (toText(value.get('err')) ?? '') : `ERR ${toText(value) ?? ''}`);
+    }
+  } finally {
+    registration.functions = null;
+  }
+  metatable.set('__index', sharedGlobals().ofScripts);
+
+  const bytes = reachableBytes(
+    [...registered.values()].map(({ callback }) => callback),
+    (table) => (table.access = 'lasting'),
+  );
+  return {
+    functions: registered,
+    environment,
+    variables: boxes.map((box: Box) => [box, box.value]),
+    lastId: run.lastId,
+    codeBytes,
+    bytes,
+  };
+}
+
+export function runFunction(library: LoadedLibrary, name: string, given: ScriptArguments): Reply {
+  const callback = library.functions.get(name)?.callback;
+  if (callback === undefined) return errorReply('ERR Function not found');
+  run.globals = library.environment;
+  run.lastId = library.lastId;
+  // What the library itself holds doesn't count for the limit.
+  run.bytesMax += library.bytes;
+  try {
+    return replyOf(callback, tablesOf(given), name);
+  } finally {
+    for (const [box, value] of library.variables) box.value = value;
+  }
+}
+
+function replyOf(main: LuaFunction, values: Value[], label: string): Reply {
+  const outcome = protect(() => callNested(main, values));
+  return outcome instanceof LuaError ? errorReplyOf(outcome, label) : new ReplyBuilder(session.protocol).replyOf(first(outcome));
+}
+
+function errorReplyOf({ value, site }: LuaError, label: string): Reply {
+  const shown = value instanceof Table ? undefined : protect(() => toDisplayed(value));
+  if (shown instanceof LuaError) return errorReply(`ERR Error running script ${label}, error in error handling`);
+  const message =
+    value instanceof Table ? (toText(value.get('err')) ?? 'ERR unknown error') : `ERR ${toText(first(shown)) ?? '(null)'}`;
+  const place = site ? `${lineOf(beforeZeroByte(site.source))}:${site.line}` : '=[C]:-1';
+  return errorReply(`${lineOf(message)} script: ${label}, on ${place}.`);
+}
