@@ -156,7 +156,7 @@ scenarios: install node redis go python s3-servers ## run the scenarios of `make
 pages: install node ## run the commands of the docs on the development cluster; needs kubectl, and helm for some
 	PATH=$(E2E_PATH) $(JEST) --selectProjects $(or $(PAGES),$(error no kubectl in the PATH)) -w 3
 
-test: install node ## check types and run the tests of every area (4 minutes on two cores)
+test: install node ## check types and run the tests of every area (about 5 minutes on two cores)
 	npx tsc --noEmit -p .
 	npx tsc --noEmit -p src/cli/console/page
 	$(JEST) --selectProjects unit integration -w 2 $(SHORT) $(call report,test)
