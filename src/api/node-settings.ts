@@ -32,6 +32,7 @@ const limits = z.strictObject({
   snapshotBytesPerSecond: wholeNumber(BYTES_MIN).describe(
     'bytes of snapshots that a leader sends per second, to all members together',
   ),
+  scriptMsMax: wholeNumber(100).describe('milliseconds after which a script is stopped and undone'),
   scrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of the disk that are checked for damage per second'),
   chunkScrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of objects that are checked for damage per second'),
   garbageGraceMs: wholeNumber(1000).describe('milliseconds for which the content of a deleted object stays on disk'),

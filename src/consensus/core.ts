@@ -180,6 +180,8 @@ export type Event<Message = unknown> =
    * still needs a quorum.
    */
   | { readonly type: 'leader-exited'; readonly id: MemberId }
+  /** This peer has announced that it is busy with a slow command, so its silence in this tick is no sign of a failure (rule S18). */
+  | { readonly type: 'peer-busy'; readonly id: MemberId }
   /** The host can no longer reach this peer, so appends in flight are probably lost. */
   | { readonly type: 'peer-unreachable'; readonly id: MemberId };
 

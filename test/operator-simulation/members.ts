@@ -41,6 +41,7 @@ const LIMITS: NodeConfig['limits'] = {
   chunkScrubBytesPerSecond: 1024 * 1024,
   garbageGraceMs: 1000,
   slowClientGraceMs: 1000,
+  scriptMsMax: 10_000,
 };
 
 /** A volume, and the node that runs on it or ran on it last. */

@@ -55,6 +55,7 @@ const LIMITS: NodeConfig['limits'] = {
   chunkScrubBytesPerSecond: 1024 * 1024,
   garbageGraceMs: 1000,
   slowClientGraceMs: 1000,
+  scriptMsMax: 10_000,
 };
 
 /** How long it takes to create a cluster without faults. */

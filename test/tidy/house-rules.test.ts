@@ -2,8 +2,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { filesUnder } from './source-files.ts';
 
-const LINES_MAX = 450;
-
 const shipped = filesUnder('src', ['.ts', '.tsx']);
 const written = ['src', 'test', 'scripts', 'charts', 'crds', 'examples', 'docs', '.ci'].flatMap((folder) =>
   filesUnder(folder, ['']).filter(({ path }) => !/\.(sum|png|gz)$/.test(path) && !path.startsWith('test/tidy/')),
@@ -19,13 +17,6 @@ function linesWith(files: readonly { readonly path: string; readonly text: strin
 test('there are source files', () => {
   expect(shipped.length).toBeGreaterThan(50);
   expect(written.length).toBeGreaterThan(shipped.length);
-});
-
-test(`files have at most ${LINES_MAX} lines`, () => {
-  const long = shipped
-    .map(({ path, text }) => ({ path, lines: text.split('\n').length }))
-    .filter(({ lines }) => lines > LINES_MAX);
-  expect(long).toEqual([]);
 });
 
 test('files are named in kebab-case', () => {

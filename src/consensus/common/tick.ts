@@ -2,6 +2,7 @@
 import { hasActiveQuorum, tickPeers } from './membership.ts';
 import type { MemberState } from './state.ts';
 import { tickStall, tickTransfer } from './transfer.ts';
+import type { MemberId } from '../../shared/ids.ts';
 
 type LeadershipOf<State extends MemberState> = NonNullable<State['leadership']>;
 
@@ -25,4 +26,11 @@ export function tickMember<State extends MemberState>(
   tickPeers(state, leadership);
   if (gaveUp || !hasActiveQuorum(state, leadership) || tickStall(state, leadership)) state.becomeFollower(state.term, null);
   else lead(state, leadership);
+}
+
+/** A busy leader keeps its followers, and a busy follower counts as active. It confirms neither reads nor a lease. */
+export function excuseSilence(state: MemberState, id: MemberId): void {
+  const peer = state.leadership?.peers.get(id);
+  if (peer && peer.answeredAt !== null) peer.answeredAt = peer.movedAt = state.now;
+  else if (state.role === 'follower' && state.leader?.id === id) state.electionElapsed = 0;
 }

@@ -11,7 +11,7 @@ import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
-import { tickMember } from '../common/tick.ts';
+import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
 import type { Event, Member, Protocol } from '../core.ts';
 import { replicationCodec } from './codec.ts';
@@ -93,6 +93,9 @@ function handle(state: ReplicationState, event: Event<ReplicationMessage>): void
       return;
     case 'snapshot-received':
       onSnapshotReceived(state, event);
+      return;
+    case 'peer-busy':
+      excuseSilence(state, event.id);
       return;
     case 'leader-exited':
       forgetPrimary(state, event.id);

@@ -11,7 +11,7 @@ import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
-import { tickMember } from '../common/tick.ts';
+import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
 import type { Event, Member, Protocol } from '../core.ts';
 import { decodeRaftMessage, encodeRaftMessage, raftMessageLane } from './codec.ts';
@@ -89,6 +89,9 @@ function handle(state: RaftState, event: Event<RaftMessage>): void {
       return;
     case 'snapshot-received':
       onSnapshotReceived(state, event);
+      return;
+    case 'peer-busy':
+      excuseSilence(state, event.id);
       return;
     case 'leader-exited':
       forgetLeader(state, event.id);

@@ -11,7 +11,7 @@ import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, hasCommittedInTerm } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
-import { tickMember } from '../common/tick.ts';
+import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
 import type { Event, Member, Protocol } from '../core.ts';
 import { advanceCommit, broadcast, onAcknowledgement, onCommit, onPing, onPong, onProposal, tickPings } from './broadcast.ts';
@@ -74,6 +74,9 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
       return;
     case 'snapshot-received':
       onSnapshotReceived(state, event);
+      return;
+    case 'peer-busy':
+      excuseSilence(state, event.id);
       return;
     case 'leader-exited':
       forgetLeader(state, event.id);
