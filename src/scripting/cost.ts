@@ -16,8 +16,10 @@ export interface ScriptCost {
   /** Excludes creating the code. */
   readonly steps: number;
   readonly code?: CodeCost;
-  /** The script exceeded a limit. */
+  /** The script exceeded a limit, or was interrupted. */
   readonly isStopped?: boolean;
+  /** `shouldContinue` of its host has returned false. */
+  readonly isInterrupted?: boolean;
 }
 
 /** Counts the steps of a series of scripts as if the cache had been empty before the first one. */

@@ -1,8 +1,7 @@
 /**
- * Runs the Lua scripts of EVAL, EVALSHA and FCALL. The result depends only on the arguments of each call, never on earlier scripts, the
- * machine or the time, because every member runs every script and must get the same result.
+ * Runs the Lua scripts of EVAL, EVALSHA and FCALL. The result depends only on the arguments of each call and on the answers
+ * of its host, never on earlier scripts, the machine or the time.
  */
-import { assertNever } from '../shared/assert.ts';
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import { refuse, succeed } from '../shared/result.ts';
@@ -10,23 +9,24 @@ import type { Result } from '../shared/result.ts';
 import { CACHE_BYTES_MAX } from './cost.ts';
 import type { CodeCost, ScriptCost } from './cost.ts';
 import { sharedGlobals } from './globals.ts';
-import { seedRandom } from './libraries/math.ts';
 import { compile } from './lua/compile.ts';
 import { TOO_LARGE } from './lua/parser.ts';
-import { begin, end, run, ScriptStopped } from './lua/run-state.ts';
+import { ScriptStopped } from './lua/run-state.ts';
 import type { RunLimits } from './lua/run-state.ts';
-import { loadLibrary, runFunction, runScript } from './programs.ts';
-import type { CompiledScript, LoadedLibrary } from './programs.ts';
-import { session } from './redis-api.ts';
+import { enterFunction, enterScript, loadLibrary } from './programs.ts';
+import type { CompiledScript, LoadedLibrary, ScriptArguments } from './programs.ts';
 import type { ScriptHost } from './redis-api.ts';
 import type { LibraryFunction } from './registration.ts';
 import { lineOf } from './replies.ts';
+import { pausableRun, runToEnd, stopCost, stopText, within } from './runs.ts';
+import type { Job, PausableRun, RunOptions, RunResult } from './runs.ts';
 import { readLibrary, readScript } from './shebang.ts';
 import type { ScriptFlag } from './shebang.ts';
 
 export type { RunLimits } from './lua/run-state.ts';
 export type { ScriptHost } from './redis-api.ts';
 export type { LibraryFunction } from './registration.ts';
+export type { PausableRun, RunOptions, RunResult } from './runs.ts';
 export type { ScriptFlag } from './shebang.ts';
 
 /** What a script takes in the cache apart from its source. */
@@ -35,13 +35,10 @@ const BYTES_PER_TOKEN = 3;
 /** The values of a library take about as much memory as the code of a source that is this many times smaller. */
 const VALUE_BYTES_PER_SOURCE_BYTE = 16;
 
-export interface RunOptions extends RunLimits {
-  /** For `math.random`: an integer from 0 to 2^53 - 1 that all members agree on. */
-  readonly seed: number;
-}
-
-export interface RunResult extends ScriptCost {
-  readonly reply: Reply;
+export interface Script {
+  readonly source: Buffer;
+  /** Of the source, in lower case: the key of the cache, and the name of the script in errors. */
+  readonly sha: string;
 }
 
 export interface Library {
@@ -83,26 +80,27 @@ export class ScriptEngine {
 
   /**
    * Runs a script. Errors are error replies, also if the script exceeds a limit.
-   * @param script.sha of the source, in lower case: the key of the cache, and the name of the script in errors
    * @throws what `host` throws. After an error of the engine itself, this member can't know the result and must stop
    */
   run(
-    { source, sha }: { readonly source: Buffer; readonly sha: string },
+    script: Script,
     keys: readonly Uint8Array[],
     values: readonly Uint8Array[],
     host: ScriptHost,
     options: RunOptions,
   ): RunResult {
-    let prepared = this.#cached(sha) as Prepared<CompiledScript> | undefined;
-    if (!prepared) {
-      const script = readScript(source);
-      if (!script.ok) return { reply: errorReply(`ERR ${script.reason}`), steps: 0 };
-      const compiled = this.#compile(script.value.code, 'script');
-      if (!compiled.ok) return { reply: compiled.reason, ...this.loadingCost };
-      prepared = this.#keep(sha, compiled.value, compiled.value.bytes);
-    }
-    const { program, cost } = prepared;
-    return runWithin(options, host, sha, cost, () => runScript(program, [keys, values], sha));
+    return runToEnd(this.#scriptJob(script, [keys, values]), host, options);
+  }
+
+  /** As `run` without a limit of steps, but the script can pause. Nothing is read or run before the first `resume`. */
+  start(
+    script: Script,
+    keys: readonly Uint8Array[],
+    values: readonly Uint8Array[],
+    host: ScriptHost,
+    options: RunOptions,
+  ): PausableRun {
+    return pausableRun(() => this.#scriptJob(script, [keys, values]), host, options);
   }
 
   /** Runs the code of a library, which registers its functions. @returns the library, or the error reply of FUNCTION LOAD */
@@ -126,14 +124,46 @@ export class ScriptEngine {
     host: ScriptHost,
     options: RunOptions,
   ): RunResult {
+    return runToEnd(this.#functionJob(library, name, [keys, values], options), host, options);
+  }
+
+  /** As `start`, for a function. */
+  startFunction(
+    library: Library,
+    name: string,
+    keys: readonly Uint8Array[],
+    values: readonly Uint8Array[],
+    host: ScriptHost,
+    options: RunOptions,
+  ): PausableRun {
+    return pausableRun((limits) => this.#functionJob(library, name, [keys, values], limits), host, options);
+  }
+
+  /** @returns the result if there is nothing to run */
+  #scriptJob({ source, sha }: Script, given: ScriptArguments): Job | RunResult {
+    let prepared = this.#cached(sha) as Prepared<CompiledScript> | undefined;
+    if (!prepared) {
+      const script = readScript(source);
+      if (!script.ok) return { reply: errorReply(`ERR ${script.reason}`), steps: 0 };
+      const compiled = this.#compile(script.value.code, 'script');
+      if (!compiled.ok) return { reply: compiled.reason, ...this.loadingCost };
+      prepared = this.#keep(sha, compiled.value, compiled.value.bytes);
+    }
+    const { program, cost } = prepared;
+    return { label: sha, code: cost, enter: () => enterScript(program, given) };
+  }
+
+  #functionJob(library: Library, name: string, given: ScriptArguments, limits: RunLimits): Job | RunResult {
     let prepared = this.#cached(library) as Prepared<LoadedLibrary> | undefined;
     if (!prepared) {
-      const loaded = this.#load(library.source, options, null);
+      const loaded = this.#load(library.source, limits, null);
       if (!loaded.ok) return { reply: loaded.reason, ...this.loadingCost };
       prepared = this.#keepLibrary(library, loaded.value.program);
     }
     const { program, cost } = prepared;
-    return runWithin(options, host, name, cost, () => runFunction(program, name, [keys, values]));
+    const callback = program.functions.get(name)?.callback;
+    if (callback === undefined) return { reply: errorReply('ERR Function not found'), steps: 0, code: cost };
+    return { label: name, code: cost, enter: () => enterFunction(program, callback, given) };
   }
 
   #compile(source: Buffer, kind: 'script' | 'function'): Result<CompiledScript, Reply> {
@@ -151,7 +181,7 @@ export class ScriptEngine {
     if (!compiled.ok) return compiled;
     const { outcome, steps } = within(limits, host, () => loadLibrary(compiled.value));
     const isStopped = outcome instanceof ScriptStopped;
-    this.loadingCost = { steps: this.loadingCost.steps + steps, isStopped };
+    this.loadingCost = { steps: this.loadingCost.steps + steps, ...(isStopped ? stopCost(outcome) : { isStopped }) };
     if (!isStopped && typeof outcome !== 'string') return succeed({ name: read.value.name, program: outcome });
     return refuse(errorReply(`ERR Error registering functions: ${isStopped ? stopText(outcome, limits) : outcome}`));
   }
@@ -185,47 +215,5 @@ export class ScriptEngine {
       this.#cachedBytes -= cost.bytes;
     }
     return prepared;
-  }
-}
-
-function within<Value>(
-  limits: RunLimits,
-  host: ScriptHost | null,
-  action: () => Value,
-): { readonly outcome: Value | ScriptStopped; readonly steps: number } {
-  session.host = host;
-  session.protocol = 2;
-  begin(limits, 0, host?.onSlow && (() => host.onSlow?.()));
-  try {
-    const outcome = action();
-    return { outcome, steps: limits.stepsMax - Math.max(0, run.steps) };
-  } catch (error) {
-    if (!(error instanceof ScriptStopped)) throw error;
-    return { outcome: error, steps: limits.stepsMax - Math.max(0, run.steps) };
-  } finally {
-    session.host = null;
-    end();
-  }
-}
-
-function runWithin(options: RunOptions, host: ScriptHost, label: string, code: CodeCost, action: () => Reply): RunResult {
-  seedRandom(options.seed);
-  const { outcome, steps } = within(options, host, action);
-  if (!(outcome instanceof ScriptStopped)) return { reply: outcome, steps, code };
-  const { site, reason } = outcome;
-  const place = site && reason !== 'reply' ? ` script: ${label}, on ${lineOf(site.source)}:${site.line}.` : '';
-  return { reply: errorReply(stopText(outcome, options) + place), steps, code, isStopped: true };
-}
-
-function stopText({ reason }: ScriptStopped, { stepsMax, bytesMax }: RunLimits): string {
-  switch (reason) {
-    case 'steps':
-      return `ERR the script exceeded its limit of ${stepsMax} steps`;
-    case 'memory':
-      return `ERR the script exceeded its limit of ${bytesMax} bytes of memory`;
-    case 'reply':
-      return 'ERR the script has run, but its reply has too many elements; return less data at a time';
-    default:
-      return assertNever(reason);
   }
 }

@@ -52,7 +52,7 @@ let globals: Globals | undefined;
 /** Call it between runs. */
 export function sharedGlobals(): Globals {
   if (globals) return globals;
-  begin({ stepsMax: 1_000_000, bytesMax: 1_000_000 }, 0);
+  begin({ stepsMax: 1_000_000, bytesMax: 1_000_000 });
   const [string, redis] = [stringLibrary(), tableOf(SCRIPT_API)];
   const ofScripts = tableOf({
     ...baseFunctions(),

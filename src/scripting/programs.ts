@@ -2,9 +2,9 @@
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import { LAST_BUILT_IN_ID, sharedGlobals } from './globals.ts';
-import { protect, toDisplayed } from './libraries/base.ts';
+import { protect, protectPausing, toDisplayed } from './libraries/base.ts';
 import { tableOf } from './libraries/library.ts';
-import { callNested } from './lua/calls.ts';
+import { callNested, callNestedPausing } from './lua/calls.ts';
 import { LuaError } from './lua/errors.ts';
 import { reachableBytes } from './lua/memory.ts';
 import { beforeZeroByte } from './lua/numbers.ts';
@@ -12,7 +12,7 @@ import { toText } from './lua/operations.ts';
 import { run } from './lua/run-state.ts';
 import { Table } from './lua/table.ts';
 import { first, LuaFunction, NO_VALUES } from './lua/values.ts';
-import type { Box, Code, Value } from './lua/values.ts';
+import type { Box, Code, Pausing, Results, Value } from './lua/values.ts';
 import { session } from './redis-api.ts';
 import { registration } from './registration.ts';
 import type { Registered } from './registration.ts';
@@ -30,7 +30,7 @@ export interface CompiledScript {
 export interface LoadedLibrary {
   readonly functions: ReadonlyMap<string, Registered>;
   readonly environment: Table;
-  readonly variables: readonly (readonly [Box, Value])[];
+  readonly variables: readonly Box[];
   readonly lastId: number;
   readonly codeBytes: number;
   /** Of its values. */
@@ -43,20 +43,26 @@ function tablesOf(lists: ScriptArguments): Table[] {
   return lists.map((list) => Table.of(list.map(stringOfBytes)));
 }
 
-export function runScript({ code, functions }: CompiledScript, given: ScriptArguments, label: string): Reply {
+/** The call with which a run begins. */
+export interface MainCall {
+  readonly main: LuaFunction;
+  readonly values: Value[];
+}
+
+export function enterScript({ code, functions }: CompiledScript, given: ScriptArguments): MainCall {
   const globals = (run.globals = sharedGlobals().ofScripts);
   run.lastId = LAST_BUILT_IN_ID + functions;
   const main = new LuaFunction(code, NO_VALUES, globals);
-  const [keys, values] = tablesOf(given);
-  globals.set('KEYS', keys);
-  globals.set('ARGV', values);
-  run.held[0] = [keys, values];
-  try {
-    return replyOf(main, [], label);
-  } finally {
-    globals.set('KEYS', undefined);
-    globals.set('ARGV', undefined);
-  }
+  const tables = (run.held[0] = tablesOf(given));
+  let isSet = false;
+  const toggle = (): void => {
+    isSet = !isSet;
+    globals.set('KEYS', isSet ? tables[0] : undefined);
+    globals.set('ARGV', isSet ? tables[1] : undefined);
+  };
+  toggle();
+  run.undo.push(toggle);
+  return { main, values: [] };
 }
 
 /** @returns the library, or the message of its error */
@@ -86,29 +92,37 @@ export function loadLibrary({ code, functions, bytes: codeBytes }: CompiledScrip
   return {
     functions: registered,
     environment,
-    variables: boxes.map((box: Box) => [box, box.value]),
+    variables: boxes,
     lastId: run.lastId,
     codeBytes,
     bytes,
   };
 }
 
-export function runFunction(library: LoadedLibrary, name: string, given: ScriptArguments): Reply {
-  const callback = library.functions.get(name)?.callback;
-  if (callback === undefined) return errorReply('ERR Function not found');
+export function enterFunction(library: LoadedLibrary, main: LuaFunction, given: ScriptArguments): MainCall {
   run.globals = library.environment;
   run.lastId = library.lastId;
   // What the library itself holds doesn't count for the limit.
   run.bytesMax += library.bytes;
-  try {
-    return replyOf(callback, tablesOf(given), name);
-  } finally {
-    for (const [box, value] of library.variables) box.value = value;
-  }
+  const others = library.variables.map((box) => box.value);
+  run.undo.push(() => {
+    library.variables.forEach((box, at) => ([box.value, others[at]] = [others[at], box.value]));
+  });
+  return { main, values: tablesOf(given) };
 }
 
-function replyOf(main: LuaFunction, values: Value[], label: string): Reply {
-  const outcome = protect(() => callNested(main, values));
+export function runMain({ main, values }: MainCall, label: string): Reply {
+  return replyOf(
+    protect(() => callNested(main, values)),
+    label,
+  );
+}
+
+export function* runMainPausing({ main, values }: MainCall, label: string): Pausing<Reply> {
+  return replyOf(yield* protectPausing(() => callNestedPausing(main, values)), label);
+}
+
+function replyOf(outcome: Results | LuaError, label: string): Reply {
   return outcome instanceof LuaError ? errorReplyOf(outcome, label) : new ReplyBuilder(session.protocol).replyOf(first(outcome));
 }
 

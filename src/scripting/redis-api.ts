@@ -9,7 +9,8 @@ import { callerSite, LuaError } from './lua/errors.ts';
 import { newString } from './lua/memory.ts';
 import { beforeZeroByte } from './lua/numbers.ts';
 import { toNumber, toText } from './lua/operations.ts';
-import { charge, run, ScriptStopped } from './lua/run-state.ts';
+import { afterCommand, charge, run, ScriptStopped } from './lua/run-state.ts';
+import type { Supervisor } from './lua/run-state.ts';
 import { Table } from './lua/table.ts';
 import { NO_VALUES } from './lua/values.ts';
 import type { Value } from './lua/values.ts';
@@ -17,7 +18,7 @@ import { bytesOfString, textOfString, valueOfReply } from './replies.ts';
 import type { Protocol } from './replies.ts';
 
 /** What a running script can reach. */
-export interface ScriptHost {
+export interface ScriptHost extends Supervisor {
   /**
    * Runs a command for `redis.call` and `redis.pcall`. Every error is an error reply, also those that Redis only gives to scripts, such
    * as `ERR Unknown Redis command called from script`. The command may be kept; it isn't changed later.
@@ -27,8 +28,6 @@ export interface ScriptHost {
   log(level: number, message: string): void;
   /** For `redis.acl_check_cmd`: null if there is no such command. Without this method, everything is permitted. */
   permits?(command: readonly Buffer[]): boolean | null;
-  /** Called once if the script takes more than a few milliseconds. */
-  onSlow?(): void;
 }
 
 /** Of the script that is running. */
@@ -59,7 +58,7 @@ function commandOf(values: Value[]): Buffer[] | string {
     length += text.length;
   }
   if (length > run.bytesMax) throw new ScriptStopped('memory');
-  charge(100 + 4 * values.length + (length >> 4));
+  charge(100 + 4 * values.length + Math.floor(length / 16));
   return (values as string[]).map(bytesOfString);
 }
 
@@ -73,6 +72,7 @@ function call(values: Value[], raises: boolean): Value {
   const reply = session.host.call(command);
   const value = valueOfReply(reply, session.protocol);
   if (reply.type === 'array') reply.memory?.forEach(freeMemory);
+  afterCommand();
   if (raises && reply.type === 'error') throw LuaError.of(value, callerSite());
   return value;
 }
@@ -97,7 +97,7 @@ export const BASIC_API: Readonly<Record<string, Native | Value>> = {
     const texts = values.slice(1).flatMap((value) => toText(value) ?? []);
     const length = texts.reduce((sum, text) => sum + text.length, 0);
     if (length > run.bytesMax) throw new ScriptStopped('memory');
-    charge(20 + (length >> 4));
+    charge(20 + Math.floor(length / 16));
     session.host?.log(level, textOfString(texts.join(' ')));
     return NO_VALUES;
   },
@@ -135,7 +135,7 @@ export const SCRIPT_API: Readonly<Record<string, Native | Value>> = {
     if (answer === null) throw apiError('Invalid command passed to redis.acl_check_cmd()');
     return answer ?? true;
   },
-  // The log has whole calls of scripts, not their commands, so this changes nothing.
+  // Members must not differ, so every write is replicated whatever this says.
   set_repl: (values) => {
     if (values.length !== 1) throw apiError('redis.set_repl() requires two arguments.');
     const flags = wholeNumberOf(values[0]);

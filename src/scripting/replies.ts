@@ -6,13 +6,15 @@ import type { Reply } from '../shared/reply.ts';
 import { newString } from './lua/memory.ts';
 import { beforeZeroByte, toInteger } from './lua/numbers.ts';
 import { rawSet } from './lua/operations.ts';
-import { charge, run, ScriptStopped } from './lua/run-state.ts';
+import { charge, chargeIfOnce, run, ScriptStopped } from './lua/run-state.ts';
 import { Table } from './lua/table.ts';
 import type { Value } from './lua/values.ts';
 
 const DEPTH_MAX = 100;
 /** A table can contain another one many times, and each element becomes an object. */
 const ELEMENTS_MAX = 512 * 1024;
+/** For a script that runs once, elements count as memory instead. */
+const ELEMENT_BYTES = 100;
 /** Up to this length, a loop is faster than a call of Node.js. */
 const SHORT_BYTES = 12;
 const COPIED_BYTES_MAX = 64;
@@ -150,7 +152,8 @@ export class ReplyBuilder {
 
   /** @throws ScriptStopped */
   replyOf(value: Value, depth = 0): Reply {
-    if (++this.#elements > ELEMENTS_MAX) throw new ScriptStopped('reply');
+    if (run.isOnce) this.#count(ELEMENT_BYTES);
+    else if (++this.#elements > ELEMENTS_MAX) throw new ScriptStopped('reply');
     charge(8);
     if (depth > DEPTH_MAX) return errorReply('ERR reached lua stack limit');
     if (typeof value === 'string') return { type: 'bulk', bytes: bytesOfString(this.#counted(value)) };
@@ -165,8 +168,13 @@ export class ReplyBuilder {
     return { type: 'array', items };
   }
 
+  #count(bytes: number): void {
+    if ((this.#bytes += bytes) > run.bytesMax) throw new ScriptStopped('memory');
+  }
+
   #counted(text: string): string {
-    if ((this.#bytes += text.length) > run.bytesMax) throw new ScriptStopped('memory');
+    this.#count(text.length);
+    chargeIfOnce(text.length >> 6);
     return text;
   }
 

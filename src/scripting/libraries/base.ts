@@ -1,17 +1,29 @@
 /** The basic functions (Reference Manual, section 5.1), without those that reach files or the terminal. */
 import { argumentError, checkAny, checkFunction, checkInt, checkOption, checkTable, checkText } from '../lua/arguments.ts';
 import { hasRoomFor } from '../lua/arguments.ts';
-import { callNested } from '../lua/calls.ts';
+import { callNested, callNestedPausing } from '../lua/calls.ts';
 import { compile } from '../lua/compile.ts';
 import { callerSite, libraryError, LuaError, operationError, placeText } from '../lua/errors.ts';
 import { NEXT, NEXT_ITEM } from '../lua/iteration.ts';
 import { newString, TextBuilder } from '../lua/memory.ts';
 import { beforeZeroByte, numberText } from '../lua/numbers.ts';
-import { append, callValue, index, metamethod, metatableOf, rawSet, READ_ONLY, toNumber, toText } from '../lua/operations.ts';
-import { allocate, charge, run } from '../lua/run-state.ts';
+import {
+  append,
+  callable,
+  callValue,
+  index,
+  metamethod,
+  metatableOf,
+  rawSet,
+  READ_ONLY,
+  toNumber,
+  toText,
+} from '../lua/operations.ts';
+import { allocate, charge, chargeIfOnce, run } from '../lua/run-state.ts';
 import { Table } from '../lua/table.ts';
 import { first, isTrue, LuaFunction, NO_VALUES, typeName, Userdata } from '../lua/values.ts';
-import type { Results, Site, Value } from '../lua/values.ts';
+import type { Pausing, Results, Site, Value } from '../lua/values.ts';
+import { withPausing } from './library.ts';
 import type { Native } from './library.ts';
 
 /** Compiled code stays in memory for as long as its functions do, and is many times as large as its source. */
@@ -25,11 +37,48 @@ export function protect(action: () => Results): Results | LuaError {
   try {
     return action();
   } catch (error) {
-    if (!(error instanceof LuaError)) throw error;
-    run.depth = depth;
-    run.nativeCalls = nativeCalls;
-    return error;
+    return caught(error, depth, nativeCalls);
   }
+}
+
+export function* protectPausing(action: () => Pausing<Results>): Pausing<Results | LuaError> {
+  const { depth, nativeCalls } = run;
+  try {
+    return yield* action();
+  } catch (error) {
+    return caught(error, depth, nativeCalls);
+  }
+}
+
+function caught(error: unknown, depth: number, nativeCalls: number): LuaError {
+  if (!(error instanceof LuaError)) throw error;
+  run.depth = depth;
+  run.nativeCalls = nativeCalls;
+  return error;
+}
+
+function protectedCallPausing(value: Value, values: Value[]): Pausing<Results | LuaError> {
+  return protectPausing(() => callNestedPausing(callable(value, values, run.depth, null), values));
+}
+
+/** Unlike Lua's own, it returns the text of an error of `redis.call`. */
+function pcallResults(outcome: Results | LuaError): Results {
+  if (!(outcome instanceof LuaError)) return append([true], outcome);
+  if (!(outcome.value instanceof Table)) return [false, outcome.value];
+  const text = index(outcome.value, 'err', run.depth, null);
+  return toText(text) === undefined ? [false, outcome.value, text] : [false, text];
+}
+
+function xpcallResults(handler: Value, outcome: Results | LuaError): Results {
+  if (!(outcome instanceof LuaError)) return append([true], outcome);
+  // An error in the handler goes to the handler again.
+  for (let attempt = 0, { value } = outcome; handler instanceof LuaFunction && attempt < 200; attempt += 1) {
+    const values = [value];
+    const handled = protect(() => callNested(handler, values));
+    if (!(handled instanceof LuaError)) return [false, first(handled)];
+    ({ value } = handled);
+  }
+  return [false, 'error in error handling'];
 }
 
 export function toDisplayed(value: Value): Value {
@@ -46,6 +95,7 @@ function integerInBase(text: string, base: number): number | undefined {
   const digit = `[${'0123456789abcdefghijklmnopqrstuvwxyz'.slice(0, base)}]`;
   const [, sign, digits] = new RegExp(`^${space}([-+]?)${prefix}(${digit}+)${space}$`, 'i').exec(beforeZeroByte(text)) ?? [];
   charge(text.length >> 2);
+  chargeIfOnce(40);
   if (digits === undefined) return undefined;
   let value = 0n;
   for (const each of digits.replace(/^0+/, '').slice(0, 65)) value = value * BigInt(base) + BigInt(Number.parseInt(each, 36));
@@ -81,6 +131,7 @@ function load(source: string, name: string): Results {
   charge(source.length >> 2);
   const { code, functions, size } = compile(source, beforeZeroByte(name), run.nativeCalls);
   allocate(size * COMPILED_BYTES_PER_TOKEN);
+  chargeIfOnce(2000 * functions + 50 * size);
   run.lastId += functions;
 
   if (typeof code === 'string') return [undefined, newString(code)];
@@ -157,26 +208,22 @@ const errorFunctions: Readonly<Record<string, Native>> = {
     const [level, text] = [checkInt(values, 1, 1), toText(values[0])];
     throw LuaError.of(text !== undefined && level > 0 ? newString(placeText(siteOf(level)) + text) : values[0], callerSite());
   },
-  // Unlike Lua's own, it returns the text of an error of `redis.call`.
-  pcall: (values) => {
-    const outcome = protect(() => callValue(values[0], values.slice(1)));
-    if (!(outcome instanceof LuaError)) return append([true], outcome);
-    if (!(outcome.value instanceof Table)) return [false, outcome.value];
-    const text = index(outcome.value, 'err', run.depth, null);
-    return toText(text) === undefined ? [false, outcome.value, text] : [false, text];
-  },
-  xpcall: (values) => {
-    const handler = checkAny(values, 1);
-    let outcome = protect(() => callValue(values[0], []));
-    if (!(outcome instanceof LuaError)) return append([true], outcome);
-    // An error in the handler goes to the handler again.
-    for (let attempt = 0; handler instanceof LuaFunction && attempt < 200; attempt += 1) {
-      const { value }: LuaError = outcome;
-      outcome = protect(() => callNested(handler, [value]));
-      if (!(outcome instanceof LuaError)) return [false, first(outcome)];
-    }
-    return [false, 'error in error handling'];
-  },
+  pcall: withPausing(
+    (values) => pcallResults(protect(() => callValue(values[0], values.slice(1)))),
+    function* (values) {
+      return pcallResults(yield* protectedCallPausing(values[0], values.slice(1)));
+    },
+  ),
+  xpcall: withPausing(
+    (values) =>
+      xpcallResults(
+        checkAny(values, 1),
+        protect(() => callValue(values[0], [])),
+      ),
+    function* (values) {
+      return xpcallResults(checkAny(values, 1), yield* protectedCallPausing(values[0], []));
+    },
+  ),
 };
 
 const metatableFunctions: Readonly<Record<string, Native>> = {
@@ -220,11 +267,11 @@ const codeFunctions: Readonly<Record<string, Native>> = {
       return NO_VALUES;
     }
     if (target === null) throw libraryError("'setfenv' cannot change environment of given object");
-    const before = target.environment;
+    let other = target.environment;
     // The function may belong to a library, and outlive the script.
-    if (before?.access === 'read-only') {
+    if (other?.access === 'read-only') {
       allocate(64);
-      run.undo.push(() => (target.environment = before));
+      run.undo.push(() => ([target.environment, other] = [other, target.environment]));
     }
     target.environment = environment;
     return target;

@@ -42,7 +42,10 @@ export function cjsonLibrary(): Table {
       return options.map((option, at) => {
         if (values[at] !== undefined) {
           const changed = { ...settings, [option[0]]: readOption(values, at, option) };
-          if (settings === DEFAULTS && table.access === 'read-only') run.undo.push(() => (settings = DEFAULTS));
+          if (settings === DEFAULTS && table.access === 'read-only') {
+            let other = DEFAULTS;
+            run.undo.push(() => ([settings, other] = [other, settings]));
+          }
           settings = changed;
         }
         const value = settings[option[0]];

@@ -1,15 +1,15 @@
 /** Coroutines (Reference Manual, section 5.2). */
 import { argumentError } from '../lua/arguments.ts';
-import { DIRECT_DEPTH_MAX, drive, NATIVE_CALLS_MAX, nativeCode, pendingCall, YIELD } from '../lua/calls.ts';
+import { DIRECT_DEPTH_MAX, drive, drivePausing, Driver, NATIVE_CALLS_MAX, nativeCode, pendingCall, YIELD } from '../lua/calls.ts';
 import { callerSite, LuaError, placeText } from '../lua/errors.ts';
 import { newString } from '../lua/memory.ts';
 import { append, toText } from '../lua/operations.ts';
-import { charge, run } from '../lua/run-state.ts';
+import { charge, chargeIfOnce, run } from '../lua/run-state.ts';
 import type { Table } from '../lua/table.ts';
 import { LuaFunction, NO_VALUES, Thread } from '../lua/values.ts';
-import type { Results, Value } from '../lua/values.ts';
-import { protect } from './base.ts';
-import { tableOf } from './library.ts';
+import type { Pausing, PendingCall, Results, Value } from '../lua/values.ts';
+import { protect, protectPausing } from './base.ts';
+import { tableOf, withPausing } from './library.ts';
 
 function create(values: readonly Value[]): Thread {
   const [body] = values;
@@ -29,49 +29,83 @@ function exchangeStacks(thread: Thread): void {
   thread.stack = { coroutine, globals, sites, functions, held, depth };
 }
 
-/** Returns what the coroutine has yielded or returned, or its error. */
-function resume(thread: Thread, values: Value[]): Results | { readonly error: Value } {
+/** What the coroutine has yielded or returned, or its error. */
+type Outcome = Results | { readonly error: Value };
+
+function resume(thread: Thread, values: Value[]): Outcome {
+  const refusal = refusalOf(thread);
+  if (refusal) return refusal;
+  const [driver, start] = [new Driver(thread.frames, 1, true), enter(thread, values)];
+  return leave(
+    thread,
+    driver,
+    protect(() => drive(driver, start)),
+  );
+}
+
+function* resumePausing(thread: Thread, values: Value[]): Pausing<Outcome> {
+  const refusal = refusalOf(thread);
+  if (refusal) return refusal;
+  const [driver, start] = [new Driver(thread.frames, 1, true), enter(thread, values)];
+  return leave(thread, driver, yield* protectPausing(() => drivePausing(driver, start)));
+}
+
+function refusalOf(thread: Thread): { readonly error: Value } | null {
   if (thread.status !== 'suspended') return { error: `cannot resume ${thread.status} coroutine` };
-  if (run.nativeCalls >= NATIVE_CALLS_MAX) return { error: 'C stack overflow' };
-  const { coroutine: resumer } = run;
+  return run.nativeCalls >= NATIVE_CALLS_MAX ? { error: 'C stack overflow' } : null;
+}
+
+/** Returns what the coroutine goes on with. */
+function enter(thread: Thread, values: Value[]): Results | PendingCall {
   const start = thread.body ? pendingCall(thread.body, DIRECT_DEPTH_MAX, values) : values;
   charge(1);
-  if (resumer) resumer.status = 'normal';
+  chargeIfOnce(16);
+  if (run.coroutine) run.coroutine.status = 'normal';
   Object.assign(thread, { body: null, status: 'running' });
   exchangeStacks(thread);
   run.nativeCalls += 1;
-  let hasYielded = false as boolean;
-  const outcome = protect(() => {
-    const driven = drive(thread.frames, start, 1, true);
-    ({ hasYielded } = driven);
-    return driven.results;
-  });
+  return start;
+}
+
+function leave(thread: Thread, { hasYielded }: Driver, outcome: Results | LuaError): Outcome {
   run.nativeCalls -= 1;
   exchangeStacks(thread);
-  if (resumer) resumer.status = 'running';
+  if (run.coroutine) run.coroutine.status = 'running';
   thread.status = hasYielded ? 'suspended' : 'dead';
   if (!hasYielded) thread.frames.length = thread.stack.held.length = thread.stack.functions.length = 0;
   return outcome instanceof LuaError ? { error: outcome.value } : outcome;
 }
 
-function hasFailed(outcome: ReturnType<typeof resume>): outcome is { readonly error: Value } {
+function hasFailed(outcome: Outcome): outcome is { readonly error: Value } {
   return typeof outcome === 'object' && 'error' in outcome;
 }
 
-const WRAPPED = nativeCode((values, { upvalues }) => {
-  const outcome = resume(upvalues[0] as Thread, values);
+function resumeResults(outcome: Outcome): Results {
+  return hasFailed(outcome) ? [false, outcome.error] : append([true], outcome);
+}
+
+function wrappedResults(outcome: Outcome): Results {
   if (!hasFailed(outcome)) return outcome;
   const text = toText(outcome.error);
   throw LuaError.of(text === undefined ? outcome.error : newString(placeText(callerSite()) + text), callerSite());
-});
+}
+
+const WRAPPED = nativeCode(
+  (values, { upvalues }) => wrappedResults(resume(upvalues[0] as Thread, values)),
+  function* (values, { upvalues }) {
+    return wrappedResults(yield* resumePausing(upvalues[0] as Thread, values));
+  },
+);
 
 export function coroutineLibrary(): Table {
   return tableOf({
     create,
-    resume: (values) => {
-      const outcome = resume(checkThread(values), values.slice(1));
-      return hasFailed(outcome) ? [false, outcome.error] : append([true], outcome);
-    },
+    resume: withPausing(
+      (values) => resumeResults(resume(checkThread(values), values.slice(1))),
+      function* (values) {
+        return resumeResults(yield* resumePausing(checkThread(values), values.slice(1)));
+      },
+    ),
     running: () => run.coroutine ?? undefined,
     status: (values) => checkThread(values).status,
     wrap: (values) => new LuaFunction(WRAPPED, [create(values)], null),

@@ -3,7 +3,7 @@ import { argumentError, checkNumber, checkText } from '../lua/arguments.ts';
 import { libraryError } from '../lua/errors.ts';
 import { TextBuilder } from '../lua/memory.ts';
 import { beforeZeroByte, exponentialText, fixedText, generalText, isNegative, withoutTrailingZeros } from '../lua/numbers.ts';
-import { charge } from '../lua/run-state.ts';
+import { charge, run } from '../lua/run-state.ts';
 import type { Value } from '../lua/values.ts';
 
 const CONVERSION = /([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?(.?)/sy;
@@ -99,11 +99,16 @@ export function clamped64(number: number, isSigned: boolean): bigint {
   return Number.isNaN(number) ? 0n : number < least ? least : number > most ? most : BigInt(Math.trunc(number));
 }
 
+/** A negative number wraps around, as on x86-64. In old logs it became 0. */
+function unsigned64(number: number): bigint {
+  return BigInt.asUintN(64, clamped64(number, run.isOnce && number < 0));
+}
+
 function integerText(conversion: Conversion, number: number): string {
   const { flags, precision, letter } = conversion;
   const base = BASES[letter];
   const isSmall = Math.abs(number) < 2 ** 53 && (base === undefined || number >= 0);
-  const text = (isSmall ? Math.trunc(number) : clamped64(number, base === undefined)).toString(base);
+  const text = (isSmall ? Math.trunc(number) : base === undefined ? clamped64(number, true) : unsigned64(number)).toString(base);
   const size = text.startsWith('-') ? text.slice(1) : text;
   let digits = precision === undefined ? size : (size === '0' ? '' : size).padStart(precision, '0');
   if (letter === 'o' && flags.includes('#') && !digits.startsWith('0')) digits = `0${digits}`;

@@ -1,12 +1,20 @@
 import { nativeCode } from '../lua/calls.ts';
 import { Table } from '../lua/table.ts';
 import { LuaFunction, NO_VALUES } from '../lua/values.ts';
-import type { Results, Value } from '../lua/values.ts';
+import type { Pausing, Results, Value } from '../lua/values.ts';
 
-export type Native = (values: Value[]) => Results;
+export interface Native {
+  (values: Value[]): Results;
+  readonly pausing?: (values: Value[]) => Pausing<Results>;
+}
+
+/** A function with a second form, which does the same in a run that can pause. */
+export function withPausing(plain: (values: Value[]) => Results, pausing: (values: Value[]) => Pausing<Results>): Native {
+  return Object.assign(plain, { pausing });
+}
 
 export function native(body: Native): LuaFunction {
-  return new LuaFunction(nativeCode(body), NO_VALUES, null);
+  return new LuaFunction(nativeCode(body, body.pausing), NO_VALUES, null);
 }
 
 /** A new table with these functions and values. */

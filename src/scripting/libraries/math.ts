@@ -3,6 +3,7 @@ import { argumentError, checkInt, checkNumber } from '../lua/arguments.ts';
 import { libraryError } from '../lua/errors.ts';
 import { scaleByPowerOfTwo } from '../lua/numbers.ts';
 import { exp, fractionAndExponent, log, log10, power } from '../lua/powers.ts';
+import { run } from '../lua/run-state.ts';
 import type { Table } from '../lua/table.ts';
 import { NO_VALUES } from '../lua/values.ts';
 import type { Value } from '../lua/values.ts';
@@ -15,14 +16,6 @@ const INT32_MAX = 2 ** 31 - 1;
 /** The multiplier of drand48 (POSIX), in two halves. */
 const MULTIPLIER = { high: 0x5de, low: 0xece66d };
 
-/** The 48 bits of drand48. Most scripts draw no number, so the seed of the run is only mixed when one does. */
-let state: number | { readonly seed: number } = 0;
-
-/** @param seed an integer from 0 to 2^53 - 1 */
-export function seedRandom(seed: number): void {
-  state = { seed };
-}
-
 /** SplitMix64 (Steele, Lea and Flood 2014). */
 function mixed(seed: number): number {
   let bits = BigInt.asUintN(64, BigInt(seed) + 0x9e3779b97f4a7c15n);
@@ -32,10 +25,10 @@ function mixed(seed: number): number {
 }
 
 function nextFraction(): number {
-  const before = typeof state === 'number' ? state : mixed(state.seed);
+  const before = typeof run.random === 'number' ? run.random : mixed(run.random.seed);
   const [high, low] = [Math.floor(before / HALF), before % HALF];
-  state = (((high * MULTIPLIER.low + low * MULTIPLIER.high) % HALF) * HALF + low * MULTIPLIER.low + 11) % (HALF * HALF);
-  return (Math.floor(state / 2 ** 17) % INT32_MAX) / INT32_MAX;
+  run.random = (((high * MULTIPLIER.low + low * MULTIPLIER.high) % HALF) * HALF + low * MULTIPLIER.low + 11) % (HALF * HALF);
+  return (Math.floor(run.random / 2 ** 17) % INT32_MAX) / INT32_MAX;
 }
 
 function random(values: Value[]): number {
@@ -86,7 +79,7 @@ export function mathLibrary(): Table {
     min: extreme((candidate, best) => candidate < best),
     random,
     randomseed: (values) => {
-      state = (checkInt(values, 0) >>> 0) * 2 ** 16 + 0x330e;
+      run.random = (checkInt(values, 0) >>> 0) * 2 ** 16 + 0x330e;
       return NO_VALUES;
     },
     pi: Math.PI,

@@ -4,7 +4,7 @@ import { libraryError } from '../lua/errors.ts';
 import { substring, TextBuilder } from '../lua/memory.ts';
 import { beforeZeroByte } from '../lua/numbers.ts';
 import { toNumber } from '../lua/operations.ts';
-import { charge } from '../lua/run-state.ts';
+import { charge, chargeIfOnce } from '../lua/run-state.ts';
 import type { Table } from '../lua/table.ts';
 import type { Value } from '../lua/values.ts';
 import { floatBytes, integerBytes, readFloat, readInteger } from './binary.ts';
@@ -45,6 +45,7 @@ function* itemsOf(format: string): Generator<Item, void, undefined> {
     const letter = option.charAt(0);
     const size = option.length > 1 ? Number(option.slice(1)) : SIZES[letter];
     charge(1);
+    chargeIfOnce(10);
     if (size !== undefined && size >= 2 ** 31) throw libraryError('integral size overflow');
     if (letter === '<' || letter === '>') isLittleEndian = letter === '<';
     else if (letter === '!') {

@@ -4,7 +4,7 @@ import { callNested } from '../lua/calls.ts';
 import { libraryError, operationError } from '../lua/errors.ts';
 import { TextBuilder } from '../lua/memory.ts';
 import { less, rawSet, toText } from '../lua/operations.ts';
-import { charge, run } from '../lua/run-state.ts';
+import { charge, chargeIfOnce, run } from '../lua/run-state.ts';
 import type { Table } from '../lua/table.ts';
 import { first, isTrue, NO_VALUES, typeName } from '../lua/values.ts';
 import type { Results, Value } from '../lua/values.ts';
@@ -16,7 +16,11 @@ function insert(values: Value[]): Results {
   if (values.length !== 2 && values.length !== 3) throw libraryError("wrong number of arguments to 'insert'");
   const position = values.length === 2 ? end : checkInt(values, 1);
   if (position < end) charge((end - position) >>> 1);
-  for (let at = end; at > position; at -= 1) rawSet(table, at, table.get(at - 1));
+  for (let at = end; at > position; at -= 1) {
+    // A negative position makes this loop far longer than the table.
+    if (at < 1) chargeIfOnce(4);
+    rawSet(table, at, table.get(at - 1));
+  }
   rawSet(table, position, values[values.length - 1]);
   return NO_VALUES;
 }

@@ -5,7 +5,7 @@ import { shortName } from './errors.ts';
 import { FunctionText } from './function-text.ts';
 import { callIterator, loopKind, nextSlot } from './iteration.ts';
 import { LuaSyntaxError } from './lexer.ts';
-import { checkpoint } from './memory.ts';
+import { checkpoint, report } from './memory.ts';
 import { append, arithmetic, callable, concat, concatTwo, equal, field, index, length, less } from './operations.ts';
 import { loopNumber, rawSet, setField, setIndex } from './operations.ts';
 import { Parser } from './parser.ts';
@@ -29,7 +29,7 @@ function argumentTable(values: readonly Value[]): Table {
 
 /** All that compiled code can reach. */
 const RUNTIME = {
-  ...{ R: run, Box, LuaFunction, Table, NO_VALUES, first, listOf, append, argumentTable, checkpoint },
+  ...{ R: run, Box, LuaFunction, Table, NO_VALUES, first, listOf, append, argumentTable, checkpoint, report },
   ...{ callable, callDeep, pendingCall, tailCall, callIterator, loopKind, loopNumber, nextSlot },
   ...{ field, index, rawSet, setField, setIndex, arithmetic, power, concat, concatTwo, equal, less, length },
 };
@@ -74,10 +74,11 @@ function codeOf(syntax: FunctionSyntax, source: string, shared: Code['shared']):
     return create(RUNTIME, out.constants, out.sites, out.inner);
   };
   const code: Code = {
-    frameBytes: FRAME_BYTES + 8 * syntax.slots,
-    shared,
     call: (...call) => (code.call = translate(false) as Code['call'])(...call),
     start: (...call) => (code.start = translate(true) as NonNullable<Code['start']>)(...call),
+    pausing: null,
+    frameBytes: FRAME_BYTES + 8 * syntax.slots,
+    shared,
   };
   return code;
 }

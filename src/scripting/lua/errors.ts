@@ -1,12 +1,13 @@
 /** Lua's errors, and the places that their messages name. */
 import { newString } from './memory.ts';
 import { beforeZeroByte } from './numbers.ts';
-import { charge, run } from './run-state.ts';
+import { charge, chargeIfOnce, run } from './run-state.ts';
 import type { Site, Value } from './values.ts';
 import { typeName } from './values.ts';
 
-/** Throwing takes as long as a thousand other steps. But the scripts in old logs were charged only this much, and must still finish. */
 const STEPS_PER_ERROR = 2;
+/** What throwing really takes. */
+const FURTHER_STEPS_PER_ERROR = 100;
 const SHORT_NAME_BYTES = 60;
 
 /** An error that a script can catch. */
@@ -26,6 +27,7 @@ export class LuaError extends Error {
   /** Without a stack trace, which is most of the cost of an error. */
   static of(value: Value, site: Site | null): LuaError {
     charge(STEPS_PER_ERROR);
+    chargeIfOnce(FURTHER_STEPS_PER_ERROR);
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     const error = new LuaError(value, site);

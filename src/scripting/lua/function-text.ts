@@ -78,7 +78,8 @@ export class FunctionText {
       ...(this.syntax.isVararg ? ['rest'] : []),
       ...extra,
     ];
-    this.control(`if(R.steps<R.${alarm})checkpoint(d,${site},[${held.join()}]);`, 1);
+    const [isDue, given] = [`R.steps<R.${alarm}`, `(d,${site},[${held.join()}])`];
+    this.control(this.isResumable ? `if(${isDue}&&report${given})yield null;` : `if(${isDue})checkpoint${given};`, 1);
   }
 
   label(): string {

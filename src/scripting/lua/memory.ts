@@ -3,29 +3,61 @@
  * runs, so we measure what the script can still reach. Only a function itself can read its variables. Therefore, once a script has
  * allocated much, each function reports them at checkpoints: before calls, after concatenations, and in loops if a measurement is due.
  */
-import { allocate, charge, run, ScriptStopped, setMemory } from './run-state.ts';
+import { allocate, askSupervisor, charge, chargeIfOnce, run, ScriptStopped, setMemory } from './run-state.ts';
 import { Table, TABLE_BYTES } from './table.ts';
 import { Box, FRAME_BYTES, FUNCTION_BYTES, LuaFunction, Thread, THREAD_BYTES, Userdata } from './values.ts';
-import type { CallStack, Site } from './values.ts';
+import type { CallStack, Pausing, Site } from './values.ts';
 
 /** Shorter strings count only through what refers to them. */
 const COUNTED_STRING_BYTES = 16;
 
+/** Below this length, a script that runs once may be charged more than once for equal strings. */
+const SHORT_STRING_BYTES = 1024;
+/** An object with millions of properties takes seconds to grow. */
+const SHORT_STRINGS_MAX = 64 * 1024;
+/** A measurement can be interrupted after this many values. A string counts as one more for each few bytes. */
+const VALUES_PER_PART = 4096;
+
 let measurements = 0;
 
-/** @throws ScriptStopped */
+/** For a function that can't pause. @throws ScriptStopped */
 export function checkpoint(depth: number, site: Site, variables: readonly unknown[]): void {
+  if (report(depth, site, variables)) measureIfDue();
+}
+
+/** The first half of a checkpoint. Returns whether the script has to be measured or to pause. @throws ScriptStopped */
+export function report(depth: number, site: Site, variables: readonly unknown[]): boolean {
   run.depth = depth + 1;
   run.sites[depth] = site;
   charge(0);
   run.held[depth] = variables;
-  if (run.memory !== 'to-be-measured') return;
-  run.held.length = run.functions.length = depth + 1;
+  return run.memory === 'to-be-measured' || run.pause === 'wanted';
+}
 
-  run.bytes = reachableBytes(rootsOf(run));
+/** The second half of a checkpoint where the script can't pause. @throws ScriptStopped */
+export function measureIfDue(): void {
+  if (run.memory === 'to-be-measured') withoutPauses(measure());
+}
+
+/** The second half of a checkpoint where it can. @throws ScriptStopped */
+export function* measureOrPause(): Pausing<undefined> {
+  if (run.memory === 'to-be-measured') for (const _ of measure()) if (run.pause === 'wanted') yield;
+  if (run.pause === 'wanted') yield;
+}
+
+function* measure(): Pausing<void> {
+  run.held.length = run.functions.length = run.depth;
+  run.bytes = yield* countBytes(rootsOf(run));
   if (run.bytes > run.bytesMax) throw new ScriptStopped('memory');
   run.bytesAlarm = Math.max(run.bytesMax, run.bytes + run.bytesMax / 4);
   setMemory('heavy');
+}
+
+function withoutPauses<Outcome>(work: Pausing<Outcome>): Outcome {
+  for (;;) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+  }
 }
 
 /** Counts a new string, and returns it. */
@@ -52,22 +84,38 @@ function rootsOf({ held, functions, coroutine, globals, depth }: CallStack): unk
 
 /** Read-only tables belong to the libraries, so they don't count. @param onTable is called for each of the others */
 export function reachableBytes(roots: readonly unknown[], onTable?: (table: Table) => void): number {
+  return withoutPauses(countBytes(roots, onTable));
+}
+
+type StringSet = Record<string, true | undefined>;
+
+function* countBytes(roots: readonly unknown[], onTable?: (table: Table) => void): Pausing<number> {
   const measurement = ++measurements;
   const seen = new Set<unknown>();
   // Equal strings count once. As names of properties, they also share their memory from now on (see `interned`).
-  const strings = Object.create(null) as Record<string, true | undefined>;
-  const pending: object[] = [];
-  let bytes = 0;
+  const longStrings = Object.create(null) as StringSet;
+  let shortStrings = Object.create(null) as StringSet;
+  const pending: (object | string)[] = [];
+  let [bytes, work, shortCount] = [0, 0, 0];
   const visit = (value: unknown): void => {
-    if (typeof value === 'object' && value !== null) pending.push(value);
-    else if (typeof value === 'string' && value.length >= COUNTED_STRING_BYTES && strings[value] === undefined) {
-      strings[value] = true;
-      bytes += value.length;
-    }
+    if (typeof value === 'string' ? value.length >= COUNTED_STRING_BYTES : typeof value === 'object' && value !== null)
+      pending.push(value as object | string);
   };
   roots.forEach(visit);
-  for (let value = pending.pop(); value; value = pending.pop()) {
-    if (value instanceof Table) {
+  for (let value = pending.pop(); value !== undefined; value = pending.pop()) {
+    if (run.isOnce && (work += typeof value === 'string' ? 1 + (value.length >> 6) : 1) > VALUES_PER_PART) {
+      work = 0;
+      if (shortCount > SHORT_STRINGS_MAX) [shortStrings, shortCount] = [Object.create(null) as StringSet, 0];
+      askSupervisor();
+      yield;
+    }
+    if (typeof value === 'string') {
+      const strings = value.length < SHORT_STRING_BYTES ? shortStrings : longStrings;
+      if (strings[value]) continue;
+      strings[value] = true;
+      if (strings === shortStrings) shortCount += 1;
+      bytes += value.length;
+    } else if (value instanceof Table) {
       if (value.measurement === measurement || value.access === 'read-only') continue;
       value.measurement = measurement;
       onTable?.(value);
@@ -112,6 +160,7 @@ export class TextBuilder {
     this.#finished.push(this.#current);
     this.#current = '';
     charge(32);
+    chargeIfOnce(256);
   }
 
   text(): string {

@@ -1,4 +1,5 @@
 /** Numbers as text, as the C library reads and writes them (ISO C, strtod and printf). */
+import { chargeIfOnce } from './run-state.ts';
 
 const DECIMAL = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?/i;
 const HEXADECIMAL = /^([-+]?)0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([-+]?\d+))?/i;
@@ -28,6 +29,7 @@ export function leadingNumber(text: string): { readonly value: number; readonly 
 export function parseNumber(text: string): number | undefined {
   const whole = shortInteger(text);
   if (whole >= 0) return whole;
+  chargeIfOnce(4);
   const trimmed = beforeZeroByte(text).replace(SPACE, '');
   const found = leadingNumber(trimmed);
   return found && trimmed.slice(found.length).replace(SPACE, '') === '' ? found.value : undefined;
@@ -122,6 +124,7 @@ export function numberText(value: number, digits = 14): string {
   const size = Math.abs(value);
   const sign = isNegative(value) ? '-' : '';
   if (size === Infinity) return `${sign}inf`;
+  chargeIfOnce(20);
   const shortest = String(size);
   return (
     sign + (shortest.length <= digits && size >= 1e-4 && size < 1e14 ? shortest : withoutTrailingZeros(generalText(size, digits)))

@@ -3,6 +3,7 @@
  * members must agree. These compute with pairs of doubles, which hold about 100 bits (Dekker 1971), and round once at the end.
  */
 import { binaryParts, scaleByPowerOfTwo } from './numbers.ts';
+import { chargeIfOnce } from './run-state.ts';
 
 /** The value is `high + low`, and `high` is the nearest double. */
 interface Wide {
@@ -60,6 +61,7 @@ const RECIPROCALS = Array.from({ length: TERMS }, (_, at) => divide(ONE, wide(TE
 
 /** e^x - 1, for an x between -1 and 1. */
 function expMinusOne(x: Wide): Wide {
+  chargeIfOnce(8);
   const small = multiply(x, wide(1 / (1 << HALVINGS)));
   let sum = wide(0);
   for (const reciprocal of RECIPROCALS) sum = multiply(multiply(small, reciprocal), add(ONE, sum));

@@ -1,11 +1,11 @@
 /**
- * The state of the script that is running, and its limits. Scripts run one at a time and to their end, so there is one such state,
- * and `begin` resets all of it.
+ * The state of the script that is running, and its limits. Scripts run one at a time, so there is one such state. `begin` resets
+ * all of it, and `suspend` takes it out while a script is paused.
  */
 import type { Table } from './table.ts';
 import type { Box, LuaFunction, Site, Thread } from './values.ts';
 
-export type StopReason = 'steps' | 'memory' | 'reply';
+export type StopReason = 'steps' | 'memory' | 'size' | 'reply' | 'interrupt';
 
 /** Ends a script. Lua's `pcall` doesn't catch it. */
 export class ScriptStopped extends Error {
@@ -22,26 +22,49 @@ export class ScriptStopped extends Error {
 }
 
 export interface RunLimits {
-  /** Operations of the script; work inside library functions counts as well. At most 2^31 - 1. */
+  /**
+   * Operations of the script; work inside library functions counts as well. At most 2^31 - 1, for a script that every member runs.
+   * Infinity for one that runs once: then its `Supervisor` ends it, and the elements of its reply count as memory.
+   */
   readonly stepsMax: number;
-  /** Memory for the values of the script, its arguments and its reply. */
+  /** Memory for the values of the script, its arguments and its reply. At most 2^40. */
   readonly bytesMax: number;
 }
 
-/** Enough for about 10 ms. */
-const SLOW_SCRIPT_STEPS = 400_000;
+/** Is asked about a script that runs once, after every few milliseconds of its work. The engine itself has no clock. */
+export interface Supervisor {
+  /** False stops the script. */
+  shouldContinue?(): boolean;
+  /** Only for a pausable run. After true, the script pauses at the next place where it can. */
+  shouldPause?(): boolean;
+}
+
+/** With a limit of steps, there is a checkpoint after this many. What it reports counts as memory, so the number must not change. */
+const FIRST_ALARM_STEPS = 400_000;
+/** Between two questions to the supervisor. A step takes up to about 150 ns. */
+const SLICE_STEPS = 40_000;
+/** Until the first slice is over. Later, the supervisor is asked after each command. */
+const COMMANDS_PER_QUESTION = 64;
 const BYTES_PER_STEP = 32;
 const ALWAYS = 2 ** 31 - 1;
 
 class RunState {
-  /** Steps that are left. */
+  /** Steps that are left: of the limit, or of the slice if the script runs once. */
   steps = 0;
-  /** When fewer are left, the script is slow or has to stop. */
+  /** When fewer are left, `charge` has more to do than to count. */
   stepsAlarm = 0;
+  /** The sum of the steps that were used and those that are left. */
+  stepsGranted = 0;
   /** When fewer are left, compiled code reaches a checkpoint (memory.ts) at the end of each round of a loop. */
   loopAlarm = 0;
   /** The same for each call and concatenation. */
   callAlarm = 0;
+
+  /** Only one member runs the script, so nothing has to be as in earlier releases. */
+  isOnce = false;
+  supervisor: Supervisor | null = null;
+  pause: 'never' | 'possible' | 'wanted' = 'never';
+  commands = 0;
 
   bytesMax = 0;
   /** Bytes that were in use at the last measurement, and all that were allocated since. */
@@ -50,7 +73,7 @@ class RunState {
   /** `light` until the script has allocated so much that its memory has to be measured. */
   memory: 'light' | 'heavy' | 'to-be-measured' = 'light';
   /** Of some long keys of tables. */
-  readonly hashes = new Map<string, number>();
+  hashes = new Map<string, number>();
 
   /** Null outside of coroutines. */
   coroutine: Thread | null = null;
@@ -69,18 +92,23 @@ class RunState {
 
   /** Tables, functions, coroutines and userdata are numbered. A number replaces the address in texts and hashes. */
   lastId = 0;
-  /** Reverses the changes to values that outlive the script. */
-  readonly undo: (() => void)[] = [];
+  /** The 48 bits of drand48. Most scripts draw no number, so the seed of the run is only mixed when one does. */
+  random: number | { readonly seed: number } = 0;
+  /** For the changes to values that outlive the script. Each function reverses one, and its next call makes the change again. */
+  undo: (() => void)[] = [];
   /** While a library is loaded: the variables that its functions share. */
   boxes: Box[] | null = null;
-  onSlow: (() => void) | undefined;
 }
 
 export const run = new RunState();
 
-export function begin({ stepsMax, bytesMax }: RunLimits, lastId: number, onSlow?: () => void): void {
-  run.steps = stepsMax;
-  run.stepsAlarm = Math.max(0, stepsMax - SLOW_SCRIPT_STEPS);
+export function begin({ stepsMax, bytesMax }: RunLimits, supervisor: Supervisor | null = null): void {
+  run.isOnce = stepsMax === Infinity;
+  run.steps = run.stepsGranted = run.isOnce ? SLICE_STEPS : stepsMax;
+  run.stepsAlarm = run.isOnce ? 0 : Math.max(0, stepsMax - FIRST_ALARM_STEPS);
+  run.supervisor = supervisor;
+  run.pause = 'never';
+  run.commands = 0;
   run.bytesMax = bytesMax;
   run.bytes = 0;
   run.bytesAlarm = bytesMax / 4;
@@ -90,8 +118,7 @@ export function begin({ stepsMax, bytesMax }: RunLimits, lastId: number, onSlow?
   run.held = [];
   run.depth = 0;
   run.nativeCalls = 0;
-  run.lastId = lastId;
-  run.onSlow = onSlow;
+  run.lastId = 0;
   setMemory('light');
 }
 
@@ -99,16 +126,35 @@ export function begin({ stepsMax, bytesMax }: RunLimits, lastId: number, onSlow?
 export function end(): void {
   while (run.undo.length > 0) run.undo.pop()?.();
   if (run.hashes.size > 0) run.hashes.clear();
-  run.coroutine = run.globals = run.boxes = null;
+  run.coroutine = run.globals = run.boxes = run.supervisor = null;
   run.functions = [];
   run.held = [];
-  run.onSlow = undefined;
+  run.isOnce = false;
+}
+
+/** Like `end`, but returns a function that brings the script back in place of `begin`. */
+export function suspend(): () => void {
+  const saved = Object.assign(new RunState(), run);
+  run.undo = [...saved.undo];
+  run.hashes = new Map();
+  end();
+  return () => {
+    Object.assign(run, saved);
+    for (const redo of run.undo) redo();
+    run.pause = 'possible';
+    setMemory(run.memory);
+  };
+}
+
+export function stepsUsed(): number {
+  return run.stepsGranted - (run.isOnce ? run.steps : Math.max(0, run.steps));
 }
 
 export function setMemory(memory: RunState['memory']): void {
   run.memory = memory;
-  run.loopAlarm = memory === 'to-be-measured' ? ALWAYS : run.stepsAlarm;
-  run.callAlarm = memory === 'light' ? run.stepsAlarm : ALWAYS;
+  const wantsPause = run.pause === 'wanted';
+  run.loopAlarm = wantsPause || memory === 'to-be-measured' ? ALWAYS : run.stepsAlarm;
+  run.callAlarm = wantsPause || memory !== 'light' ? ALWAYS : run.stepsAlarm;
 }
 
 /** Counts work. @throws ScriptStopped */
@@ -116,11 +162,34 @@ export function charge(steps: number): void {
   if ((run.steps -= steps) < run.stepsAlarm) onStepsAlarm();
 }
 
+/** For work that takes much longer than its steps say. Scripts with a limit of steps must not pay more than they did in old logs. */
+export function chargeIfOnce(steps: number): void {
+  if (run.isOnce) charge(steps);
+}
+
 function onStepsAlarm(): void {
+  if (run.isOnce) {
+    run.stepsGranted += SLICE_STEPS - run.steps;
+    run.steps = SLICE_STEPS;
+    askSupervisor();
+    return;
+  }
   if (run.steps < 0) throw new ScriptStopped('steps');
   run.stepsAlarm = 0;
   setMemory(run.memory);
-  run.onSlow?.();
+}
+
+/** Steps don't tell how long a command has taken. @throws ScriptStopped */
+export function afterCommand(): void {
+  if (run.isOnce && (run.stepsGranted > SLICE_STEPS || ++run.commands % COMMANDS_PER_QUESTION === 0)) askSupervisor();
+}
+
+/** @throws ScriptStopped */
+export function askSupervisor(): void {
+  if (run.supervisor?.shouldContinue?.() === false) throw new ScriptStopped('interrupt');
+  if (run.pause !== 'possible' || run.supervisor?.shouldPause?.() !== true) return;
+  run.pause = 'wanted';
+  setMemory(run.memory);
 }
 
 /** Counts memory before it is allocated, and the work of filling it. @throws ScriptStopped */
@@ -132,6 +201,8 @@ export function allocate(bytes: number): void {
 /** The memory is measured at the next checkpoint. What one operation allocates until then can't be garbage. */
 function onBytesAlarm(bytes: number): void {
   if (bytes > run.bytesMax || run.memory === 'to-be-measured') throw new ScriptStopped('memory');
-  run.bytesAlarm = run.bytes + run.bytesMax;
-  setMemory('to-be-measured');
+  // Measuring takes long, and can't find too much before that much was allocated.
+  const canWait = run.isOnce && run.bytes <= run.bytesMax;
+  run.bytesAlarm = canWait ? run.bytesMax : run.bytes + run.bytesMax;
+  setMemory(canWait ? 'heavy' : 'to-be-measured');
 }

@@ -168,10 +168,12 @@ export class Table {
   /** Call it before a change if `access` isn't `writable`. Returns false if the table is read-only. */
   prepareChange(): boolean {
     if (this.access !== 'lasting') return this.access === 'writable';
-    const { items, nodes, metatable } = this;
-    const [mask, freeEnd] = [this.#mask, this.#freeEnd];
+    const { items, nodes } = this;
+    let other = this.#contents();
     run.undo.push(() => {
-      Object.assign(this, { items, nodes, metatable, access: 'lasting' });
+      const { mask, freeEnd, ...visible } = other;
+      other = this.#contents();
+      Object.assign(this, visible);
       [this.#mask, this.#freeEnd] = [mask, freeEnd];
     });
     charge((items.length + nodes.length) >> 5);
@@ -179,6 +181,11 @@ export class Table {
     this.nodes = nodes === NO_NODES ? nodes : nodes.slice();
     this.access = 'writable';
     return true;
+  }
+
+  #contents(): Pick<Table, 'items' | 'nodes' | 'metatable' | 'access'> & { mask: number; freeEnd: number } {
+    const { items, nodes, metatable, access } = this;
+    return { items, nodes, metatable, access, mask: this.#mask, freeEnd: this.#freeEnd };
   }
 
   #firstBorder(): number {

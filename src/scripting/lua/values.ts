@@ -65,15 +65,20 @@ export interface PendingCall {
   readonly values: Value[];
 }
 
-/** A function that was called and has not returned. It yields its calls, and returns its results or a tail call. */
-export type Frame = Generator<PendingCall, Results | PendingCall, Results>;
+/** A function that was called and has not returned. It yields its calls, or null at a checkpoint, and returns its results or a tail call. */
+export type Frame = Generator<PendingCall | null, Results | PendingCall, Results>;
 
-/** The code of a function. Both forms own the list of arguments. */
+/** Work that yields whenever the script pauses. */
+export type Pausing<Outcome> = Generator<void, Outcome, void>;
+
+/** The code of a function. All forms own the list of arguments. */
 export interface Code {
   /** Runs on the stack of JavaScript. */
   call: (self: LuaFunction, depth: number, values: Value[]) => Results;
   /** Runs on a stack of our own, so that it can be suspended and can recurse deeply. Library functions don't have it. */
   start: ((self: LuaFunction, depth: number, values: Value[]) => Frame) | null;
+  /** Of a library function that calls Lua, and lets it pause. */
+  readonly pausing: ((self: LuaFunction, depth: number, values: Value[]) => Pausing<Results>) | null;
   readonly frameBytes: number;
   /** What it keeps in memory together with the other functions of its source, if that counts for the script. */
   readonly shared: { bytes: number } | null;
