@@ -113,6 +113,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
         member: name,
         ...record,
         protocol: protocolInUse(facts),
+        featureLevel: initialFeatureLevel(facts),
         because: 'the initial members are recorded',
       })),`,
         replace: '',

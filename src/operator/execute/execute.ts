@@ -357,9 +357,9 @@ class Execution {
     const { nodes } = this.#world;
     switch (step.type) {
       case 'bootstrap-node': {
-        const { clusterId, generation, epoch, members, protocol } = step;
+        const { clusterId, generation, epoch, members, protocol, featureLevel } = step;
         return this.#call(step.member, (address, options) =>
-          nodes.bootstrap(address, { clusterId, generation, epoch, members, protocol }, options),
+          nodes.bootstrap(address, { clusterId, generation, epoch, members, protocol, featureLevel }, options),
         );
       }
       case 'join-node': {

@@ -15,6 +15,7 @@ import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
 import { mayHaveData, planInitialMembers } from './initial-members.ts';
 import type { Facts } from './facts.ts';
+import { initialFeatureLevel } from './feature-level.ts';
 import { retainOlderVolumes } from './generation.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import { outdatedMembers } from './outdated.ts';
@@ -220,6 +221,7 @@ function planNew(facts: Facts): Proposal {
         member: name,
         ...record,
         protocol: protocolInUse(facts),
+        featureLevel: initialFeatureLevel(facts),
         because: 'the initial members are recorded',
       })),
     ],

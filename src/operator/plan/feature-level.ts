@@ -41,6 +41,14 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   });
 }
 
+/**
+ * A further shard starts with the level of shard 0, so that a cluster that can still be rolled back stays so. While that level is unknown,
+ * it starts with the lowest one, and follows shard 0 later without a soak time.
+ */
+export function initialFeatureLevel({ cluster, observation }: Facts): number | undefined {
+  return cluster.shard === undefined ? undefined : Math.max(1, observation.otherShards?.featureLevelMax ?? 1);
+}
+
 /** Null if the level may rise. */
 function soakGate({ cluster }: Facts, level: number, nowMs: number): Gate | null {
   const { soakSeconds = SOAK_SECONDS, hold = false } = cluster.spec.update.featureLevel ?? {};

@@ -9,6 +9,7 @@ import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
 import { belongsTo, quorumOf } from './facts.ts';
 import type { Facts, Identity } from './facts.ts';
+import { initialFeatureLevel } from './feature-level.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import { peerNetworkGates } from './peer-network.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
@@ -26,7 +27,7 @@ export function planInitialMembers(facts: Facts, identity: Identity, nowMs: numb
     return withData.length > 0 ? awaitQuorum(facts, withData, lost) : planInitialMembersLost(facts, lost);
   }
   const { epoch, members } = bootstrap;
-  const told = { ...identity, epoch, members, protocol: protocolInUse(facts) };
+  const told = { ...identity, epoch, members, protocol: protocolInUse(facts), featureLevel: initialFeatureLevel(facts) };
   const steps = members
     .filter((initialMember) => isToBeTold(facts, initialMember))
     .map(({ name }): Step => ({
@@ -74,6 +75,7 @@ export function planLateInitialMembers(facts: Facts): Proposal {
         member: name,
         ...told,
         protocol: protocolInUse(facts),
+        featureLevel: initialFeatureLevel(facts),
         because: `the others formed the cluster, but ${name} has not received the list of initial members (epoch ${bootstrap.epoch})`,
       })),
     ],

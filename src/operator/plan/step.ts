@@ -72,6 +72,8 @@ export type Action =
       readonly epoch: number;
       readonly members: readonly InitialMember[];
       readonly protocol: ProtocolName;
+      /** Absent for shard 0, whose members choose. */
+      readonly featureLevel?: number | undefined;
     }
   | {
       readonly type: 'join-node';

@@ -96,6 +96,24 @@ describe('S6: creating a cluster', () => {
     expect(steps.some(({ type }) => type === 'record-bootstrap')).toBe(false);
   });
 
+  test.each([
+    [0, 1],
+    [1, 1],
+    [2, 2],
+  ])('S16: if shard 0 is known to have feature level %i, a further shard starts with %i', (featureLevelMax, expected) => {
+    const levelsOf = (observation: Observation) =>
+      planOf(observation).steps.flatMap((step) => (step.type === 'bootstrap-node' ? [step.featureLevel] : []));
+    const otherShards = { hasTurn: false, rolledBack: null, featureLevelMax, members: [] };
+    const first = { ...seen({ spec: { replicas: 1 }, pods: 1, members: [fresh(0)] }), otherShards };
+    expect(levelsOf(first)).toEqual([undefined]);
+    const shard = { number: 1, clusterId: CLUSTER_ID, uid: 'shard', resourceVersion: '1' };
+    const name = 'orders-shard-1-0';
+    const further = { ...first, cluster: { ...first.cluster, shard }, members: [fresh(0, { name })] };
+    expect(levelsOf(further)).toEqual([expected]);
+    const recorded = { ...bootstrapped, bootstrap: { epoch: 1, members: [{ id: idOf(0), name }] } };
+    expect(levelsOf({ ...further, cluster: { ...further.cluster, status: recorded } })).toEqual([expected]);
+  });
+
   test('a majority is enough: one first member with another id does not stop the other two', () => {
     const observation = seen({
       status: bootstrapped,
