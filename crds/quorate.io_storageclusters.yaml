@@ -196,6 +196,16 @@ spec:
                       minimum: 0
                       maximum: 3
                       format: int32
+                    reads:
+                      description: >-
+                        How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one,
+                        which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's,
+                        or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica, or with
+                        versions up to 0.2.0; status.reads shows what the leader uses.
+                      type: string
+                      enum:
+                        - Quorum
+                        - Lease
                 storage:
                   description: The volume of each member.
                   type: object
@@ -1201,6 +1211,14 @@ spec:
                       minimum: 1
                       maximum: 100000
                       format: int32
+                    scriptSecondsMax:
+                      description: >-
+                        Seconds after which a script is stopped and its writes are undone; 10 by default. Other commands wait
+                        while a script runs. It has no effect at feature level 1.
+                      type: integer
+                      minimum: 1
+                      maximum: 45
+                      format: int32
                     maxDataBytes:
                       description: Earlier name of dataBytesMax, which takes precedence.
                       type: string
@@ -1748,6 +1766,12 @@ spec:
                   maxLength: 64
                 protocol:
                   description: Protocol with which the members replicate writes, as the last confirmed leader reported it.
+                  type: string
+                  maxLength: 64
+                reads:
+                  description: >-
+                    How the last confirmed leader confirms reads: Lease, or Quorum if spec.replication.reads asks for a lease that
+                    it does not use. Otherwise absent.
                   type: string
                   maxLength: 64
                 featureLevel:

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { PROTOCOL_NAMES } from '../shared/protocol-name.ts';
-import { PORTS, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
+import { PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
 
@@ -105,6 +105,12 @@ export const nodeSettings = z.strictObject({
   minReplicasToAck: wholeNumber(0, REPLICAS_TO_ACK_MAX)
     .default(0)
     .describe('with PrimaryReplica: replicas that must have a write on disk before it is acknowledged'),
+  reads: z
+    .enum(READ_MODES)
+    .optional()
+    .describe(
+      'how this member confirms reads when it leads: Quorum (the default), or Lease, which is faster but relies on clocks',
+    ),
   stopDelayMs: wholeNumber(0)
     .default(0)
     .describe('how long a stopping member still accepts connections, until Kubernetes sends them to other members'),

@@ -92,6 +92,8 @@ const guarantees = z.object({
   consistency: printableText,
   duringPartition: printableText,
   canLose: list(printableText),
+  /** Present if the member reads under a lease when it leads. */
+  assumes: printableText.optional(),
 });
 
 /** A period in which clients of a member waited for writes, and none was acknowledged. */

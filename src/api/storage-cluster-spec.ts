@@ -5,7 +5,7 @@
  */
 import * as z from 'zod';
 import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../shared/protocol-name.ts';
-import { REPLICAS_TO_ACK_MAX } from './constants.ts';
+import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
 import { clusterId } from './identity.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';
 import { networkPolicyField, serviceField } from './network.ts';
@@ -216,6 +216,10 @@ export const storageClusterSpecSchema = field(
               'With PrimaryReplica: how many replicas must also have a write on disk before it is acknowledged; 0 by default. With half of the other members, a failover loses nothing.',
               { format: 'int32' },
             ),
+            reads: field(
+              z.enum(READ_MODES).optional(),
+              "How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one, which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's, or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica, or with versions up to 0.2.0; status.reads shows what the leader uses.",
+            ),
           })
           .prefault({}),
         'How writes are replicated.',
@@ -306,6 +310,11 @@ export const storageClusterSpecSchema = field(
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),
               'Maximum number of client connections per member. Further connections get an error and are closed. The default depends on the version.',
+              { format: 'int32' },
+            ),
+            scriptSecondsMax: field(
+              z.int().min(1).max(SCRIPT_SECONDS_MAX).optional(),
+              'Seconds after which a script is stopped and its writes are undone; 10 by default. Other commands wait while a script runs. It has no effect at feature level 1.',
               { format: 'int32' },
             ),
             maxDataBytes: field(bytes().optional(), 'Earlier name of dataBytesMax, which takes precedence.'),

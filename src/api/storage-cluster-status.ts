@@ -218,6 +218,10 @@ export const storageClusterStatusSchema = field(
       z.string().max(64).optional(),
       'Protocol with which the members replicate writes, as the last confirmed leader reported it.',
     ),
+    reads: field(
+      z.string().max(64).optional(),
+      'How the last confirmed leader confirms reads: Lease, or Quorum if spec.replication.reads asks for a lease that it does not use. Otherwise absent.',
+    ),
     featureLevel: field(
       count().optional(),
       'Active version of the data formats and commands. It is raised when all members support the next one. From then on, versions that do not support it are rejected.',

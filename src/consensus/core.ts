@@ -146,7 +146,8 @@ export type Event<Message = unknown> =
   | { readonly type: 'tick' }
   /**
    * The ticks that should have passed since the start, by the host's monotonic clock. Unlike the number of `tick` events, this also
-   * counts the time in which the process was suspended. Sent before all other events of a turn, and only to asynchronous protocols.
+   * counts the time in which the process was suspended. Sent before all other events of a turn. Leases depend on it, so the
+   * host reads its clock after the reads of that turn have arrived.
    */
   | { readonly type: 'clock'; readonly ticks: number }
   | { readonly type: 'receive'; readonly from: Member; readonly message: Message }
@@ -177,7 +178,7 @@ export type Event<Message = unknown> =
   | { readonly type: 'snapshot-received'; readonly from: Member; readonly leaderTerm: number; readonly base: LogBase }
   /**
    * This member's process has reportedly exited. This is only a hint: its followers may start an election immediately, which
-   * still needs a quorum.
+   * still needs a quorum. A follower that has promised a lease first waits until the promise ends.
    */
   | { readonly type: 'leader-exited'; readonly id: MemberId }
   /** This peer has announced that it is busy with a slow command, so its silence in this tick is no sign of a failure (rule S18). */

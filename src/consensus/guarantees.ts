@@ -16,4 +16,15 @@ export interface Guarantees {
   readonly duringPartition: string;
   /** Acknowledged writes that can be lost, and when; empty if none can. */
   readonly canLose: readonly string[];
+  /** What the consistency of reads depends on. Absent if it depends on no clock. */
+  readonly assumes?: string;
+}
+
+/** See common/lease.ts. A lease lasts less than 250 ms, and a promise at least 350 ms. */
+export const LEASE_ASSUMPTION =
+  "no member's clock runs more than 25% faster than the leader's, and the leader's clock keeps running while its machine is paused";
+
+/** The guarantees of a member that reads under a lease when it leads. The setting has no effect on an asynchronous protocol. */
+export function underLease(guarantees: Guarantees): Guarantees {
+  return guarantees.consistency === 'linearizable' ? { ...guarantees, assumes: LEASE_ASSUMPTION } : guarantees;
 }

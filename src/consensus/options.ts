@@ -15,7 +15,7 @@ export interface CoreOptions {
   readonly electionTicks: number;
   /**
    * Bounds for the shortest election timeout, which follows the silences of the leader (common/leader-silence.ts). All members must have
-   * the same. If absent, the timeouts don't adapt. Protocols with a lease ignore it: their followers always wait for electionTicks.
+   * the same. If absent, the timeouts don't adapt. Asynchronous protocols ignore it: their followers always wait for electionTicks.
    */
   readonly adaptiveTicks?: { readonly min: number; readonly max: number } | undefined;
   /** Maximum size of the entries in one append request. A larger entry is sent alone. */
@@ -46,6 +46,10 @@ export interface CoreOptions {
   readonly formerLeader?: Member | null;
   /** Asynchronous protocols acknowledge an entry once this many other voters have it; 0 by default. Never more than a majority needs. */
   readonly minReplicasToAck?: number;
+  /** As leader, answer reads without a round of heartbeats while a lease holds (common/lease.ts). Not for asynchronous protocols. */
+  readonly readsUnderLease?: boolean;
+  /** An earlier process of this member may have promised a lease just before it ended. The disk doesn't record that. */
+  readonly mayHavePromised?: boolean;
 }
 
 /**

@@ -141,9 +141,8 @@ export class CoreHost {
     return this.step({ type: 'persisted', sequence: sequence - this.#earlierSequences });
   }
 
-  /** Tells an asynchronous protocol the time, also after the process was suspended. Returns null if nothing is new. */
+  /** Tells the core the time, also after the process was suspended. Call it after the reads of a turn have arrived. Returns null if nothing is new. */
   reportClock(nowMs: number): Effects | null {
-    if (this.protocol.isAsynchronous !== true) return null;
     this.#startedAtMs ??= nowMs;
     const ticks = Math.floor((nowMs - this.#startedAtMs) / TICK_MS);
     if (ticks === this.#clockTicks) return null;

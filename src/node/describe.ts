@@ -1,6 +1,7 @@
 /** Builds the node's status document (src/api/node-status.ts). */
 import type { NodeConfiguration, NodeReplication, NodeStatus } from '../api/node-status.ts';
 import type { Configuration } from '../consensus/core.ts';
+import { underLease } from '../consensus/guarantees.ts';
 import { PROTOCOLS } from '../protocols/protocols.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import type { RunningMember } from './serving.ts';
@@ -13,6 +14,7 @@ export function describeNode(node: StorageNode, confirmed: boolean, clients: num
   const { identity } = dataFolder;
   const { ready, reason } = node.readiness();
   const bootstrap = identity.membership?.bootstrap ?? null;
+  const { guarantees } = PROTOCOLS[identity.protocol ?? config.protocol];
   return {
     formatVersion: 1,
     name: config.name,
@@ -29,7 +31,7 @@ export function describeNode(node: StorageNode, confirmed: boolean, clients: num
     generation: identity.membership?.generation ?? null,
     bootstrap: bootstrap && { epoch: bootstrap.epoch, members: bootstrap.configuration.members },
     replication: serving && describeReplication(serving),
-    guarantees: PROTOCOLS[identity.protocol ?? config.protocol].guarantees,
+    guarantees: config.reads === 'Lease' ? underLease(guarantees) : guarantees,
     confirmed,
     keys: serving?.replica.state.keys ?? 0,
     dataBytes: serving?.replica.state.dataBytes ?? 0,

@@ -66,8 +66,7 @@ export async function openMember(
   });
   if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
   const { recovered, log } = opened.value;
-  const createCore = coreFactory(parts);
-  const inForce = createCore({ name, since: protocolSince }, settledLog(recovered.state, protocolSince), null);
+  const inForce = coreFactory(parts, true)({ name, since: protocolSince }, settledLog(recovered.state, protocolSince), null);
   const { salvagedFrom } = recovered;
   if (salvagedFrom) {
     const { file, offset, message } = salvagedFrom;
@@ -81,7 +80,7 @@ export async function openMember(
   const appliedIndex = recovered.state.base.index;
   const serving = new RunningMember(parts, {
     inForce,
-    createCore,
+    createCore: coreFactory(parts, false),
     state,
     log,
     files,
@@ -93,8 +92,11 @@ export async function openMember(
   return succeed(serving);
 }
 
-function coreFactory({ config, identity, ports }: RunningMemberParts): CreateCore {
+/** @param isStart false for a switch of protocols, which ends every lease */
+function coreFactory({ config, identity, ports }: RunningMemberParts, isStart: boolean): CreateCore {
   return ({ name, since }, state, formerLeader) => {
+    const protocol = PROTOCOLS[name];
+    const isSynchronous = protocol.isAsynchronous !== true;
     const options: CoreOptions = {
       id: identity.memberId,
       name: config.name,
@@ -105,8 +107,9 @@ function coreFactory({ config, identity, ports }: RunningMemberParts): CreateCor
       throttledBytesPerTickMin: (config.limits.writeBytesPerSecondMin * TICK_MS) / 1000,
       protocolSince: since,
       formerLeader,
+      readsUnderLease: isSynchronous && config.reads === 'Lease',
+      mayHavePromised: isSynchronous && isStart,
     };
-    const protocol = PROTOCOLS[name];
     return { protocol, since, core: protocol.createCore(options, state, ports.random.split()) };
   };
 }

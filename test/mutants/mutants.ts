@@ -411,12 +411,7 @@ export const MUTANTS: readonly Mutant[] = [
     'return promise !== undefined;',
   ),
   one('M76', accepting, 'Math.min(commit, state.confirmedIndex)', 'Math.min(commit, state.log.contiguousIndex)'),
-  one(
-    'M77',
-    proposing,
-    'peer.ackedRound = Math.max(peer.ackedRound, message.round);',
-    'peer.ackedRound = Math.max(state.readRound, message.round);',
-  ),
+  one('M77', proposing, 'recordRound(peer, message.round);', 'recordRound(peer, Math.max(state.readRound, message.round));'),
   one(
     'M78',
     ballots,
@@ -481,4 +476,10 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one('M95', proposing, "log.get(slot)?.kind === 'configuration';", 'log.get(slot) === null;'),
   one('M96', 'src/consensus/multi-paxos/state.ts', 'isFilledGap(this.log.termAt(last))', 'isFilledGap(null)'),
+  one(
+    'M97',
+    'src/consensus/common/lease.ts',
+    'clock - startedAt < leaseTicks(options)',
+    'clock - startedAt < 20 * leaseTicks(options)',
+  ),
 ];

@@ -64,7 +64,12 @@ const suspendLeader: InjectFault = (faults, random) => {
     world.network.cut(leader.name, other);
     world.network.cut(other, leader.name);
   }
-  faults.for(asleepMs, () => process.resume());
+  const stopsClock = world.plan.stopsClocks === true;
+  if (stopsClock) leader.time.drift(0);
+  faults.for(asleepMs, () => {
+    if (stopsClock) leader.time.correct();
+    process.resume();
+  });
   faults.for(asleepMs + random.fraction() * 2000, () => {
     for (const other of others) {
       world.network.heal(leader.name, other);

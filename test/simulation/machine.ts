@@ -31,6 +31,8 @@ export interface MachineWorld {
   readonly protocol: NodeConfig['protocol'];
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
   readonly losesNothing?: boolean;
+  /** The share of process starts with `reads: Lease`. */
+  readonly leaseShare?: number;
   /** An error that no fault explains, so the run has failed. */
   failed(machine: Machine, error: unknown): void;
   /** The process exited on its own, for example after a failed sync. The simulation restarts it. */
@@ -261,7 +263,7 @@ export class Machine {
       openNetwork: (handler) => this.#openNetwork(process, handler),
     };
     const node = new build.StorageNode({
-      config: nodeConfig(this, this.world),
+      config: nodeConfig(this, this.world, random),
       ports,
       dataFolder: opened.value,
       log: this.#log(),
@@ -318,7 +320,11 @@ export class Machine {
   }
 }
 
-function nodeConfig({ name, shard }: Machine, { limits, protocol, losesNothing }: MachineWorld): NodeConfig {
+function nodeConfig(
+  { name, shard }: Machine,
+  { limits, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
+  random: Random,
+): NodeConfig {
   return {
     name,
     dataFolder: '/data',
@@ -335,6 +341,7 @@ function nodeConfig({ name, shard }: Machine, { limits, protocol, losesNothing }
     logLevel: 'info',
     protocol,
     minReplicasToAck: losesNothing === true ? MEMBERS_MAX : 0,
+    reads: leaseShare > 0 && random.fraction() < leaseShare ? 'Lease' : 'Quorum',
     stopDelayMs: 0,
     limits,
   };

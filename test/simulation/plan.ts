@@ -41,6 +41,10 @@ export interface Plan {
   readonly members: number;
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
   readonly losesNothing?: boolean;
+  /** The share of process starts with `reads: Lease`. Below 1, members differ, as in a rolling change. */
+  readonly leaseShare?: number;
+  /** Breaks the assumption of a lease: the clock of a suspended leader stops. No seed draws this. */
+  readonly stopsClocks?: boolean;
   readonly clients: ClientsOptions;
   /** Workers also share queues. Missing in plans that were stored before lists existed. */
   readonly hasQueues?: boolean;
@@ -89,6 +93,9 @@ const SHARES: readonly ProtocolName[] = [
   'Raft',
 ];
 
+/** By the remainder of the seed. The length shares no factor with the other cycles, so that all combinations occur. */
+const LEASE_SHARES: readonly number[] = [0, 1, 0, 0.5, 0, 0, 1, 0, 1, 0, 0.5];
+
 /** With `make sim PROTOCOL=…`, all seeds use that protocol, or, with `PROTOCOL=Switching`, all switch protocols. */
 function protocolOf(seed: number): ProtocolName {
   const { PROTOCOL: asked = '' } = process.env;
@@ -130,6 +137,7 @@ export function drawPlan(seed: number): Plan {
     ...drawSwitches(seed, faultsMs),
     members,
     losesNothing: seed % 2 === 0,
+    leaseShare: present(LEASE_SHARES[seed % LEASE_SHARES.length], 'every seed has a share'),
     clients: {
       clients: 5 + random.below(3),
       thinkMs: 500 + random.below(400),

@@ -1,10 +1,11 @@
 /** Runs seeds from a test, in a separate process with its own bundles, so that test files can run in parallel. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
 import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
 import { seedReports } from '../../scripts/seed-reports.mjs';
+import type { Plan } from './plan.ts';
 import type { SeedReport } from './run.ts';
 
 let folder = '';
@@ -21,6 +22,13 @@ export async function runSeeds(first: number, count: number): Promise<SeedReport
   for await (const report of seedReports(folder, words, { stderr: 'inherit' })) reports.push(report);
   if (reports.length !== count) throw new Error(`the simulator reported ${reports.length} of ${count} seeds`);
   return reports;
+}
+
+export async function runPlan(plan: Plan): Promise<SeedReport> {
+  const file = join(folder, 'plan.json');
+  await writeFile(file, JSON.stringify({ plan }));
+  for await (const report of seedReports(folder, [String(plan.seed), '1', 'quiet', file], { stderr: 'inherit' })) return report;
+  throw new Error(`the simulator did not report seed ${plan.seed}`);
 }
 
 /** Returns what someone needs to know about each failure. */

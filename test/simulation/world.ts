@@ -99,6 +99,7 @@ export class World implements MachineWorld {
   readonly limits = LIMITS;
   readonly protocol: ProtocolName;
   readonly losesNothing: boolean;
+  readonly leaseShare: number;
   readonly scheduler = new Scheduler();
   readonly network: Network;
   readonly machines: Machine[] = [];
@@ -122,6 +123,7 @@ export class World implements MachineWorld {
     this.plan = plan;
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
+    this.leaseShare = plan.leaseShare ?? 0;
     this.builds = builds;
     this.#trace = options.trace === true ? [] : null;
     this.random = new SeededRandom(plan.seed);

@@ -248,6 +248,12 @@ spec:
                   description: Protocol with which the members replicate writes, as the last confirmed leader reported it.
                   type: string
                   maxLength: 64
+                reads:
+                  description: >-
+                    How the last confirmed leader confirms reads: Lease, or Quorum if spec.replication.reads asks for a lease that
+                    it does not use. Otherwise absent.
+                  type: string
+                  maxLength: 64
                 featureLevel:
                   description: >-
                     Active version of the data formats and commands. It is raised when all members support the next one. From then

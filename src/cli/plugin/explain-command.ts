@@ -1,5 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
+import { LEASE_ASSUMPTION } from '../../consensus/guarantees.ts';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { isOperatorRunning } from '../../operator/observe/other-operator.ts';
 import { plan } from '../../operator/plan/plan.ts';
@@ -84,7 +85,7 @@ async function explainPlan(
       name: status.name,
       operatorRunning,
       unseen: missing.map(permissionText),
-      notes: [...status.notes, ...versionNotes(status)],
+      notes: [...status.notes, ...readNotes(status), ...versionNotes(status)],
     };
     const planned = plannedView(named, plan(observation, nowMs), status.blockedBy);
     // The operator calls the members directly, but kubectl needs the API server to reach them. So if none responds here, only the
@@ -117,8 +118,16 @@ function recordedView(
     steps: [],
     blockedBy: status.blockedBy,
     unseen,
-    notes: [...status.notes, ...notes],
+    notes: [...status.notes, ...readNotes(status), ...notes],
   };
+}
+
+/** Rule S22. */
+function readNotes({ reads }: ClusterView): readonly string[] {
+  if (reads === undefined) return [];
+  return reads === 'Lease'
+    ? [`the leader reads under a lease, so reads are up to date only if ${LEASE_ASSUMPTION}`]
+    : ['spec.replication.reads is Lease, but the leader uses no lease: its pod is not updated yet, or runs 0.2.0 or older'];
 }
 
 function versionNotes({ version }: ClusterView): readonly string[] {

@@ -35,6 +35,8 @@ export interface StoreSettings {
   /** The Redis address of a member on another machine. */
   readonly join: Address | null;
   readonly logLevel: string;
+  readonly reads: string | undefined;
+  readonly scriptMsMax: number | undefined;
 }
 
 export interface ReadyStore {
@@ -202,7 +204,7 @@ export class LocalStore {
 
   /** Members read the list of peers again when it changes. */
   #writeFiles(): void {
-    const { folder, bind, passwordFile, memoryBytes, logLevel } = this.#settings;
+    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax } = this.#settings;
     const { members } = this.#discovery;
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
@@ -214,6 +216,7 @@ export class LocalStore {
         ...{ clientPort: ports.client, peerPort: ports.peer, httpPort: ports.http },
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
         ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
+        ...{ reads, limits: { scriptMsMax } },
       };
       folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);
     }

@@ -4,7 +4,7 @@ import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { PORTS } from '../../api/constants.ts';
+import { PORTS, READ_MODES } from '../../api/constants.ts';
 import { readSecret } from '../../node/secrets.ts';
 import { addressOf, addressText } from '../../shared/address-book.ts';
 import type { Address } from '../../shared/address-book.ts';
@@ -49,6 +49,8 @@ interface ServeOptions {
   readonly memory?: number;
   readonly s3Port?: number;
   readonly etcdPort?: number;
+  readonly reads?: string;
+  readonly scriptSecondsMax?: number;
   readonly loglevel: string;
 }
 
@@ -67,6 +69,8 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
     .option('--s3-port <PORT>', 'also serve the S3 API', port)
     .option('--etcd-port <PORT>', 'also serve the etcd API', port)
+    .option('--reads <Quorum|Lease>', 'Lease is faster, but relies on clocks (default: Quorum)', oneOf(...READ_MODES))
+    .option('--script-seconds-max <SECONDS>', 'stop and undo a script after this time (default: 10)', wholeNumber(1, 3600))
     .option('--loglevel <LEVEL>', 'what members log', oneOf('debug', 'info', 'warn', 'error'), 'warn')
     .addHelpText('after', HELP)
     .action((options) => serve(options, context));
@@ -146,6 +150,8 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     memoryBytes: options.memory ?? Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(usableMemoryBytes() / memberCount / MIB) * MIB),
     join: options.join ?? null,
     logLevel: options.loglevel,
+    reads: options.reads,
+    scriptMsMax: options.scriptSecondsMax && options.scriptSecondsMax * 1000,
   };
 }
 

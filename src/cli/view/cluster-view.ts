@@ -52,6 +52,7 @@ export interface ClusterView {
   readonly version: string | null;
   /** How members replicate; null until a leader has reported it. */
   readonly protocol: string | null;
+  readonly reads?: string | undefined;
   readonly backup?: StorageClusterStatus['backup'];
   readonly restore?: StorageClusterStatus['restore'];
   readonly tls?: StorageClusterStatus['tls'];
@@ -86,6 +87,7 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     namespace,
     name,
     protocol: status.protocol ?? null,
+    reads: status.reads,
     ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users, interfaces: status.interfaces }),
     endpoints: status.endpoints,
     restore: status.restore,

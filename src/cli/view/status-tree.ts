@@ -51,6 +51,7 @@ function headline(view: ClusterView, paint: Paint, nowMs: number): string {
     view.sharding ? `${view.sharding.shards} shards` : leader,
     view.version === null ? null : `version ${view.version}`,
     view.protocol === null ? null : `protocol ${view.protocol}`,
+    view.reads === undefined ? null : `reads ${view.reads}`,
     view.observedAt === null ? 'never observed' : `observed ${since(view.observedAt, nowMs)} ago`,
   ];
   const name = `${view.namespace}/${view.name}`;

@@ -32,6 +32,11 @@ export class LeaderSilence {
     return Math.min(this.#ticksMax, Math.max(this.#ticksMin, longest + Math.ceil(longest / 4) + 4));
   }
 
+  /** The silence up to `now` says nothing about the network. */
+  excuse(now: number): void {
+    this.#heardAt = now;
+  }
+
   /** A message from the leader has arrived. */
   heard(leader: MemberId, now: number): void {
     const silence = now - this.#heardAt;

@@ -15,8 +15,15 @@ export class MemberCore<Message, State extends MemberState<Message>> implements 
   }
 
   step(event: Event<Message>): Effects<Message> {
-    this.#handle(this.#state, event);
-    return this.#state.takeEffects();
+    const state = this.#state;
+    // The report may be wrong, and then the leader still relies on the promise.
+    if (event.type === 'leader-exited' && state.isPromised && state.leader?.id === event.id) state.deferredExit = event.id;
+    else this.#handle(state, event);
+    if (state.deferredExit !== null && !state.isPromised) {
+      this.#handle(state, { type: 'leader-exited', id: state.deferredExit });
+      state.deferredExit = null;
+    }
+    return state.takeEffects();
   }
 
   configurationAt(index: number): Configuration {

@@ -23,6 +23,8 @@ export abstract class Peer {
   urgentCommitIndex = 0;
   /** The newest round of reads that was answered. */
   ackedRound = 0;
+  /** The newest round that was answered with the promise of a lease. */
+  promisedRound = 0;
   /**
    * Index of the entry that removes the member, if any. The member still receives its commit, but no longer counts toward the
    * quorum.
@@ -67,6 +69,8 @@ export interface Leadership<PeerType extends Peer = Peer> {
   uncommittedBytes: number;
   waitingReads: number[];
   readRound: ReadRound | null;
+  /** The rounds that are recent enough for a lease, oldest first, with the host's clock. Null if this leader uses no lease. */
+  lease: readonly { readonly round: number; readonly startedAt: number }[] | null;
 }
 
 /**

@@ -1,9 +1,11 @@
 /**
  * Linearizable reads without a log entry (Raft thesis §6.4, ReadIndex). The leader notes the commit index, a majority confirms its
  * leadership, and the host reads once it has applied the log up to that index. Reads that arrive during a round share the next one.
+ * A leader that holds a lease (lease.ts) needs no round.
  */
 import type { MemberId } from '../../shared/ids.ts';
 import { isQuorum } from '../quorum.ts';
+import { holdsLease } from './lease.ts';
 import type { Leadership } from './peer.ts';
 import type { MemberState } from './state.ts';
 
@@ -28,6 +30,7 @@ export function hasCommittedInTerm(state: MemberState, leadership: Leadership): 
 /** Answers a confirmed round and starts the next one. A single voter confirms itself. */
 export function advanceReads(state: MemberState, leadership: Leadership): void {
   if (!hasCommittedInTerm(state, leadership)) return;
+  if (leadership.waitingReads.length > 0 && holdsLease(state, leadership)) answerUnderLease(state, leadership);
   finishRound(state, leadership);
   if (leadership.readRound || leadership.waitingReads.length === 0) return;
   state.readRound += 1;
@@ -40,6 +43,16 @@ export function advanceReads(state: MemberState, leadership: Leadership): void {
     if (peer) state.sendHeartbeat(peer);
   }
   finishRound(state, leadership);
+}
+
+/** Also answers the reads of an open round, so that answers keep the order of the requests. */
+function answerUnderLease(state: MemberState, leadership: Leadership): void {
+  const index = state.applyThrough;
+  for (const request of leadership.readRound?.requests ?? []) state.answer({ type: 'read-ready', request, index });
+  for (const request of leadership.waitingReads) state.answer({ type: 'read-ready', request, index });
+  leadership.readRound = null;
+  leadership.waitingReads.length = 0;
+  for (const peer of leadership.peers.values()) peer.urgentCommitIndex = index;
 }
 
 function finishRound(state: MemberState, leadership: Leadership): void {

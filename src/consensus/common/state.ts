@@ -29,6 +29,7 @@ import type { CoreOptions } from '../options.ts';
 import { voterIds } from '../quorum.ts';
 import { DiskLedger } from './disk-ledger.ts';
 import { LeaderSilence } from './leader-silence.ts';
+import { promiseTicks } from './lease.ts';
 import { entryBytes, totalBytes } from './log.ts';
 import type { Log } from './log.ts';
 import type { LeadershipTransfer, Leadership, Peer } from './peer.ts';
@@ -59,6 +60,10 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   #drawnFor: number | null = null;
   /** The former leader, whose process has reportedly exited. Until `until`, elections use short timeouts. */
   exitedLeader: { readonly id: MemberId; readonly until: number } | null = null;
+  /** Until this tick, a leader may rely on this member not to vote or campaign (lease.ts). */
+  promisedUntil: number;
+  /** The leader has reportedly exited, but our promise to it still holds. */
+  deferredExit: MemberId | null = null;
   /** The newest round of reads. It only increases, so that no number is reused. */
   readRound = 0;
   discardedCommands = 0;
@@ -85,6 +90,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     this.#emittedIndex = durable.base.index;
     this.#silence = new LeaderSilence(options);
     this.leader = options.formerLeader ?? null;
+    this.promisedUntil = options.mayHavePromised === true && durable.hardState.term > 0 ? promiseTicks(options) : 0;
     this.randomizeElectionTimeout();
   }
 
@@ -157,6 +163,11 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     return index > this.commitIndex && findMember(this.log.configurationAt(index - 1), this.options.id)?.role === 'voter';
   }
 
+  /** Only the leader can release this member from a promise, by transferring its leadership. A sole voter has no other leader. */
+  get isPromised(): boolean {
+    return this.now < this.promisedUntil && this.role === 'follower' && !this.isSoleVoter;
+  }
+
   /** False for protocols whose leader relies on its followers to wait for electionTicks. */
   protected get hasAdaptiveTimeouts(): boolean {
     return false;
@@ -172,7 +183,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
    * §4.2.3).
    */
   get hasActiveLeader(): boolean {
-    if (this.leadership !== null) return true;
+    if (this.leadership !== null || this.isPromised) return true;
     return this.leader !== null && this.electionElapsed < Math.min(this.#patienceTicks, this.options.electionTicks);
   }
 
@@ -226,6 +237,12 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     this.#drawnFor = patienceTicks;
   }
 
+  /** The leader is busy. Its silence neither starts an election nor makes later timeouts longer. */
+  excuseLeader(): void {
+    this.electionElapsed = 0;
+    this.#silence.excuse(this.now);
+  }
+
   /** Restarts the election timer, after a message from the leader or a vote for a candidate. */
   restartElectionTimer(): void {
     // The short timeout used after a leader exits could expire between two heartbeats. The timeout for a silent leader could expire
@@ -257,6 +274,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
         this.refuse(request, 'not-leader');
     }
     if (!leader) return;
+    this.deferredExit = null;
     this.restartElectionTimer();
     this.#followLeader(leader);
     settleTransfer(this, leader);
@@ -278,6 +296,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       uncommittedBytes: totalBytes(this.log.slice(commitIndex + 1, lastIndex)),
       waitingReads: [],
       readRound: null,
+      lease: this.options.readsUnderLease === true ? [] : null,
     };
     settleTransfer(this, this.self);
     this.appendAsLeader(this.leadership, 'noop', NO_PAYLOAD);

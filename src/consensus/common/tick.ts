@@ -1,8 +1,8 @@
 /** One tick of a member, which is the same for all protocols except for elections and heartbeats. */
+import type { MemberId } from '../../shared/ids.ts';
 import { hasActiveQuorum, tickPeers } from './membership.ts';
 import type { MemberState } from './state.ts';
 import { tickStall, tickTransfer } from './transfer.ts';
-import type { MemberId } from '../../shared/ids.ts';
 
 type LeadershipOf<State extends MemberState> = NonNullable<State['leadership']>;
 
@@ -20,7 +20,8 @@ export function tickMember<State extends MemberState>(
   const gaveUp = tickTransfer(state);
   const leadership = state.leadership as LeadershipOf<State> | null;
   if (!leadership) {
-    follow(state);
+    if (state.isPromised) state.electionElapsed += 1;
+    else follow(state);
     return;
   }
   tickPeers(state, leadership);
@@ -32,5 +33,5 @@ export function tickMember<State extends MemberState>(
 export function excuseSilence(state: MemberState, id: MemberId): void {
   const peer = state.leadership?.peers.get(id);
   if (peer && peer.answeredAt !== null) peer.answeredAt = peer.movedAt = state.now;
-  else if (state.role === 'follower' && state.leader?.id === id) state.electionElapsed = 0;
+  else if (state.role === 'follower' && state.leader?.id === id) state.excuseLeader();
 }

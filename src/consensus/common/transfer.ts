@@ -61,6 +61,8 @@ export function sendTakeOverIfReady(state: MemberState, leadership: Leadership):
   const peer = leadership.peers.get(handover.target.id);
   if (!peer || !state.canTakeOver(peer)) return;
   handover.takeOverSentAt = now;
+  // Members vote for the target despite their promises, and the message may arrive at any time, even after the transfer has failed.
+  leadership.lease = null;
   state.sendTakeOver(handover.target);
 }
 

@@ -3,6 +3,7 @@
  * progress.
  */
 import { assert } from '../../shared/assert.ts';
+import { answerRound } from '../common/lease.ts';
 import type { Event, Member } from '../core.ts';
 import type { Accept, Heartbeat, Chosen } from './messages.ts';
 import { ballotOf } from './slots.ts';
@@ -50,7 +51,12 @@ function learn(state: PaxosState, commit: number): void {
 export function onHeartbeat(state: PaxosState, from: Member, { commit, round }: Heartbeat): void {
   follow(state, from);
   learn(state, commit);
-  state.send(from, { type: 'heartbeat-answer', term: state.term, round, confirmed: state.confirmedIndex });
+  state.send(from, {
+    type: 'heartbeat-answer',
+    term: state.term,
+    round: answerRound(state, round),
+    confirmed: state.confirmedIndex,
+  });
 }
 
 export function onChosen(state: PaxosState, from: Member, { commit }: Chosen): void {

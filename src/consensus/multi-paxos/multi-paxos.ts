@@ -7,6 +7,7 @@
  * accepted in any order, and each slot needs its own majority. A new leader re-proposes open values and fills gaps with no-ops.
  */
 import { assertNever } from '../../shared/assert.ts';
+import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, hasCommittedInTerm, onCommitAwaited } from '../common/reads.ts';
@@ -66,6 +67,7 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
       tickMember(state, tickElection, tickHeartbeats);
       return;
     case 'clock':
+      onClock(state, event.ticks);
       return;
     case 'receive':
       receive(state, event.from, event.message);
@@ -156,7 +158,8 @@ function onCurrentRound(state: PaxosState, from: Member, message: Exclude<PaxosM
   const { leadership } = state;
   switch (message.type) {
     case 'prepare':
-      onPrepare(state, from, message);
+      // Another message may have brought this member into the candidate's round.
+      if (message.transfer || !state.isPromised) onPrepare(state, from, message);
       return;
     case 'promise':
       onPromise(state, from, message);

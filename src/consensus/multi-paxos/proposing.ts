@@ -2,6 +2,7 @@
  * The leader's part of phase 2. It sends values to each member up to a window, without waiting for earlier ones. Each slot needs its own
  * majority, so a member that lacks one slot still counts for all others.
  */
+import { recordRound } from '../common/lease.ts';
 import { ENTRIES_PER_APPEND_MAX, entryBytes } from '../common/log.ts';
 import type { Entry, Member } from '../core.ts';
 import { isQuorum, quorumSize, voterIds } from '../quorum.ts';
@@ -30,7 +31,7 @@ export function onHeartbeatAnswer(state: PaxosState, leadership: PaxosLeadership
   const peer = leadership.peers.get(from.id);
   if (!peer) return;
   peer.answeredAt = state.now;
-  peer.ackedRound = Math.max(peer.ackedRound, message.round);
+  recordRound(peer, message.round);
   const wasPaused = peer.isPaused;
   peer.isPaused = false;
   // Values may still be in flight, or this answer may be older than the latest acknowledgement.
@@ -163,7 +164,9 @@ export function tickHeartbeats(state: PaxosState, leadership: PaxosLeadership): 
   const interval = beatInterval(state);
   for (const peer of leadership.peers.values()) {
     const isQuiet = peer.isPaused || state.now - peer.sentAt >= interval || !peer.answeredWithin(interval, state.now);
-    if (isQuiet && state.now - peer.heartbeatAt >= (peer.isPaused ? heartbeatTicks : interval)) state.sendHeartbeat(peer);
+    // Only heartbeats renew a lease.
+    const isNeeded = isQuiet || leadership.lease !== null;
+    if (isNeeded && state.now - peer.heartbeatAt >= (peer.isPaused ? heartbeatTicks : interval)) state.sendHeartbeat(peer);
     else if (peer.confirmed.through > peer.sentCommitIndex) sendChosen(state, peer);
   }
 }

@@ -5,6 +5,7 @@
 import { assert } from '../../shared/assert.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
+import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';
 import { MemberState } from '../common/state.ts';
 import { isFilledGap } from '../core.ts';
@@ -144,7 +145,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
     for (const entry of this.log.after(base.index + 1)) this.write(entry);
   }
 
-  /** Reads are confirmed by a majority, so an old leader needs no lease. */
+  /** A lease relies only on the shortest timeout. */
   protected override get hasAdaptiveTimeouts(): boolean {
     return true;
   }
@@ -165,7 +166,7 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
     peer.heartbeatAt = this.now;
     peer.sentAt = this.now;
     peer.sentCommitIndex = this.commitIndex;
-    this.send(peer.member, { type: 'heartbeat', term: this.term, commit: this.commitIndex, round: this.readRound });
+    this.send(peer.member, { type: 'heartbeat', term: this.term, commit: this.commitIndex, round: askedRound(this) });
   }
 
   /** The target doesn't need every value, because its ballot finds the open ones. */

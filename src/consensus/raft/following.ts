@@ -1,5 +1,6 @@
 /** The follower's part of replication: appends, heartbeats and snapshots from the leader (Raft paper §5.3, §7). */
 import { assert } from '../../shared/assert.ts';
+import { answerRound } from '../common/lease.ts';
 import type { Entry, Event, LogPosition, Member } from '../core.ts';
 import type { AppendRequest, HeartbeatRequest } from './messages.ts';
 import type { RaftState } from './state.ts';
@@ -72,7 +73,7 @@ export function onHeartbeatRequest(state: RaftState, from: Member, message: Hear
   // The leader only sends a commit index that this member is known to have. If entries are missing, the disk lost them, so don't
   // commit them (rule S12).
   if (message.commit <= state.log.lastIndex) state.commitThrough(Math.max(state.commitIndex, message.commit));
-  state.send(from, { type: 'heartbeat-response', term: state.term, context: message.context });
+  state.send(from, { type: 'heartbeat-response', term: state.term, context: answerRound(state, message.context) });
 }
 
 /** A complete snapshot was received (Raft paper §7). It replaces the log only if it is ahead of the commit index. */

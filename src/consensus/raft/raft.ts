@@ -7,6 +7,7 @@
  * send the commit index if there is no append; a removed leader names its successor.
  */
 import { assertNever } from '../../shared/assert.ts';
+import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, onCommitAwaited } from '../common/reads.ts';
@@ -64,6 +65,7 @@ function handle(state: RaftState, event: Event<RaftMessage>): void {
       tickMember(state, tickElection, tickHeartbeats);
       return;
     case 'clock':
+      onClock(state, event.ticks);
       return;
     case 'receive':
       receive(state, event.from, event.message);
@@ -149,7 +151,8 @@ function onCurrentTerm(state: RaftState, from: Member, message: CurrentTermMessa
   const { leadership } = state;
   switch (message.type) {
     case 'vote-request':
-      onVoteRequest(state, from, message);
+      // Another message may have brought this member into the candidate's term.
+      if (message.transfer || !state.isPromised) onVoteRequest(state, from, message);
       return;
     case 'vote-response':
       onVoteResponse(state, from, message);

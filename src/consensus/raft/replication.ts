@@ -2,6 +2,7 @@
  * The leader's part of replication (Raft paper §5.3, §5.4.2): a window of appends to each member, the commit rule, and
  * heartbeats.
  */
+import { recordRound } from '../common/lease.ts';
 import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { findMember } from '../configuration.ts';
@@ -46,7 +47,7 @@ export function onHeartbeatResponse(
   const peer = leadership.peers.get(from.id);
   if (!peer) return;
   peer.answeredAt = state.now;
-  peer.ackedRound = Math.max(peer.ackedRound, message.context);
+  recordRound(peer, message.context);
   peer.probeSent = false;
 }
 

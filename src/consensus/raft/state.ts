@@ -4,6 +4,7 @@
  */
 import type { MemberId } from '../../shared/ids.ts';
 import { GaplessState } from '../common/gapless-state.ts';
+import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';
 import type { Member } from '../core.ts';
 import type { PreVoteRequest, RaftMessage } from './messages.ts';
@@ -28,7 +29,7 @@ export class RaftState extends GaplessState<RaftMessage, RaftPeer> {
     super.becomeFollower(term, leader);
   }
 
-  /** Reads are confirmed by a majority, so an old leader needs no lease. */
+  /** A lease relies only on the shortest timeout. */
   protected override get hasAdaptiveTimeouts(): boolean {
     return true;
   }
@@ -40,7 +41,7 @@ export class RaftState extends GaplessState<RaftMessage, RaftPeer> {
   sendHeartbeat(peer: RaftPeer): void {
     const commit = Math.min(peer.matchIndex, this.commitIndex);
     peer.sentCommitIndex = Math.max(peer.sentCommitIndex, commit);
-    this.send(peer.member, { type: 'heartbeat-request', term: this.term, commit, context: this.readRound });
+    this.send(peer.member, { type: 'heartbeat-request', term: this.term, commit, context: askedRound(this) });
   }
 
   sendTakeOver(to: Member): void {

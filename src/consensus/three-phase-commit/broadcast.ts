@@ -2,6 +2,7 @@
  * Phase 3, broadcast: the leader proposes, members acknowledge, and the leader tells them what is committed. It sends proposals
  * in order, up to a window, without waiting for earlier ones.
  */
+import { answerRound, recordRound } from '../common/lease.ts';
 import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { quorumValue, voterIds } from '../quorum.ts';
@@ -28,7 +29,7 @@ export function onPong(state: ZabState, leadership: ZabLeadership, from: Member,
   const peer = leadership.peers.get(from.id);
   if (!peer) return;
   peer.answeredAt = state.now;
-  peer.ackedRound = Math.max(peer.ackedRound, round);
+  recordRound(peer, round);
   // This also replaces lost acknowledgements.
   if (index > 0) onAcknowledgement(state, leadership, from, index);
 }
@@ -106,6 +107,6 @@ export function onPing(state: ZabState, from: Member, { commit, round }: Ping): 
   follow(state, from);
   state.learnCommit(commit);
   const index = state.isSynchronized ? state.disk.durableThrough(state.lastIndex) : 0;
-  state.send(from, { type: 'pong', term: state.term, round, index });
+  state.send(from, { type: 'pong', term: state.term, round: answerRound(state, round), index });
   if (!state.isSynchronized) join(state, from);
 }

@@ -8,6 +8,7 @@
  */
 import type { Random } from '../../shared/random.ts';
 import { GaplessState } from '../common/gapless-state.ts';
+import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';
 import type { DurableState, HardState, Member } from '../core.ts';
 import type { CoreOptions } from '../options.ts';
@@ -68,7 +69,7 @@ export class ZabState extends GaplessState<ZabMessage, ZabPeer> {
     if (this.isSynchronized && known > this.commitIndex) this.commitThrough(known);
   }
 
-  /** Reads are confirmed by a majority, so an old leader needs no lease. */
+  /** A lease relies only on the shortest timeout. */
   protected override get hasAdaptiveTimeouts(): boolean {
     return true;
   }
@@ -79,7 +80,7 @@ export class ZabState extends GaplessState<ZabMessage, ZabPeer> {
 
   sendHeartbeat(peer: ZabPeer): void {
     peer.isGreeted = true;
-    this.send(peer.member, { type: 'ping', term: this.term, commit: this.commitIndex, round: this.readRound });
+    this.send(peer.member, { type: 'ping', term: this.term, commit: this.commitIndex, round: askedRound(this) });
   }
 
   sendTakeOver(to: Member): void {

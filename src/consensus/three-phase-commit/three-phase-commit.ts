@@ -7,6 +7,7 @@
  * epoch serves as the message NEWLEADER; and messages may be lost, because a member that missed one is synchronized again.
  */
 import { assertNever } from '../../shared/assert.ts';
+import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, hasCommittedInTerm } from '../common/reads.ts';
@@ -49,6 +50,9 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
     case 'tick':
       tickMember(state, tickElection, tickPings);
       return;
+    case 'clock':
+      onClock(state, event.ticks);
+      return;
     case 'receive':
       receive(state, event.from, event.message);
       return;
@@ -89,7 +93,6 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
     }
     // The third phase tells every member about each commit.
     case 'commit-awaited':
-    case 'clock':
       return;
     default:
       assertNever(event);

@@ -149,6 +149,8 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     ...(minReplicasToAck === undefined ? [] : [value('minReplicasToAck', minReplicasToAck)]),
     ...(limits.dataBytesMax === undefined ? [] : [value('limits.dataBytesMax', dataBytesMaxOf(cluster.spec))]),
     ...(limits.clientsMax === undefined ? [] : [value('limits.clientsMax', limits.clientsMax)]),
+    ...(limits.scriptSecondsMax === undefined ? [] : [value('limits.scriptMsMax', limits.scriptSecondsMax * 1000)]),
+    ...(replication.reads === 'Lease' ? [value('reads', replication.reads)] : []),
   ];
 }
 

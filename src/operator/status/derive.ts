@@ -161,13 +161,23 @@ function leadershipOf(facts: Facts): StorageClusterStatus {
   const version = lowestVersion(facts);
   const featureLevel = leader?.status.featureLevel ?? cluster.status?.featureLevel;
   const protocol = leader?.status.guarantees.protocol ?? cluster.status?.protocol;
+  const reads = readsOf(facts);
   return {
     ...(leader === null ? {} : { leader: leader.member.name, term: leader.replication.term }),
     ...(leader === null || configuration === null ? {} : { quorum: `${caughtUp.size}/${votersOf(configuration).length}` }),
     ...(version === null ? {} : { version }),
     ...(protocol === undefined ? {} : { protocol: truncate(protocol, 64) }),
+    ...(reads === undefined ? {} : { reads }),
     ...(featureLevel === undefined ? {} : { featureLevel }),
   };
+}
+
+/** Rule S22. Members of 0.2.0 ignore the setting, so only the leader's report counts. */
+function readsOf({ leader, cluster }: Facts): string | undefined {
+  if (leader === null) return cluster.status?.reads;
+  const { assumes, consistency } = leader.status.guarantees;
+  if (assumes !== undefined) return 'Lease';
+  return cluster.spec.replication.reads === 'Lease' && consistency === 'linearizable' ? 'Quorum' : undefined;
 }
 
 /** Computed from the members that answer; null if none does. */

@@ -1,6 +1,7 @@
 /** Rule S22: each protocol states what it can lose or reorder, and the docs say the same. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { underLease } from '../../../src/consensus/guarantees.ts';
 import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
 import { isAsynchronous } from '../../../src/shared/protocol-name.ts';
 
@@ -14,6 +15,11 @@ describe('S22: every protocol that a resource can select', () => {
 
   test.each(Object.entries(PROTOCOLS))('the operator knows whether %s is asynchronous', (name, protocol) => {
     expect(isAsynchronous(name)).toBe(protocol.isAsynchronous === true);
+  });
+
+  test.each(ALL)('$protocol states the assumption of a lease, unless it ignores the setting', (guarantees) => {
+    const { assumes } = underLease(guarantees);
+    expect(page.includes(`| assumes | ${assumes} |`)).toBe(!isAsynchronous(guarantees.protocol));
   });
 
   test.each(ALL)('the docs describe $protocol with the same guarantees', ({ protocol, canLose, ...promises }) => {

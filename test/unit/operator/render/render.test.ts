@@ -33,6 +33,15 @@ describe('the pod template', () => {
     expect(templateWith('Raft')).toEqual(golden);
   });
 
+  test('has the settings for leases and scripts only if they differ from the defaults', () => {
+    const text = JSON.stringify(
+      podTemplate(clusterOf({ replication: { reads: 'Lease' }, limits: { scriptSecondsMax: 30 } }), settings),
+    );
+    expect(text).toContain('{"name":"QUORATE_READS","value":"Lease"}');
+    expect(text).toContain('{"name":"QUORATE_LIMITS_SCRIPT_MS_MAX","value":"30000"}');
+    expect(podTemplate(clusterOf({ replication: { reads: 'Quorum' } }), settings)).toEqual(golden);
+  });
+
   test('does not depend on replicas or status', () => {
     for (const replicas of REPLICA_COUNTS) {
       const status = { ...formedStatus(voters(replicas)), leader: 'orders-shard-0-1', term: replicas, featureLevel: 2 };

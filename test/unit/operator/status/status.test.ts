@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { CONDITION_TYPES } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
+import { underLease } from '../../../../src/consensus/guarantees.ts';
 import { MULTI_PAXOS } from '../../../../src/consensus/multi-paxos/multi-paxos.ts';
 import { parseStatus } from '../../../../src/api/storage-cluster.ts';
 import type { MemberObservation, Observation } from '../../../../src/operator/plan/observation.ts';
@@ -352,6 +353,16 @@ describe('fields of the status', () => {
     const reported = derive({ ...rest, leader: leader && status && { ...leader, status } });
     expect(reported.protocol).toBe('MultiPaxos');
     expect(derive(carrying({ ...rest, leader: null }, reported)).protocol).toBe('MultiPaxos');
+  });
+
+  test('S22: reads shows whether the leader uses a lease, whatever the spec asks for', () => {
+    const readsWith = (reads: 'Lease' | 'Quorum', hasLease: boolean): string | undefined => {
+      const { leader, ...rest } = healthy(3, { replication: { reads } });
+      const guarantees = hasLease ? underLease(MULTI_PAXOS.guarantees) : MULTI_PAXOS.guarantees;
+      return derive({ ...rest, leader: leader && { ...leader, status: { ...leader.status, guarantees } } }).reads;
+    };
+    expect([readsWith('Lease', true), readsWith('Quorum', true)]).toEqual(['Lease', 'Lease']);
+    expect([readsWith('Lease', false), readsWith('Quorum', false)]).toEqual(['Quorum', undefined]);
   });
 
   test('ready includes members that a scale-in has not removed yet, so that 3/3 means that it is finished', () => {

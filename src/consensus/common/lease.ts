@@ -1,0 +1,71 @@
+/**
+ * Reads under a lease (Raft thesis §6.4.1), for the protocols that otherwise confirm each read with a round of heartbeats.
+ *
+ * A leader with `readsUnderLease` asks for a promise with every heartbeat. A member that gives it neither votes nor campaigns for
+ * `promiseTicks`, whatever happens meanwhile: a newer term, a report that the leader has exited, or its own restart. So once a majority
+ * has promised, no other leader exists for a while after that heartbeat was sent. Members promise regardless of their own setting.
+ *
+ * Members count the promise in ticks, which can only be late. The leader counts the lease on the host's clock, which keeps running while
+ * the process is suspended.
+ */
+import type { CoreOptions } from '../options.ts';
+import { isQuorum } from '../quorum.ts';
+import type { Leadership, Peer } from './peer.ts';
+import type { MemberState } from './state.ts';
+
+/**
+ * The request and the promise are added to the round number of a heartbeat and of its answer. Release 0.2.0 returns the number
+ * unchanged, so its answer confirms the round, but promises nothing.
+ */
+const ASKED = 2 ** 50;
+const PROMISED = 2 * ASKED;
+
+/** The lease ends before the promises do, because clocks don't run at the same speed. */
+const LEASE_SHARE = 3 / 4;
+
+/** The shortest election timeout, so that a promise doesn't delay the election after a silent leader. */
+export function promiseTicks({ adaptiveTicks, electionTicks }: CoreOptions): number {
+  return adaptiveTicks?.min ?? electionTicks;
+}
+
+/** The first tick of a promise may come at once, so it doesn't count. */
+function leaseTicks(options: CoreOptions): number {
+  return Math.floor((promiseTicks(options) - 1) * LEASE_SHARE);
+}
+
+/** Starts a new round whenever the clock advances, so that the round in an answer tells when the heartbeat was sent at the earliest. */
+export function onClock(state: MemberState, clock: number): void {
+  const { leadership, options } = state;
+  if (!leadership?.lease) return;
+  state.readRound += 1;
+  const recent = leadership.lease.filter(({ startedAt }) => clock - startedAt < leaseTicks(options));
+  leadership.lease = [...recent, { round: state.readRound, startedAt: clock }];
+}
+
+/** The round number for a heartbeat. */
+export function askedRound({ leadership, readRound }: MemberState): number {
+  return leadership?.lease ? ASKED + readRound : readRound;
+}
+
+/** The round number for the answer to a heartbeat. Gives the promise if the leader asked for it. */
+export function answerRound(state: MemberState, asked: number): number {
+  if (asked < ASKED) return asked;
+  state.promisedUntil = state.now + promiseTicks(state.options);
+  return PROMISED + (asked % ASKED);
+}
+
+export function recordRound(peer: Peer, answered: number): void {
+  const round = answered % ASKED;
+  peer.ackedRound = Math.max(peer.ackedRound, round);
+  if (answered >= PROMISED) peer.promisedRound = Math.max(peer.promisedRound, round);
+}
+
+/** True if no other leader existed when the host last reported its clock. */
+export function holdsLease(state: MemberState, { lease, peers }: Leadership): boolean {
+  const oldest = lease?.[0];
+  if (!oldest) return false;
+  const { configuration, options } = state;
+  // A remaining sole voter, or the next protocol, chooses a leader without regard to promises.
+  if (configuration.index > state.commitIndex || state.isSwitchingProtocol) return false;
+  return isQuorum(configuration, (id) => id === options.id || (peers.get(id)?.promisedRound ?? 0) >= oldest.round);
+}

@@ -1,0 +1,125 @@
+/** Three cores that move one tick at a time. Messages arrive and disks sync at once, unless a test holds them back. */
+import type { Answer, CoreStatus, Event, Member, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
+import { CORE_OPTIONS_DEFAULT } from '../../src/consensus/options.ts';
+import type { CoreOptions } from '../../src/consensus/options.ts';
+import { present } from '../../src/shared/assert.ts';
+import { SeededRandom } from '../../src/shared/random.ts';
+import { writeToDisk } from './core-machine.ts';
+import type { ClusterNode } from './core-machine.ts';
+import { configurationOf } from './raft-member.ts';
+
+export interface SteppedMember extends Pick<ClusterNode, 'disk'> {
+  readonly member: Member;
+  core: ReplicationCore;
+  clock: number;
+  /** It gets no ticks, but its clock runs. */
+  isPaused: boolean;
+}
+
+export interface Letter {
+  readonly from: SteppedMember;
+  readonly to: SteppedMember;
+  readonly message: unknown;
+}
+
+export class SteppedGroup {
+  readonly members: readonly SteppedMember[];
+  readonly leader: SteppedMember;
+  readonly followers: readonly [SteppedMember, SteppedMember];
+  /** Letters for which this is true go to `held`. */
+  holds: (letter: Letter) => boolean = () => false;
+  readonly held: Letter[] = [];
+  readonly answers: Answer[] = [];
+  readonly #protocol: Protocol;
+  readonly #options: Partial<CoreOptions>;
+  readonly #queue: (() => void)[] = [];
+  #request = 0;
+
+  /** Starts the members, and runs them until a leader has been in office for a while. */
+  constructor(protocol: Protocol, options: Partial<CoreOptions> = {}) {
+    this.#protocol = protocol;
+    this.#options = options;
+    const configuration = configurationOf([1, 2, 3]);
+    this.members = configuration.members.map((member) => {
+      const disk = { hardState: { term: 0, vote: null }, base: { index: 0, term: 0, configuration }, entries: [] };
+      return { member, disk, core: this.#create(member, disk), clock: 0, isPaused: false };
+    });
+    this.tick(100);
+    this.leader = present(this.leaders()[0], 'a connected group elects a leader');
+    const [first, second] = this.members.filter((each) => each !== this.leader);
+    this.followers = [present(first, 'a follower'), present(second, 'a follower')];
+  }
+
+  get status(): CoreStatus {
+    return this.leader.core.status();
+  }
+
+  leaders(): SteppedMember[] {
+    return this.members.filter(({ core }) => core.status().role === 'leader');
+  }
+
+  restart(one: SteppedMember): void {
+    one.core = this.#create(one.member, one.disk);
+    one.clock = 0;
+  }
+
+  isolate(one: SteppedMember): void {
+    this.holds = ({ from, to }) => from === one || to === one;
+  }
+
+  tick(count = 1): void {
+    for (let tick = 0; tick < count; tick += 1) {
+      for (const one of this.members) {
+        one.clock += 1;
+        this.step(one, { type: 'clock', ticks: one.clock });
+      }
+      // Leaders last, so that followers receive a heartbeat after their own tick.
+      const leaders = this.leaders();
+      for (const one of [...this.members.filter((each) => !leaders.includes(each)), ...leaders])
+        if (!one.isPaused) this.step(one, { type: 'tick' });
+    }
+  }
+
+  /** Whether the first leader answers a read in the same step. */
+  readsAtOnce(mayBeStale = false): boolean {
+    const request = (this.#request += 1);
+    const answers = this.step(this.leader, { type: 'read', request, mayBeStale });
+    return answers.some((answer) => answer.type === 'read-ready' && answer.request === request);
+  }
+
+  deliver({ from, to, message }: Letter): void {
+    this.step(to, { type: 'receive', from: from.member, message });
+  }
+
+  /** Returns the answers of this step, and runs everything that follows from it. */
+  step(one: SteppedMember, event: Event): readonly Answer[] {
+    const answers = this.#perform(one, event);
+    for (let next = this.#queue.shift(); next; next = this.#queue.shift()) next();
+    return answers;
+  }
+
+  #perform(from: SteppedMember, event: Event): readonly Answer[] {
+    const { codec, isGapless } = this.#protocol;
+    const { persist, messages, messagesAfterPersist, answers } = from.core.step(event);
+    if (persist) {
+      writeToDisk(from, persist, isGapless);
+      this.#queue.push(() => this.#perform(from, { type: 'persisted', sequence: persist.sequence }));
+    }
+    for (const envelope of [...messages, ...messagesAfterPersist]) {
+      const to = present(
+        this.members.find(({ member }) => member.id === envelope.to.id),
+        'messages go to members',
+      );
+      const message = codec.decode(codec.encode(envelope.message));
+      if (this.holds({ from, to, message })) this.held.push({ from, to, message });
+      else this.#queue.push(() => this.#perform(to, { type: 'receive', from: from.member, message }));
+    }
+    this.answers.push(...answers);
+    return answers;
+  }
+
+  #create({ id, name }: Member, disk: SteppedMember['disk']): ReplicationCore {
+    const options = { ...CORE_OPTIONS_DEFAULT, ...this.#options, id, name };
+    return this.#protocol.createCore(options, disk, new SeededRandom(Number.parseInt(id, 16)));
+  }
+}
