@@ -6,7 +6,7 @@
  * A copy usually takes over the buffer and adds its records after the existing ones. The original then keeps a copy of only its index.
  */
 import { assert } from '../shared/assert.ts';
-import { copyBytes, copyOfRange, partsOf } from './record.ts';
+import { copyBytes, copyOfRange, INDEX_BYTES, pageBytesFor, partsOf } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
 /** Sort keys are integers from 0 to SORT_KEYS - 1. */
@@ -19,9 +19,12 @@ export const SORT_KEYS = 2 ** 48;
 export const PAGE_BYTES = 16 * 1024;
 
 /** Eight bytes: the order's upper 32 bits, its lower 16 bits, and the start of the record in 16 bits. */
-const INDEX_WORDS = 2;
-export const INDEX_BYTES = 4 * INDEX_WORDS;
+const INDEX_WORDS = INDEX_BYTES / 4;
+export { INDEX_BYTES };
 const TWO_TO_16 = 2 ** 16;
+
+/** Up to this length, a loop compares keys faster than a call of `Buffer.compare`. */
+const SHORT_KEY_BYTES = 256;
 
 /** A copy of a fuller page would soon need a buffer of its own anyway. */
 const ROOM_TO_SHARE_BYTES = 512;
@@ -51,13 +54,12 @@ export class Page {
   /** Values that have their own buffer, indexed like the records; null if there are none. */
   #outside: (ExternalValue | null)[] | null = null;
 
-  /** @param content the size of the page, including its index, or the page whose buffer this one takes over */
-  constructor(owner: object, content: number | Page) {
+  /** @param content the size of the page, including its index; its memory; or the page whose buffer this one takes over */
+  constructor(owner: object, content: number | Buffer | Page) {
     this.owner = owner;
-    if (typeof content === 'number') {
-      const buffer = new ArrayBuffer(INDEX_BYTES * Math.ceil(content / INDEX_BYTES));
-      this.bytes = Buffer.from(buffer);
-      this.#words = new Uint32Array(buffer);
+    if (!(content instanceof Page)) {
+      this.bytes = typeof content === 'number' ? Buffer.from(new ArrayBuffer(pageBytesFor(content))) : content;
+      this.#words = new Uint32Array(this.bytes.buffer);
       this.#wordsEnd = this.#words.length;
     } else {
       this.bytes = content.bytes;
@@ -88,6 +90,11 @@ export class Page {
     return this.#count;
   }
 
+  /** A large page holds a single record, and never takes another. */
+  get isLarge(): boolean {
+    return this.bytes.length > PAGE_BYTES;
+  }
+
   /** Bytes used by the records and their index. */
   get liveBytes(): number {
     return this.#end - this.#deletedBytes + this.#count * INDEX_BYTES;
@@ -115,6 +122,12 @@ export class Page {
   keyAt(at: number): Buffer {
     const { keyStart, payloadStart } = partsOf(this.bytes, this.startAt(at));
     return copyOfRange(this.bytes, keyStart, payloadStart);
+  }
+
+  /** Valid until the page changes. */
+  keyViewAt(at: number): Buffer {
+    const { keyStart, payloadStart } = partsOf(this.bytes, this.startAt(at));
+    return this.bytes.subarray(keyStart, payloadStart);
   }
 
   /** The number of bytes at the start of a key that equal those of `prefix`. */
@@ -162,6 +175,7 @@ export class Page {
     const { bytes } = this;
     const { keyStart, payloadStart } = partsOf(bytes, this.startAt(at));
     const length = Math.min(payloadStart - keyStart, key.length);
+    if (length > SHORT_KEY_BYTES) return bytes.compare(key, 0, key.length, keyStart, payloadStart);
     for (let offset = 0; offset < length; offset += 1) {
       const difference = (bytes[keyStart + offset] ?? 0) - (key[offset] ?? 0);
       if (difference !== 0) return difference;
@@ -226,7 +240,7 @@ export class Page {
     const word = this.#wordOf(at);
     this.#words[word] = Math.floor(order / TWO_TO_16);
     this.#words[word + 1] = (order << 16) | this.#end;
-    copyBytes(record, 0, this.bytes, this.#end, length);
+    if (record !== this.bytes) copyBytes(record, 0, this.bytes, this.#end, length);
     this.#end += length;
   }
 
@@ -244,7 +258,9 @@ export class Page {
    * a copy, and new memory for the whole page would take several times as long as the write itself.
    */
   copyFor(owner: object): Page {
-    const canShare = this.#count > 0 && this.#words.buffer === this.bytes.buffer && this.hasRoom(ROOM_TO_SHARE_BYTES);
+    // Nothing is ever added to a large page, so any number of copies can share its buffer.
+    const canShare =
+      this.isLarge || (this.#count > 0 && this.#words.buffer === this.bytes.buffer && this.hasRoom(ROOM_TO_SHARE_BYTES));
     const copy = new Page(owner, canShare ? this : this.bytes.length);
     if (!canShare) {
       this.bytes.copy(copy.bytes, 0, 0, this.#end);

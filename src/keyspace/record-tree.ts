@@ -7,7 +7,7 @@ import { present } from '../shared/assert.ts';
 import { childAt, NO_KEY, sizeOf } from './branch.ts';
 import type { Branch, Node } from './branch.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
-import { scratchRecord, unpooled } from './record.ts';
+import { hasOwnScratch, takeScratch, unpooled } from './record.ts';
 import { walkPages, walkRecords } from './tree-walk.ts';
 import type { ExternalValue } from './value.ts';
 
@@ -38,6 +38,12 @@ export interface RecordLocation {
 export class LastKey {
   owner: object | null = null;
   key: Buffer = NO_KEY;
+}
+
+/** The shortest key that is greater than the last one of `left`, and not greater than the first one of `right`. */
+function separatorOf(left: Page, right: Page): Buffer {
+  const key = right.keyViewAt(0);
+  return key.length === 0 ? NO_KEY : unpooled(key.subarray(0, left.commonBytesAt(left.count - 1, key) + 1));
 }
 
 export class RecordTree {
@@ -158,21 +164,22 @@ export class RecordTree {
 
   /** Stores a record at the place of the last search. */
   #put(exists: boolean, order: number, length: number, outside: ExternalValue | null): void {
+    const record = takeScratch();
     const page = this.#ownPage();
     const at = this.#at;
     const lengthBefore = exists ? page.lengthAt(at) : 0;
     this.#isFound = true;
     if (exists && (page.canOverwrite(at, length) || page.hasRoom(length))) {
-      page.replace(at, scratchRecord, length, outside);
+      page.replace(at, record, length, outside);
       if (length < lengthBefore) this.#releaseRoom(page);
       return;
     }
     if (exists) page.remove(at);
     else this.#count(1);
-    if (page.hasRoom(length)) page.insert(at, order, scratchRecord, length, outside);
+    if (page.hasRoom(length)) page.insert(at, order, record, length, outside);
     else {
-      const room = this.#makeRoom(page, at, length);
-      room.page.insert(room.at, order, scratchRecord, length, outside);
+      const room = this.#makeRoom(page, at, record, length);
+      room.page.insert(room.at, order, record, length, outside);
       this.#replacePage(room.pages);
       this.#page = null;
     }
@@ -269,7 +276,7 @@ export class RecordTree {
   }
 
   /** Splits a full page. Returns the resulting pages, and where a record of this length can be inserted. */
-  #makeRoom(page: Page, at: number, recordBytes: number): RecordLocation & { readonly pages: readonly Page[] } {
+  #makeRoom(page: Page, at: number, record: Buffer, recordBytes: number): RecordLocation & { readonly pages: readonly Page[] } {
     if (page.liveBytes + recordBytes + INDEX_BYTES <= PAGE_BYTES) {
       // The page is only full because of deleted records, or because it is small.
       const whole = this.#rewritten(page, recordBytes + INDEX_BYTES);
@@ -283,7 +290,9 @@ export class RecordTree {
       const half = isLeft ? pages[0] : pages[1];
       if (half.hasRoom(recordBytes)) return { page: half, at: isLeft ? at : at - middle, pages };
     }
-    const own = new Page(this.#owner, Math.max(PAGE_BYTES, recordBytes + INDEX_BYTES));
+    const own = new Page(this.#owner, hasOwnScratch(recordBytes) ? record : Math.max(PAGE_BYTES, recordBytes + INDEX_BYTES));
+    if (page.count === 0) return { page: own, at: 0, pages: [own] };
+    if (page.isLarge) return { page: own, at: 0, pages: at === 0 ? [own, page] : [page, own] };
     const left = at === page.count ? page : this.#part(page, 0, at);
     const pages = [left, own, this.#part(page, at, page.count)];
     return { page: own, at: 0, pages: pages.filter((part) => part === own || part.count > 0) };
@@ -298,7 +307,7 @@ export class RecordTree {
 
   /** Copies some records into a new page, without the gaps of deleted records. */
   #part(page: Page, from: number, to: number): Page {
-    const part = new Page(this.#owner, Math.max(PAGE_BYTES, page.liveBytes));
+    const part = new Page(this.#owner, PAGE_BYTES);
     part.append(page, from, to);
     return part;
   }
@@ -334,7 +343,7 @@ export class RecordTree {
       const before = present(pages[offset - 1], INSIDE);
       const isShared = before.sortKeyAt(before.count - 1) === order;
       branch.orders.splice(at + offset, 0, order);
-      branch.keys.splice(at + offset, 0, isShared ? unpooled(page.keyAt(0)) : NO_KEY);
+      branch.keys.splice(at + offset, 0, isShared ? separatorOf(before, page) : NO_KEY);
     });
     if (depth < 0) {
       branch.size = this.#size;

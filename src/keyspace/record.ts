@@ -10,10 +10,16 @@ export const PAYLOAD_BYTES_MAX = 2048;
 /** Sorted sets put the lower bits of the score in front of the member. */
 const KEY_PREFIX_BYTES_MAX = 16;
 
-/** Maximum length of a record. */
+/** Maximum length of a record whose key has up to KEY_BYTES_MAX. */
 export const RECORD_BYTES_MAX = 1 + 3 + 3 + KEY_PREFIX_BYTES_MAX + KEY_BYTES_MAX + PAYLOAD_BYTES_MAX;
 
-/** Maximum length of what comes before the key. */
+/** Maximum length of any record: keys, members and fields may have 512 MiB. */
+export const LONG_RECORD_BYTES_MAX = 1 + 5 + 3 + KEY_PREFIX_BYTES_MAX + 512 * 1024 * 1024 + PAYLOAD_BYTES_MAX;
+
+/**
+ * Maximum length of what comes before a key of less than 256 MiB. Longer keys may need one more byte. Without that byte, `partsOf`
+ * still returns an end that lies beyond the key's length.
+ */
 export const RECORD_HEADER_BYTES_MAX = 1 + 3 + 3;
 
 const TWO_TO_32 = 2 ** 32;
@@ -41,9 +47,9 @@ export function unpooled(bytes: Buffer): Buffer {
   return own;
 }
 
-/** The number of bytes of a length as a varint: 1 to 4 bytes with seven bits each, least significant first. */
+/** The number of bytes of a length as a varint: 1 to 5 bytes with seven bits each, least significant first. */
 export function lengthBytes(length: number): number {
-  return length < 0x80 ? 1 : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : 4;
+  return length < 0x80 ? 1 : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
 }
 
 export function writeLength(bytes: Buffer, at: number, length: number): number {
@@ -64,7 +70,9 @@ export function readLength(bytes: Buffer, at: number): number {
   if (second < 0x80) return (first & 0x7f) | (second << 7);
   const third = bytes[at + 2] ?? 0;
   const lower = (first & 0x7f) | ((second & 0x7f) << 7) | ((third & 0x7f) << 14);
-  return third < 0x80 ? lower : lower | ((bytes[at + 3] ?? 0) << 21);
+  if (third < 0x80) return lower;
+  const fourth = bytes[at + 3] ?? 0;
+  return lower | ((fourth & 0x7f) << 21) | (fourth < 0x80 ? 0 : ((bytes[at + 4] ?? 0) & 0x07) << 28);
 }
 
 /** Seven bytes hold every safe integer that isn't negative. */
@@ -105,11 +113,47 @@ export function partsOf(bytes: Buffer, start: number): RecordParts {
   return { keyStart, payloadStart: keyStart + keyLength, end: keyStart + keyLength + payloadLength };
 }
 
-/** Records are built here, one at a time, before a tree copies them into a page. */
-export const scratchRecord = Buffer.allocUnsafeSlow(RECORD_BYTES_MAX);
+/** What a page needs for each record in addition to its bytes. */
+export const INDEX_BYTES = 8;
+
+/** The size of a page with room for this many bytes. */
+export function pageBytesFor(bytes: number): number {
+  return INDEX_BYTES * Math.ceil(bytes / INDEX_BYTES);
+}
+
+const shortScratch = Buffer.allocUnsafeSlow(68 * 1024);
+
+/**
+ * Records are built here, one at a time, before a tree stores them. A long record gets a new buffer, which then becomes its page. So
+ * read this variable only after `beginRecord`, and don't keep it.
+ */
+export let scratchRecord = shortScratch;
+
+function reserveScratch(length: number): void {
+  if (length > shortScratch.length) scratchRecord = Buffer.from(new ArrayBuffer(pageBytesFor(length + INDEX_BYTES)));
+}
+
+/** Returns the buffer with the record that was built last. A long one is not used again. */
+export function takeScratch(): Buffer {
+  const record = scratchRecord;
+  scratchRecord = shortScratch;
+  return record;
+}
+
+/** Whether `takeScratch` returns a buffer that can become the page of a record of this length. */
+export function hasOwnScratch(length: number): boolean {
+  return length > shortScratch.length;
+}
+
+/** Copies a complete record into `scratchRecord`. */
+export function loadRecord(bytes: Buffer, start: number, length: number): void {
+  reserveScratch(length);
+  copyBytes(bytes, start, scratchRecord, 0, length);
+}
 
 /** Writes the start of a record, including its key, into `scratchRecord`. Returns the offset for the rest. */
 export function beginRecord(first: number, key: Buffer, payloadLength: number): number {
+  reserveScratch(1 + lengthBytes(key.length) + lengthBytes(payloadLength) + key.length + payloadLength);
   scratchRecord[0] = first;
   const keyStart = writeLength(scratchRecord, writeLength(scratchRecord, 1, key.length), payloadLength);
   copyBytes(key, 0, scratchRecord, keyStart, key.length);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { SORT_KEYS, PAGE_BYTES } from '../../../src/keyspace/page.ts';
-import { beginRecord, scratchRecord } from '../../../src/keyspace/record.ts';
+import { beginRecord, lengthBytes, readLength, scratchRecord, writeLength } from '../../../src/keyspace/record.ts';
 import { RecordTree } from '../../../src/keyspace/record-tree.ts';
 import type { RecordLocation } from '../../../src/keyspace/record-tree.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
@@ -56,7 +56,7 @@ class Model {
 
 const orders = fc.oneof(fc.integer({ min: 0, max: 300 }), fc.constantFrom(SORT_KEYS - 1, 2 ** 40));
 const keys = fc.oneof(
-  fc.constantFrom('', 'a', 'b', '\u00ff', 'long'.repeat(300), 'longer'.repeat(10_000)),
+  fc.constantFrom('', 'a', 'b', '\u00ff', 'long'.repeat(300), 'longer'.repeat(10_000), 'longer'.repeat(12_000)),
   // Keys whose records just fit into a page, or just don't.
   fc.integer({ min: PAGE_BYTES - 20, max: PAGE_BYTES }).map((length) => 'k'.repeat(length)),
 );
@@ -222,5 +222,40 @@ describe('the record tree', () => {
       total += page.bytes.length;
     }
     expect(live / total).toBeGreaterThan(0.5);
+  });
+});
+
+describe('long keys', () => {
+  test.each([
+    [2 ** 21, 4],
+    [2 ** 28 - 1, 4],
+    [2 ** 28, 5],
+    [2 ** 29 + 16, 5],
+  ])('a length of %d takes %d bytes', (length, count) => {
+    const bytes = Buffer.alloc(8, 0xff);
+    expect([writeLength(bytes, 0, length), lengthBytes(length), readLength(bytes, 0)]).toEqual([count, count, length]);
+  });
+
+  test('their page is the buffer in which the record was built, and neither clones nor neighbours copy it', () => {
+    const tree = new RecordTree();
+    const key = Buffer.alloc(3_000_000, 'm');
+    const length = beginRecord(7, key, 0);
+    const built = scratchRecord;
+    tree.set(0, key, length);
+    expect(scratchRecord.length).toBeLessThan(100_000);
+    const clones = ['a', 'z', 'n', 'l'].map((neighbour) => {
+      const clone = tree.clone();
+      set(tree, { order: 0, key: neighbour, rest: '' });
+      return clone;
+    });
+    for (const each of [tree, ...clones]) expect(each.find(0, key)?.page.bytes === built).toBe(true);
+    tree.delete(0, key);
+    expect([tree, ...clones].map((each) => `${each.size} ${each.find(0, key) !== null}`)).toEqual([
+      '4 false',
+      '1 true',
+      '2 true',
+      '3 true',
+      '4 true',
+    ]);
   });
 });
