@@ -1,7 +1,8 @@
 /**
  * Parses the commands of a client: arrays of bulk strings, and inline commands (RESP specification, "Sending commands to a Redis
  * server"). Errors are worded as in Redis 7. The input may be split anywhere. Every size is checked against a named limit before
- * memory is allocated. An incomplete argument never uses more than twice the memory of the bytes received so far.
+ * memory is allocated. An incomplete argument never uses more than twice the memory of the bytes received so far, unless a
+ * CommandRoom has granted all of it.
  */
 import { refuse, succeed } from '../../shared/result.ts';
 import type { Result } from '../../shared/result.ts';
@@ -25,6 +26,16 @@ export const ARGUMENTS_MAX = MIB;
 export const FRAME_BYTES_MAX = 32 * MIB;
 /** Memory for an argument in addition to its bytes: a million empty arguments need about 100 MB. */
 export const ARGUMENT_OVERHEAD_BYTES = 96;
+/** With a CommandRoom: all arguments of one command, with ARGUMENT_ENCODING_BYTES for each. */
+export const COMMAND_BYTES_MAX = 1024 * MIB;
+/** More than members add to an argument when they send it to each other. */
+const ARGUMENT_ENCODING_BYTES = 16;
+/** What a CommandRoom is asked for each argument, in addition to its bytes. */
+export const ARGUMENT_ROOM_BYTES = 160;
+/** A command may use this much without asking. */
+export const FREE_COMMAND_BYTES = MIB;
+/** With a CommandRoom, a longer argument has a buffer of its own, which is two bytes longer. Nothing changes or frees it later. */
+export const SHORT_ARGUMENT_BYTES_MAX = MIB;
 /** Length of an inline command, or of a line that announces a length. */
 export const INLINE_BYTES_MAX = 64 * 1024;
 /** Limits what an unauthenticated client can make us store and parse (rule S19). */
@@ -47,6 +58,13 @@ const WHOLE_BYTES_MAX = 10 ** WHOLE_DIGITS_MAX - 1;
 
 export type RespArguments = Buffer[];
 
+/** The memory for long commands while they arrive. */
+export interface CommandRoom {
+  /** False if there is no room, and then nothing is reserved. */
+  reserve(bytes: number): boolean;
+  release(bytes: number): void;
+}
+
 /**
  * After an error, the rest of the stream can't be interpreted: send the error, then close the connection. Arguments are views of
  * the chunks passed to `push`.
@@ -54,6 +72,11 @@ export type RespArguments = Buffer[];
 export class RespParser {
   /** If false, the lower limits for unauthenticated clients apply. */
   authenticated = true;
+  /** If set, it replaces BULK_BYTES_MAX, ARGUMENTS_MAX and FRAME_BYTES_MAX. A change applies from the next command on. */
+  room: CommandRoom | null = null;
+  /** The room of the current command, and what it has granted. */
+  #room: CommandRoom | null = null;
+  #reservedBytes = 0;
   readonly #chunks: Buffer[] = [];
   #chunk: Buffer = EMPTY;
   /** The memory of the current chunk, and where the chunk starts in it. */
@@ -76,9 +99,14 @@ export class RespParser {
   #isIncomplete = false;
   #refusal: string | null = null;
 
-  /** True if an argument of the last returned command was too long and is missing. */
+  /** True if an argument of the last returned command was too long and is missing. If there was no room, all are missing. */
   get isIncomplete(): boolean {
     return this.#isIncomplete;
+  }
+
+  /** The error, once the input has been invalid. */
+  get refusal(): string | null {
+    return this.#refusal;
   }
 
   get #overheadBytes(): number {
@@ -104,16 +132,27 @@ export class RespParser {
    * the input is invalid.
    */
   next(): Result<RespArguments | null, string> {
+    const command = this.nextCommand();
+    if (command !== null) return succeed(command);
+    return this.#refusal === null ? NEEDS_MORE : refuse(this.#refusal);
+  }
+
+  /** Like `next`, without an object for the result. Null also stands for invalid input: see `refusal`. */
+  nextCommand(): RespArguments | null {
     this.#isIncomplete = false;
     for (;;) {
       const command = this.#refusal === null ? this.#advance() : null;
       if (command !== null) return command;
-      if (this.#refusal !== null) return refuse(this.#refusal);
       const following = this.#chunks.shift();
-      if (following === undefined) return NEEDS_MORE;
+      if (following === undefined) return null;
       this.#waitingBytes -= following.length;
       this.#begin(following);
     }
+  }
+
+  /** Discards all input, and releases what was reserved for it. */
+  close(): void {
+    if (this.#refusal === null) this.#refuse('the connection is closed');
   }
 
   #begin(chunk: Buffer): void {
@@ -165,38 +204,64 @@ export class RespParser {
   }
 
   /** Returns a command from the current chunk; null at the end of the chunk or after invalid input. */
-  #advance(): Result<RespArguments, string> | null {
+  #advance(): RespArguments | null {
     for (;;) {
       if (this.#missing === 0) {
         if (this.#carried === 0 && this.#at === this.#chunk.length) return this.#useUp();
         const start = this.#at;
         const whole = this.#carried === 0 && this.authenticated ? this.#wholeCommand() : null;
-        if (whole) return succeed(whole);
+        if (whole) return whole;
         this.#at = start;
         const first = this.#carried > 0 ? this.#carry[0] : this.#chunk[this.#at];
-        if (first !== ASTERISK) {
-          const words = this.#inline();
-          return words && succeed(words);
-        }
+        if (first !== ASTERISK) return this.#inline();
+        this.#room = this.room;
         const count = this.#arrayLength();
         if (count === null) return null;
-        if (count === 0) return succeed([]);
+        if (count === 0) return [];
         this.#missing = count;
         // The array from the end of the last command may be an old object by now, and would keep the words until a full collection.
         this.#arguments = [];
       }
       const argument = this.#argument();
       if (argument === null) return null;
-      this.#arguments.push(argument);
+      if (!this.#isDiscarding) this.#arguments.push(argument);
       this.#bulkLength = -1;
       this.#missing -= 1;
       if (this.#missing > 0) continue;
       const command = this.#arguments;
-      this.#arguments = [];
-      this.#frameBytes = 0;
+      this.#forgetArguments();
       this.#isIncomplete = this.#hasDropped;
       this.#hasDropped = false;
-      return succeed(command);
+      return command;
+    }
+  }
+
+  /** There was no room for the current command. */
+  get #isDiscarding(): boolean {
+    return this.#hasDropped && this.#room !== null;
+  }
+
+  #forgetArguments(): void {
+    this.#arguments = [];
+    this.#frameBytes = 0;
+    const reservedBytes = this.#reservedBytes;
+    this.#reservedBytes = 0;
+    if (reservedBytes > 0) this.#room?.release(reservedBytes);
+  }
+
+  /** Asks for room for one more argument. Without room, the command is discarded. */
+  #reserve(room: CommandRoom, length: number): void {
+    if (this.#hasDropped) return;
+    const bytes = this.#frameBytes + length;
+    const count = this.#arguments.length + 1;
+    const lackingBytes = bytes + count * ARGUMENT_ROOM_BYTES - FREE_COMMAND_BYTES - this.#reservedBytes;
+    if (lackingBytes <= 0) return;
+    if (bytes + count * ARGUMENT_ENCODING_BYTES > COMMAND_BYTES_MAX)
+      this.#refuse(`a command takes more than ${COMMAND_BYTES_MAX} bytes`);
+    else if (room.reserve(lackingBytes)) this.#reservedBytes += lackingBytes;
+    else {
+      this.#hasDropped = true;
+      this.#forgetArguments();
     }
   }
 
@@ -204,10 +269,12 @@ export class RespParser {
   #argument(): Buffer | null {
     if (this.#bulkLength >= 0) return this.#bulk(this.#bulkLength);
     // Reading length and bytes in one step saves a view for each length. It skips the limits, so none of them may be near.
-    const hasRoom = this.#frameBytes + this.#overheadBytes + WHOLE_BYTES_MAX <= FRAME_BYTES_MAX;
+    const hasRoom = this.#room !== null || this.#frameBytes + this.#overheadBytes + WHOLE_BYTES_MAX <= FRAME_BYTES_MAX;
     const whole = hasRoom && this.#carried === 0 && this.authenticated ? this.#wholeArgument() : null;
     if (whole === null) return this.#beginBulk() ? this.#bulk(this.#bulkLength) : null;
-    this.#frameBytes += whole.length;
+    if (this.#room) this.#reserve(this.#room, whole.length);
+    if (this.#refusal !== null) return null;
+    if (!this.#isDiscarding) this.#frameBytes += whole.length;
     return whole;
   }
 
@@ -227,7 +294,8 @@ export class RespParser {
     const line = this.#line(CARRIAGE_RETURN, 'too big mbulk count string');
     if (line === null) return null;
     const count = parseLength(line);
-    if (count === null || count > ARGUMENTS_MAX) return this.#refuse('invalid multibulk length');
+    if (count === null || count > (this.#room ? COMMAND_BYTES_MAX / ARGUMENT_ENCODING_BYTES : ARGUMENTS_MAX))
+      return this.#refuse('invalid multibulk length');
     if (!this.authenticated && count > UNAUTHENTICATED_ARGUMENTS_MAX) return this.#refuse('unauthenticated multibulk length');
     return Math.max(0, count);
   }
@@ -243,7 +311,10 @@ export class RespParser {
     const length = parseLength(line);
     if (length === null || length < 0 || length > DROPPED_BULK_BYTES_MAX) this.#refuse('invalid bulk length');
     else if (!this.authenticated && length > UNAUTHENTICATED_BULK_BYTES_MAX) this.#refuse('unauthenticated bulk length');
-    else if (length > BULK_BYTES_MAX) this.#bulkLength = length;
+    else if (this.#room) {
+      this.#bulkLength = length;
+      this.#reserve(this.#room, length);
+    } else if (length > BULK_BYTES_MAX) this.#bulkLength = length;
     else if (this.#frameBytes + length + this.#overheadBytes > FRAME_BYTES_MAX)
       this.#refuse(`a command takes more than ${FRAME_BYTES_MAX} bytes`);
     else this.#bulkLength = length;
@@ -289,10 +360,12 @@ export class RespParser {
   }
 
   #bulk(length: number): Buffer | null {
-    if (length > BULK_BYTES_MAX) return this.#drop(length);
+    if (this.#room ? this.#hasDropped : length > BULK_BYTES_MAX) return this.#drop(length);
     const wanted = length + 2;
+    const isLong = this.#room !== null && length > SHORT_ARGUMENT_BYTES_MAX;
+    if (isLong && this.#carry.length === 0) this.#carry = Buffer.allocUnsafeSlow(wanted);
     const available = this.#chunk.length - this.#at;
-    if (this.#carried === 0 && available >= wanted) {
+    if (!isLong && this.#carried === 0 && available >= wanted) {
       const from = this.#at;
       this.#at += wanted;
       this.#frameBytes += length;
@@ -340,8 +413,7 @@ export class RespParser {
     this.#refusal = `Protocol error: ${reason}`;
     this.#chunks.length = 0;
     this.#waitingBytes = 0;
-    this.#arguments = [];
-    this.#frameBytes = 0;
+    this.#forgetArguments();
     this.#takeCarry();
     return this.#useUp();
   }

@@ -3,7 +3,9 @@ import fc from 'fast-check';
 import {
   ARGUMENT_OVERHEAD_BYTES,
   ARGUMENTS_MAX,
+  ARGUMENT_ROOM_BYTES,
   BULK_BYTES_MAX,
+  COMMAND_BYTES_MAX,
   DROPPED_BULK_BYTES_MAX,
   FRAME_BYTES_MAX,
   INLINE_BYTES_MAX,
@@ -255,4 +257,78 @@ test('commands keep their order when more bytes arrive while earlier ones still 
   parser.push(third!);
   drain(parser, commands);
   expect(commands).toEqual([['first'], ['second'], ['third']]);
+});
+
+describe('with room for long commands', () => {
+  function parserWith(bytesMax: number): { readonly parser: RespParser; readonly room: { used: number; most: number } } {
+    const parser = new RespParser();
+    const room = { used: 0, most: 0 };
+    parser.room = {
+      reserve: (bytes) => {
+        if (room.used + bytes > bytesMax) return false;
+        room.used += bytes;
+        room.most = Math.max(room.most, room.used);
+        return true;
+      },
+      release: (bytes) => (room.used -= bytes),
+    };
+    return { parser, room };
+  }
+
+  function commandsOf(parser: RespParser, stream: Buffer, chunkBytes = 65_536): (Buffer[] | 'incomplete')[] {
+    const commands: (Buffer[] | 'incomplete')[] = [];
+    for (let at = 0; at < stream.length; at += chunkBytes) {
+      parser.push(stream.subarray(at, at + chunkBytes));
+      for (let words = parser.nextCommand(); words; words = parser.nextCommand())
+        commands.push(parser.isIncomplete ? 'incomplete' : words);
+    }
+    return commands;
+  }
+
+  const PING = [Buffer.from('PING')];
+  const manyWords = (count: number): Buffer => Buffer.from(`*${count}\r\n${'$1\r\nx\r\n'.repeat(count)}`);
+
+  test.each([65_536, 64 * MIB])('a long argument has a buffer of its own, in chunks of %d bytes', (chunkBytes) => {
+    const { parser, room } = parserWith(64 * MIB);
+    const value = Buffer.alloc(40 * MIB, 'abcdefg');
+    const [command, ping] = commandsOf(parser, Buffer.concat([encode([Buffer.from('ECHO'), value]), encode(PING)]), chunkBytes);
+    const argument = Array.isArray(command) ? command[1] : undefined;
+    expect([argument?.equals(value), argument?.byteOffset, argument?.buffer.byteLength]).toEqual([true, 0, value.length + 2]);
+    expect(ping).toEqual(PING);
+    expect(room).toEqual({ used: 0, most: 39 * MIB + 4 + 2 * ARGUMENT_ROOM_BYTES });
+  });
+
+  test('a command may have more than a million arguments', () => {
+    const { parser, room } = parserWith(256 * MIB);
+    expect(commandsOf(parser, manyWords(ARGUMENTS_MAX + 1)).map(({ length }) => length)).toEqual([ARGUMENTS_MAX + 1]);
+    expect(room.used).toBe(0);
+  });
+
+  test.each([
+    ['long arguments', encode([Buffer.alloc(2 * MIB), Buffer.alloc(2 * MIB), Buffer.alloc(1)])],
+    ['many arguments', manyWords(30_000)],
+  ])('a command with %s is discarded if the room is too small, and the next one is parsed', (_name, command) => {
+    const { parser, room } = parserWith(2 * MIB);
+    expect(commandsOf(parser, Buffer.concat([command, encode(PING)]))).toEqual(['incomplete', PING]);
+    expect([room.most > 0, room.used, parser.heldBytes]).toEqual([true, 0, 0]);
+  });
+
+  test.each<[string, (parser: RespParser) => unknown]>([
+    ['the connection closes', (parser) => parser.close()],
+    ['the input is invalid', (parser) => commandsOf(parser, Buffer.alloc(2 * MIB + 20, '!\r\n'))],
+  ])('the room is released when %s', (_name, end) => {
+    const { parser, room } = parserWith(64 * MIB);
+    commandsOf(parser, Buffer.from(`*2\r\n$${2 * MIB}\r\n`));
+    expect(room.used).toBeGreaterThan(MIB);
+    end(parser);
+    expect(room.used).toBe(0);
+  });
+
+  test('the limits for arguments and for unauthenticated clients remain', () => {
+    expect(parse([`*1\r\n$${512 * MIB + 1}\r\n`], parserWith(Infinity).parser).refusal).toMatch('invalid bulk length');
+    expect(parse([`*${COMMAND_BYTES_MAX}\r\n`], parserWith(Infinity).parser).refusal).toMatch('invalid multibulk length');
+    const { parser } = parserWith(Infinity);
+    parser.authenticated = false;
+    expect(parse([`*1\r\n$${MIB}\r\n`], parser).refusal).toMatch('unauthenticated bulk length');
+  });
 });
