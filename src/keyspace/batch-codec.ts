@@ -6,7 +6,8 @@
  * keep it longer, so that a small value doesn't keep a large buffer in memory.
  */
 import { assert } from '../shared/assert.ts';
-import { asBuffer, BufferView, MalformedBytesError, parseJson } from '../shared/bytes.ts';
+import { asBuffer, BufferView, MalformedBytesError, parseJson, SHARED_BYTES_MIN } from '../shared/bytes.ts';
+import type { ByteWriter } from '../shared/bytes.ts';
 import { SPACE_NAMES } from '../shared/space.ts';
 import type { WaiterId } from './announcement.ts';
 import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
@@ -60,6 +61,52 @@ export function encodeBatch(batch: Batch, origins: readonly Origin[] = []): Buff
   const originsBytes = origins.length === 0 ? 0 : 4 + origins.length * ORIGIN_BYTES;
   // Not from the shared pool: entries stay in memory for long, and would keep all the replies and messages around them.
   const buffer = Buffer.allocUnsafeSlow(encodedBatchBytes(batch) + originsBytes);
+  writeBatch(buffer, batch, origins, null);
+  return buffer;
+}
+
+/** Long bytes that belong at this offset of a buffer, and were left out of it. */
+interface Gap {
+  readonly at: number;
+  readonly bytes: Buffer;
+}
+
+/** Like `writer.bytes(encodeBatch(…))` for a batch with only this operation, but passes long arguments to the writer as they are. */
+export function writeSingleBatch(writer: ByteWriter, operation: Operation): void {
+  const batch = { timeMs: 0, operations: [operation] };
+  const length = encodedBatchBytes(batch);
+  const buffer = Buffer.allocUnsafe(length < SHARED_BYTES_MIN ? length : length - gapBytes(operation));
+  const gaps: Gap[] = [];
+  writeBatch(buffer, batch, [], gaps);
+  writer.uint32(length);
+  let from = 0;
+  for (const { at, bytes } of gaps) {
+    writer.raw(buffer.subarray(from, at)).raw(bytes);
+    from = at;
+  }
+  writer.raw(from === 0 ? buffer : buffer.subarray(from));
+}
+
+function gapBytes(operation: Operation): number {
+  const add = (sum: number, { length }: Buffer): number => (length >= SHARED_BYTES_MIN ? sum + length : sum);
+  switch (operation.type) {
+    case 'command':
+      return operation.arguments.reduce(add, 0);
+    case 'transaction': {
+      const watched = operation.watches.reduce((sum, { key }) => add(sum, key.bytes), 0);
+      return operation.commands.reduce((sum, command) => sum + gapBytes(command), watched);
+    }
+    case 'blocking':
+      return gapBytes(operation.command);
+    case 'shard':
+    case 'space':
+      return add(0, operation.payload);
+    default:
+      return 0;
+  }
+}
+
+function writeBatch(buffer: Buffer, batch: Batch, origins: readonly Origin[], gaps: Gap[] | null): void {
   buffer[0] = origins.length === 0 ? BATCH_FORMAT_VERSION : FORMAT_WITH_ORIGINS;
   let offset = writeInteger(buffer, 1, batch.timeMs);
   offset = writeInteger(buffer, offset, Math.min(batch.dataBytesMax ?? Infinity, Number.MAX_SAFE_INTEGER));
@@ -69,9 +116,8 @@ export function encodeBatch(batch: Batch, origins: readonly Origin[] = []): Buff
     offset = writeInteger(buffer, buffer.writeUInt32LE(position, offset), request);
     offset += buffer.write(member, offset, 'hex');
   }
-  for (const operation of batch.operations) offset = writeOperation(buffer, operation, offset);
+  for (const operation of batch.operations) offset = writeOperation(buffer, operation, offset, gaps);
   assert(offset === buffer.length, 'the encoded batch has the computed length');
-  return buffer;
 }
 
 /** The length of what `encodeBatch` returns. */
@@ -117,13 +163,22 @@ function encodedCommandBytes({ arguments: parts, keys }: Command): number {
   return bytes;
 }
 
-function writeBytes(buffer: Buffer, bytes: Buffer, offset: number): number {
+function writeBytes(buffer: Buffer, bytes: Buffer, offset: number, gaps: Gap[] | null = null): number {
   const start = buffer.writeUInt32LE(bytes.length, offset);
+  if (gaps && bytes.length >= SHARED_BYTES_MIN) {
+    gaps.push({ at: start, bytes });
+    return start;
+  }
   copyBytes(bytes, 0, buffer, start, bytes.length);
   return start + bytes.length;
 }
 
-function writeCommand(buffer: Buffer, { definition, arguments: parts, keys, database }: Command, offset: number): number {
+function writeCommand(
+  buffer: Buffer,
+  { definition, arguments: parts, keys, database }: Command,
+  offset: number,
+  gaps: Gap[] | null,
+): number {
   let next = buffer.writeUInt16LE(definition.opcode | (database << DATABASE_SHIFT), offset);
   next = buffer.writeUInt32LE(parts.length - 1, next);
   let keysWritten = 0;
@@ -132,25 +187,25 @@ function writeCommand(buffer: Buffer, { definition, arguments: parts, keys, data
       next = writeInteger(buffer, next, keys[keysWritten]?.position ?? 0);
       keysWritten += 1;
     }
-    next = writeBytes(buffer, parts[at] ?? NO_BYTES, next);
+    next = writeBytes(buffer, parts[at] ?? NO_BYTES, next, gaps);
   }
   return next;
 }
 
-function writeOperation(buffer: Buffer, operation: Operation, offset: number): number {
+function writeOperation(buffer: Buffer, operation: Operation, offset: number, gaps: Gap[] | null): number {
   switch (operation.type) {
     case 'command':
-      return writeCommand(buffer, operation, offset);
+      return writeCommand(buffer, operation, offset, gaps);
     case 'transaction': {
       let next = buffer.writeUInt16LE(TRANSACTION, offset);
       next = buffer.writeUInt32LE(operation.watches.length, next);
       for (const { key, modRevision } of operation.watches) {
         next = buffer.writeUInt8(key.database, next);
         next = writeInteger(buffer, writeInteger(buffer, next, modRevision), key.position);
-        next = writeBytes(buffer, key.bytes, next);
+        next = writeBytes(buffer, key.bytes, next, gaps);
       }
       next = buffer.writeUInt32LE(operation.commands.length, next);
-      for (const command of operation.commands) next = writeCommand(buffer, command, next);
+      for (const command of operation.commands) next = writeCommand(buffer, command, next, gaps);
       return next;
     }
     case 'tick':
@@ -160,7 +215,7 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number): n
     case 'raise-feature-level':
       return buffer.writeUInt32LE(operation.level, buffer.writeUInt16LE(RAISE_FEATURE_LEVEL, offset));
     case 'blocking':
-      return writeCommand(buffer, operation.command, writeWaiter(buffer, operation.waiter, BLOCKING, offset));
+      return writeCommand(buffer, operation.command, writeWaiter(buffer, operation.waiter, BLOCKING, offset), gaps);
     case 'stop-waiting':
       return buffer.writeUInt8(
         STOP_REPLIES.indexOf(operation.reply),
@@ -174,11 +229,11 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number): n
       return writeBytes(buffer, Buffer.from(operation.flags, 'latin1'), buffer.writeUInt16LE(NOTIFY_EVENTS, offset));
     case 'shard': {
       const next = writeBytes(buffer, Buffer.from(JSON.stringify(operation.step)), buffer.writeUInt16LE(SHARD, offset));
-      return writeBytes(buffer, operation.payload, next);
+      return writeBytes(buffer, operation.payload, next, gaps);
     }
     case 'space': {
       const next = buffer.writeUInt8(SPACE_NAMES.indexOf(operation.space), buffer.writeUInt16LE(SPACE, offset));
-      return writeBytes(buffer, operation.payload, next);
+      return writeBytes(buffer, operation.payload, next, gaps);
     }
   }
 }

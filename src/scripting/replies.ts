@@ -1,7 +1,7 @@
 /** Converts between the replies of commands and Lua's values, as Redis documents it for RESP2 and RESP3. */
 import { assertNever } from '../shared/assert.ts';
 import { BufferView } from '../shared/bytes.ts';
-import { decimalText, doubleText, errorReply, integerReply, NULL } from '../shared/reply.ts';
+import { decimalText, doubleText, errorReply, integerReply, NULL, materialize } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 import { newString } from './lua/memory.ts';
 import { beforeZeroByte, toInteger } from './lua/numbers.ts';
@@ -120,6 +120,8 @@ export function valueOfReply(reply: Reply, protocol: Protocol): Value {
         parts.set('format', 'txt');
         return parts;
       });
+    case 'lazy':
+      return valueOfReply(materialize(reply), protocol);
     case 'array':
     case 'push':
       return arrayOf(reply.items, protocol);

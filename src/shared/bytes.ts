@@ -132,6 +132,66 @@ export class ByteWriter {
   toBuffer(): Buffer {
     return Buffer.from(this.view());
   }
+
+  /** Returns the bytes written so far, and continues in a new buffer. */
+  protected take(): Buffer {
+    const taken = this.view();
+    this.#buffer = NO_BYTES;
+    this.#length = 0;
+    return taken;
+  }
+}
+
+const NO_BYTES = Buffer.alloc(0);
+
+/** Values of this length or more are sent by reference. Shorter ones are copied, which costs less than a write of their own. */
+export const SHARED_BYTES_MIN = 256 * 1024;
+
+/** A part of a message. Whoever sends it may free its memory afterwards, unless it is shared. */
+export interface BytePart {
+  readonly bytes: Uint8Array;
+  /** Others use these bytes, too, and don't change them. */
+  readonly isShared: boolean;
+}
+
+export function partsLength(parts: readonly BytePart[]): number {
+  let length = 0;
+  for (const { bytes } of parts) length += bytes.length;
+  return length;
+}
+
+/** All parts in one buffer, which may be the only part itself. */
+export function joinParts(parts: readonly BytePart[]): Buffer {
+  const [first] = parts;
+  return first && parts.length === 1 ? asBuffer(first.bytes) : Buffer.concat(parts.map(({ bytes }) => bytes));
+}
+
+/** A PartsWriter begins a new part instead of growing a buffer beyond this. */
+const PART_BYTES = 1024 * 1024;
+
+/**
+ * Writes a message of any length without copying its long values, which must not change afterwards. `length`, `view` and
+ * `patchUint32` refer to the current part.
+ */
+export class PartsWriter extends ByteWriter {
+  readonly #parts: BytePart[] = [];
+
+  override raw(value: Uint8Array): this {
+    const isShared = value.length >= SHARED_BYTES_MIN;
+    if (isShared || this.length + value.length > PART_BYTES) this.#endPart();
+    if (!isShared) return super.raw(value);
+    this.#parts.push({ bytes: value, isShared });
+    return this;
+  }
+
+  finish(): BytePart[] {
+    this.#endPart();
+    return this.#parts;
+  }
+
+  #endPart(): void {
+    if (this.length > 0) this.#parts.push({ bytes: this.take(), isShared: false });
+  }
 }
 
 /** Reads what ByteWriter wrote. Every method throws MalformedBytesError when the bytes end too early. */

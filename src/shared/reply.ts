@@ -1,3 +1,5 @@
+import { assert } from './assert.ts';
+
 /** The reply to a command, before src/wire/resp encodes it as RESP2 or RESP3. */
 export type Reply =
   /** `+OK` */
@@ -30,7 +32,42 @@ export type Reply =
   /** RESP3 `#t`, RESP2 `:1` */
   | { readonly type: 'boolean'; readonly value: boolean }
   /** RESP3 `=txt:…`, RESP2 bulk */
-  | { readonly type: 'verbatim'; readonly text: string };
+  | { readonly type: 'verbatim'; readonly text: string }
+  | LazyReply;
+
+/** A long reply whose elements are created only while it is sent. */
+export interface LazyReply {
+  readonly type: 'lazy';
+  readonly shape: 'array' | 'set' | 'map' | 'pairs';
+  /** The number of items, or of pairs for `map` and `pairs`. */
+  readonly length: number;
+  /** Each call starts again. A pair is two items in a row. Items must not change later, and the iteration may end early or never begin. */
+  readonly iterate: () => Iterator<Reply>;
+}
+
+export function isPaired({ shape }: LazyReply): boolean {
+  return shape === 'map' || shape === 'pairs';
+}
+
+/** The items of a lazy reply. Their number is checked, because it is sent before them. */
+export function* itemsOf(reply: LazyReply): Generator<Reply, void, undefined> {
+  let left = isPaired(reply) ? 2 * reply.length : reply.length;
+  for (const item of { [Symbol.iterator]: reply.iterate }) {
+    left -= 1;
+    assert(left >= 0, 'a lazy reply has no more items than it announced');
+    yield item;
+  }
+  assert(left === 0, 'a lazy reply has all items that it announced');
+}
+
+/** Creates all elements of a lazy reply. Those that are lazy themselves stay so, as do the elements of other replies. */
+export function materialize(reply: Reply): Exclude<Reply, LazyReply> {
+  if (reply.type !== 'lazy') return reply;
+  const items = [...itemsOf(reply)];
+  if (reply.shape === 'array' || reply.shape === 'set') return { type: reply.shape, items };
+  const entries = Array.from({ length: reply.length }, (_, at) => [items[2 * at] ?? NULL, items[2 * at + 1] ?? NULL] as const);
+  return { type: reply.shape, entries };
+}
 
 export const OK: Reply = { type: 'simple', text: 'OK' };
 export const NULL: Reply = { type: 'null' };

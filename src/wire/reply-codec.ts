@@ -5,7 +5,7 @@
 import { assertNever } from '../shared/assert.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';
 import type { ByteReader, ByteWriter } from '../shared/bytes.ts';
-import { NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
+import { itemsOf, NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
 
 /** Maximum nesting depth. Scripts can return 100 levels (src/scripting/replies.ts), and EXEC adds one. */
@@ -67,6 +67,10 @@ export function writeReply(writer: ByteWriter, reply: Reply): void {
         writeReply(writer, key);
         writeReply(writer, value);
       }
+      return;
+    case 'lazy':
+      writer.uint8(typeCodes[reply.shape]).uint32(reply.length);
+      for (const item of itemsOf(reply)) writeReply(writer, item);
       return;
     case 'decimal':
       writer.uint8(typeCodes.decimal).float64(reply.value);

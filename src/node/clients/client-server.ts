@@ -268,7 +268,7 @@ class Connection implements UnauthenticatedClient {
     events: ConnectionEvents,
   ) {
     this.#socket = socket;
-    this.#output = new SocketOutput(socket, () => this.#resume());
+    this.#output = new SocketOutput(socket, environment.registry, () => this.#resume());
     this.#events = events;
     this.#clock = clock;
     this.#turns = turns;
@@ -336,7 +336,7 @@ class Connection implements UnauthenticatedClient {
   flush(): void {
     if (this.#socket.destroyed || this.#ended) return;
     if (this.#drainsAfterTransaction) this.drainAfterTransaction();
-    const output = this.#session.takeOutput();
+    const output = this.#session.takeOutput(this.#output);
     if (output.length > 0) this.#output.send(output);
     if (this.#session.isOver) {
       this.#ended = true;

@@ -5,7 +5,7 @@
 import { freeMemory } from '../../shared/free-memory.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { replyBytes, ReplyEncoder } from '../../wire/resp/encoder.ts';
-import type { RespVersion } from '../../wire/resp/encoder.ts';
+import type { OutputSink, RespVersion } from '../../wire/resp/encoder.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 type Protocol = RespVersion | null;
@@ -83,13 +83,14 @@ export class ReplyQueue {
     this.#encoder.write(reply, protocol);
   }
 
-  take(): Buffer {
-    return this.#encoder.take();
+  /** See ReplyEncoder. */
+  take(sink?: OutputSink): Buffer {
+    return this.#encoder.take(sink);
   }
 
   /** Frees the output that was not taken yet. */
   discard(): void {
-    freeMemory(this.take());
+    this.#encoder.discard();
   }
 
   #encode(reply: Reply, protocol: Protocol): void {

@@ -11,7 +11,7 @@ import { assert, assertNever } from '../../shared/assert.ts';
 import { OK, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
-import type { RespVersion } from '../../wire/resp/encoder.ts';
+import type { OutputSink, RespVersion } from '../../wire/resp/encoder.ts';
 import { RespParser } from '../../wire/resp/parser.ts';
 import { SessionAccess } from '../users/session-access.ts';
 import type { Outcome } from './command-service.ts';
@@ -132,10 +132,10 @@ export class ClientSession {
     this.resume();
   }
 
-  /** Returns the output to send now; may be empty. */
-  takeOutput(): Buffer {
+  /** Returns the output to send now; may be empty. Long and lazy replies, and what comes before them, go to the sink if there is one. */
+  takeOutput(sink?: OutputSink): Buffer {
     this.#signalled = false;
-    const output = this.#replies.take();
+    const output = this.#replies.take(sink);
     this.#environment.registry.bytesSent += output.length;
     return output;
   }

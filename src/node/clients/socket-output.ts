@@ -1,24 +1,33 @@
 /**
  * Sends the replies of a connection. Long output is written in parts, so that `unreadBytes` shows how fast the client reads, and its
- * memory is freed as soon as it is written.
+ * memory is freed as soon as it is written. Lazy replies are encoded only as fast as the client reads them.
  */
 import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { BytePart } from '../../shared/bytes.ts';
 import { freeMemory } from '../../shared/free-memory.ts';
+import { LAZY_PIECE_BYTES } from '../../wire/resp/encoder.ts';
+import type { OutputSink } from '../../wire/resp/encoder.ts';
 
 const PART_BYTES = 256 * 1024;
 
-export class SocketOutput {
+export class SocketOutput implements OutputSink {
   readonly #socket: Socket;
-  readonly #long: Buffer[] = [];
-  /** Bytes that have not been passed to the socket yet. */
+  readonly #counters: { bytesSent: number };
+  readonly #long: (BytePart | Iterable<BytePart>)[] = [];
+  /** Bytes that have not been passed to the socket yet. A lazy reply counts as one piece. */
   #waitingBytes = 0;
   /** Nothing was sent since `unreadBytes` was 0. Each command asks several times, and the socket's state is rarely in the CPU cache. */
   #isEmpty = true;
   readonly #onSent: () => void;
   #finish: () => void = () => undefined;
 
-  /** @param onSent called after long output, because the socket emits no `drain` if the last part is short */
-  constructor(socket: Socket, onSent: () => void) {
+  /**
+   * @param counters counts what arrives as an OutputSink; the session counts the output that it returns
+   * @param onSent called after long output, because the socket emits no `drain` if the last part is short
+   */
+  constructor(socket: Socket, counters: { bytesSent: number }, onSent: () => void) {
+    this.#counters = counters;
     this.#socket = socket;
     this.#onSent = onSent;
   }
@@ -30,15 +39,26 @@ export class SocketOutput {
     return bytes;
   }
 
-  send(output: Buffer): void {
+  send(bytes: Buffer): void {
     this.#isEmpty = false;
-    if (this.#waitingBytes === 0 && output.length <= PART_BYTES) {
-      this.#socket.write(output);
-      return;
-    }
-    this.#waitingBytes += output.length;
-    this.#long.push(output);
-    if (this.#long.length === 1) void this.#sendParts();
+    if (this.#waitingBytes === 0 && bytes.length <= PART_BYTES) this.#socket.write(bytes);
+    else this.#enqueue({ bytes, isShared: false }, bytes.length);
+  }
+
+  /** Even a short part is queued: together they are long output, and the session waits for `onSent`. */
+  sendPart(part: BytePart): void {
+    this.#counters.bytesSent += part.bytes.length;
+    this.#enqueue(part, part.bytes.length);
+  }
+
+  sendLazy(pieces: Iterable<BytePart>): void {
+    this.#enqueue(pieces, LAZY_PIECE_BYTES);
+  }
+
+  #enqueue(output: BytePart | Iterable<BytePart>, bytes: number): void {
+    this.#isEmpty = false;
+    this.#waitingBytes += bytes;
+    if (this.#long.push(output) === 1) void this.#sendParts();
   }
 
   /** Calls `done` when everything has been passed to the socket. */
@@ -49,20 +69,38 @@ export class SocketOutput {
 
   async #sendParts(): Promise<void> {
     for (let [output] = this.#long; output; [output] = this.#long) {
-      for (let at = 0; at < output.length; at += PART_BYTES) {
-        const part = output.subarray(at, at + PART_BYTES);
-        this.#waitingBytes -= part.length;
-        if (!(await this.#write(part))) return;
-      }
-      freeMemory(output);
+      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) return;
       this.#long.shift();
     }
     this.#finish();
     this.#onSent();
   }
 
+  async #writeInParts({ bytes, isShared }: BytePart): Promise<boolean> {
+    for (let at = 0; at < bytes.length; at += PART_BYTES) {
+      const part = bytes.subarray(at, at + PART_BYTES);
+      this.#waitingBytes -= part.length;
+      if (!(await this.#write(part))) return false;
+    }
+    if (!isShared) freeMemory(bytes);
+    return true;
+  }
+
+  async #writeLazy(pieces: Iterable<BytePart>): Promise<boolean> {
+    for (const piece of pieces) {
+      this.#counters.bytesSent += piece.bytes.length;
+      this.#waitingBytes += piece.bytes.length;
+      if (!(await this.#writeInParts(piece))) return false;
+      // If the client reads quickly, writes complete without a turn of the event loop.
+      await nextTurn();
+      if (this.#socket.destroyed) return false;
+    }
+    this.#waitingBytes -= LAZY_PIECE_BYTES;
+    return true;
+  }
+
   /** False if the connection is closed. */
-  #write(part: Buffer): Promise<boolean> {
+  #write(part: Uint8Array): Promise<boolean> {
     return new Promise((resolve) => {
       this.#socket.write(part, (error) => resolve(!error));
     });

@@ -2,10 +2,11 @@
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { RequestMap } from '../../shared/request-map.ts';
+import { keepReceived } from '../../wire/peer/length-prefix.ts';
 import type { ShardLink, ShardLinkEvents } from '../../wire/peer/shard-link.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
-import { decodeMessage, DEFERRED, encodeMessage, isBlocking, isRepeatable } from './requests.ts';
+import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts } from './requests.ts';
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
 
 export class LinkClient implements ShardLinkEvents {
@@ -75,10 +76,14 @@ export class LinkClient implements ShardLinkEvents {
 
   onMessage(bytes: Buffer): void {
     this.#heardAtMs = this.#clock.monotonicMs();
-    const message = decodeMessage(Buffer.from(bytes));
+    const message = decodeMessage(keepReceived(bytes));
     if (message.type === 'answer') this.#finish(message.id, message.outcome);
     else if (message.type === 'notice') this.#changed((this.notice = message.notice));
     else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
+  }
+
+  onProgress(): void {
+    this.#heardAtMs = this.#clock.monotonicMs();
   }
 
   onClosed(): void {
@@ -98,7 +103,7 @@ export class LinkClient implements ShardLinkEvents {
   }
 
   #send(message: Message): void {
-    if (!this.isClosed) this.#link?.send(encodeMessage(message));
+    if (!this.isClosed) this.#link?.sendParts(messageParts(message));
   }
 }
 

@@ -1,11 +1,12 @@
 /** Serves a member of another shard. Each of its clients has a stream, which works like a connection of a local client. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import type { SlotMap } from '../../shared/slots.ts';
+import { keepReceived } from '../../wire/peer/length-prefix.ts';
 import type { ShardLink, ShardLinkEvents } from '../../wire/peer/shard-link.ts';
 import { outcomeBytes } from '../writes/forwarding.ts';
 import { Gate } from './gate.ts';
-import { SILENCE_MS } from './limits.ts';
-import { decodeMessage, encodeMessage, isBlocking } from './requests.ts';
+import { PING_MS, SILENCE_MS } from './limits.ts';
+import { decodeMessage, isBlocking, messageParts } from './requests.ts';
 import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
@@ -64,7 +65,7 @@ export class LinkServer implements ShardLinkEvents {
 
   onMessage(bytes: Buffer): void {
     this.#receivedAtMs = this.#node.clock.monotonicMs();
-    const message = decodeMessage(Buffer.from(bytes));
+    const message = decodeMessage(keepReceived(bytes));
     switch (message.type) {
       case 'ping':
         this.#send(message);
@@ -82,6 +83,14 @@ export class LinkServer implements ShardLinkEvents {
       default:
         throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
     }
+  }
+
+  /** The pings of the other member wait behind its long request, so it gets answers without them. */
+  onProgress(): void {
+    const nowMs = this.#node.clock.monotonicMs();
+    if (nowMs - this.#receivedAtMs < PING_MS) return;
+    this.#receivedAtMs = nowMs;
+    this.#send({ type: 'ping' });
   }
 
   onClosed(): void {
@@ -137,6 +146,6 @@ export class LinkServer implements ShardLinkEvents {
   }
 
   #send(message: Message): void {
-    if (!this.isClosed) this.#link.send(encodeMessage(message));
+    if (!this.isClosed) this.#link.sendParts(messageParts(message));
   }
 }

@@ -1,12 +1,13 @@
 /** What a member asks of a shard, its own or another one, and the messages for that. */
-import { decodeBatch, encodeBatch } from '../../keyspace/batch-codec.ts';
+import { decodeBatch, writeSingleBatch } from '../../keyspace/batch-codec.ts';
 import { mayWait, readWaitOf, waitOf } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import type { Key } from '../../keyspace/key.ts';
 import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
 import type { Operation, ShardOperation } from '../../keyspace/operation.ts';
 import { NO_SLOT, slotOfKeys, slotOfOperation } from '../../keyspace/shard/refusals.ts';
-import { ByteReader, ByteWriter, MalformedBytesError, parseJson } from '../../shared/bytes.ts';
+import { ByteReader, joinParts, MalformedBytesError, parseJson, PartsWriter } from '../../shared/bytes.ts';
+import type { BytePart, ByteWriter } from '../../shared/bytes.ts';
 import type { SlotClaim } from '../../shared/slots.ts';
 import { decodeCalls, encodeCalls } from '../channels/channel-call.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
@@ -109,7 +110,12 @@ const REQUESTS = [
 ] as const;
 
 export function encodeMessage(message: Message): Buffer {
-  const writer = new ByteWriter().uint8(MESSAGES.indexOf(message.type));
+  return joinParts(messageParts(message));
+}
+
+/** The encoded message. It refers to long arguments and values. */
+export function messageParts(message: Message): BytePart[] {
+  const writer = new PartsWriter().uint8(MESSAGES.indexOf(message.type));
   switch (message.type) {
     case 'ping':
       break;
@@ -126,14 +132,14 @@ export function encodeMessage(message: Message): Buffer {
       const { id, outcome } = message;
       writer.uint53(id).boolean(outcome.type === 'deferred');
       if (outcome.type !== 'deferred') writeOutcome(writer, outcome);
-      else if (outcome.repeated) writeOperation(writer, outcome.repeated);
+      else if (outcome.repeated) writeSingleBatch(writer, outcome.repeated);
       break;
     }
     case 'notice':
       writer.text(JSON.stringify(message.notice));
       break;
   }
-  return writer.view();
+  return writer.finish();
 }
 
 /** The result refers to the bytes. @throws MalformedBytesError */
@@ -165,14 +171,14 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   writer.uint8(REQUESTS.indexOf(request.type));
   switch (request.type) {
     case 'read':
-      writeOperation(writer.uint53(Math.floor(request.replyBytesMax?.() ?? REPLY_BYTES_MAX)), request.command);
+      writeSingleBatch(writer.uint53(Math.floor(request.replyBytesMax?.() ?? REPLY_BYTES_MAX)), request.command);
       break;
     case 'read-after-write':
     case 'covering':
-      writeOperation(writer, request.command);
+      writeSingleBatch(writer, request.command);
       break;
     case 'last-touches':
-      writeOperation(writer, {
+      writeSingleBatch(writer, {
         type: 'transaction',
         watches: request.keys.map((key) => ({ key, modRevision: 0 })),
         commands: [],
@@ -187,7 +193,7 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
     case 'describe':
       break;
     default:
-      writeOperation(writer, request);
+      writeSingleBatch(writer, request);
       break;
   }
 }
@@ -219,10 +225,6 @@ function readRequest(reader: ByteReader): ShardRequest {
       return readOperation(reader, type);
   }
   throw new MalformedBytesError('a request from another shard is of an unknown kind');
-}
-
-function writeOperation(writer: ByteWriter, operation: Operation): void {
-  writer.bytes(encodeBatch({ timeMs: 0, operations: [operation] }));
 }
 
 function readOperation<Type extends Operation['type']>(

@@ -3,10 +3,15 @@
  * meant for, and a leader of another term rejects them. So a frame that was delayed in a buffer during an election can't take
  * effect after later writes.
  */
-import { decodeBatch, encodeBatch } from '../../keyspace/batch-codec.ts';
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import { decodeBatch, writeSingleBatch } from '../../keyspace/batch-codec.ts';
+import { present } from '../../shared/assert.ts';
+import { ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../shared/bytes.ts';
+import type { BytePart, ByteWriter } from '../../shared/bytes.ts';
+import { LONG_FRAME_BYTES_MAX } from '../../wire/peer/frame.ts';
 import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
 import { readReply, writeReply } from '../../wire/reply-codec.ts';
+import { keepReceived } from '../../wire/peer/length-prefix.ts';
+import type { OutgoingFrame } from '../../wire/peer/peer-network.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
 import type { OrderedOperation } from './batching.ts';
 import type { Outcome } from '../clients/command-service.ts';
@@ -26,14 +31,29 @@ export interface ForwardedAnswer {
 const refusalCodes = ['LOADING', 'OOM', 'CROWDED'] as const;
 
 export function encodeForwardRequests(term: number, requests: readonly ForwardedRequest[]): Buffer {
-  const writer = new ByteWriter(1024).uint53(term).uint32(requests.length);
+  return joinParts(requestParts(term, requests));
+}
+
+/** The frame refers to long arguments. It can be sent once. */
+export function forwardRequestFrame(term: number, requests: readonly ForwardedRequest[]): OutgoingFrame {
+  const [first, ...rest] = requestParts(term, requests);
+  return { type: 'forward-request', bytes: present(first, 'requests begin with their term').bytes, rest };
+}
+
+function requestParts(term: number, requests: readonly ForwardedRequest[]): BytePart[] {
+  const writer = new PartsWriter(1024).uint53(term).uint32(requests.length);
   for (const { request, operation } of requests) {
     const isRead = operation.type === 'read-after-write';
     const carried = isRead ? operation.command : operation;
     writer.uint53(request).uint8(isRead ? 1 : 0);
-    writer.bytes(encodeBatch({ timeMs: 0, operations: [carried] }));
+    writeSingleBatch(writer, carried);
   }
-  return writer.view();
+  return writer.finish();
+}
+
+/** Decodes the bytes of a frame that has just arrived. The requests stay valid. @throws MalformedBytesError */
+export function receiveForwardRequests(bytes: Uint8Array): ReturnType<typeof decodeForwardRequests> {
+  return decodeForwardRequests(keepReceived(bytes));
 }
 
 /** @throws MalformedBytesError */
@@ -59,9 +79,13 @@ export function decodeForwardRequests(bytes: Uint8Array): {
 }
 
 export function encodeForwardAnswers(answers: readonly ForwardedAnswer[]): Buffer {
-  const writer = new ByteWriter(1024).uint32(answers.length);
+  return joinParts(answerParts(answers));
+}
+
+function answerParts(answers: readonly ForwardedAnswer[]): BytePart[] {
+  const writer = new PartsWriter(1024).uint32(answers.length);
   for (const { request, outcome } of answers) writeOutcome(writer.uint53(request), outcome);
-  return writer.view();
+  return writer.finish();
 }
 
 export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
@@ -74,18 +98,37 @@ export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
 const GROUP_BYTES = 1024 * 1024;
 /** The most that one frame contains: a longer group is sent in several frames. */
 const PIECE_BYTES_MAX = 4 * 1024 * 1024;
-/** More than the longest valid reply needs (REPLY_BYTES_MAX, plus the encoding of its parts). */
-const GROUP_BYTES_MAX = 256 * 1024 * 1024;
 
 /** The frames that contain these answers, in the order in which they must be sent. */
 export function* answerFrames(answers: readonly ForwardedAnswer[]): Generator<ForwardAnswerFrame, void, undefined> {
   for (const group of groupAnswers(answers)) {
-    const bytes = encodeForwardAnswers(group);
-    for (let offset = 0; offset < bytes.length; offset += PIECE_BYTES_MAX) {
-      const piece = bytes.subarray(offset, offset + PIECE_BYTES_MAX);
-      yield { type: 'forward-answer', offset, totalBytes: bytes.length, bytes: piece };
+    const parts = answerParts(group);
+    const totalBytes = partsLength(parts);
+    let offset = 0;
+    for (const bytes of piecesOf(parts)) {
+      yield { type: 'forward-answer', offset, totalBytes, bytes };
+      offset += bytes.length;
     }
   }
+}
+
+/** Only a piece that spans several parts is a copy. */
+function* piecesOf(parts: readonly BytePart[]): Generator<Buffer, void, undefined> {
+  let piece: BytePart[] = [];
+  let roomBytes = PIECE_BYTES_MAX;
+  for (const { bytes, isShared } of parts) {
+    for (let at = 0; at < bytes.length;) {
+      const taken = bytes.subarray(at, at + roomBytes);
+      piece.push({ bytes: taken, isShared });
+      at += taken.length;
+      roomBytes -= taken.length;
+      if (roomBytes > 0) continue;
+      yield joinParts(piece);
+      piece = [];
+      roomBytes = PIECE_BYTES_MAX;
+    }
+  }
+  if (piece.length > 0) yield joinParts(piece);
 }
 
 /** Divides the answers into groups that are encoded together. */
@@ -112,30 +155,25 @@ export function groupAnswers(answers: readonly ForwardedAnswer[]): ForwardedAnsw
  * unknown outcome.
  */
 export class AnswerAssembler {
-  #pieces: Buffer[] = [];
+  #group: Buffer | null = null;
   #receivedBytes = 0;
-  #totalBytes = 0;
 
   /** Returns the answers of the group that this frame completes; none if more frames follow. @throws MalformedBytesError */
   push({ offset, totalBytes, bytes }: Omit<ForwardAnswerFrame, 'type'>): readonly ForwardedAnswer[] {
-    if (totalBytes > GROUP_BYTES_MAX || offset + bytes.length > totalBytes)
+    if (totalBytes > LONG_FRAME_BYTES_MAX || offset + bytes.length > totalBytes)
       throw new MalformedBytesError(
         `${bytes.length} bytes at ${offset} do not fit into forwarded answers of ${totalBytes} bytes`,
       );
     if (offset === 0) {
-      this.#pieces = [];
+      this.#group = Buffer.allocUnsafe(totalBytes);
       this.#receivedBytes = 0;
-      this.#totalBytes = totalBytes;
     }
-    if (offset !== this.#receivedBytes || totalBytes !== this.#totalBytes) return [];
-    // A copy, because the receive buffer is reused.
-    this.#pieces.push(Buffer.from(bytes));
+    const group = this.#group;
+    if (offset !== this.#receivedBytes || totalBytes !== group?.length) return [];
+    group.set(bytes, offset);
     this.#receivedBytes += bytes.length;
     if (this.#receivedBytes < totalBytes) return [];
-    const [first] = this.#pieces;
-    const group = first && this.#pieces.length === 1 ? first : Buffer.concat(this.#pieces);
-    this.#pieces = [];
-    this.#receivedBytes = 0;
+    this.#group = null;
     return decodeForwardAnswers(group);
   }
 }

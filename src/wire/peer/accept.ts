@@ -1,7 +1,7 @@
 /** The accepting side of a peer connection: handshake as the acceptor, then incoming frames. */
 import { MalformedBytesError } from '../../shared/bytes.ts';
 import { equalsInConstantTime } from '../../system/constant-time.ts';
-import { decodeFrame, FRAME_BYTES_MAX } from './frame.ts';
+import { decodeFrame, FRAME_BYTES_MAX, LONG_FRAME_BYTES_MAX } from './frame.ts';
 import {
   decodeHello,
   decodeRemembered,
@@ -96,7 +96,7 @@ export function acceptPeer(
     cancelTimeout();
     peer = { id: hello.identity.id, name: hello.identity.name };
     const rest = splitter;
-    splitter = new FrameSplitter(FRAME_BYTES_MAX);
+    splitter = new FrameSplitter(hello.lane === 'bulk' ? LONG_FRAME_BYTES_MAX : FRAME_BYTES_MAX);
     splitter.push(rest.rest());
     accepted(hello.identity, hello.lane);
     link.write(lengthPrefixed(encodeProof(events.remembered(peer.id), Buffer.alloc(0))));

@@ -2,8 +2,8 @@
  * An outgoing connection to a peer: handshake as the dialer, then outgoing frames. Reconnects with a back-off until it is closed.
  */
 import { equalsInConstantTime } from '../../system/constant-time.ts';
-import { encodeFrame, encodeFrameStart } from './frame.ts';
-import type { Lane, PeerFrame } from './frame.ts';
+import { encodeFrame, encodeFrameStart, FRAME_BYTES_MAX } from './frame.ts';
+import type { Lane } from './frame.ts';
 import {
   decodeHelloAnswer,
   decodeRemembered,
@@ -17,11 +17,11 @@ import {
   refusalOf,
 } from './handshake.ts';
 import type { PeerIdentity, AcknowledgedPosition } from './handshake.ts';
-import { MalformedBytesError } from '../../shared/bytes.ts';
+import { MalformedBytesError, partsLength } from '../../shared/bytes.ts';
 import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
-import type { PeerAddress, PeerHandler } from './peer-network.ts';
+import type { OutgoingFrame, PeerAddress, PeerHandler } from './peer-network.ts';
 
 export const DIAL_TIMEOUT_MS = 2000;
 export const REDIAL_DELAY_MS_MIN = 50;
@@ -49,7 +49,7 @@ export const STALE_CONNECTION_AGE_MS = 5000;
 /** Bytes that may wait in this process for each lane; a frame that does not fit is dropped, as on a real network. */
 export const QUEUE_BYTES_MAX: Record<Lane, number> = { control: 1024 * 1024, bulk: 96 * 1024 * 1024 };
 
-/** Longer messages of the protocol are not copied into their frame. */
+/** Longer messages of the protocol, and forwarded requests and answers, are not copied into their frame. */
 const COPIED_BYTES_MAX = 16 * 1024;
 
 /** Events of an outgoing connection. */
@@ -75,6 +75,8 @@ export class PeerConnection {
   #redialDelayMs = REDIAL_DELAY_MS_MIN;
   #openedAtMs = 0;
   #isRefused = false;
+  /** Where a long message lies in the stream of the current link. It doesn't count towards QUEUE_BYTES_MAX. */
+  #long = { start: 0, end: 0 };
   #cancelTimer: () => void = () => undefined;
 
   constructor(peer: PeerAddress, lane: Lane, options: MemberNetworkOptions, events: PeerHandler, dialling: DialEvents) {
@@ -91,16 +93,38 @@ export class PeerConnection {
     return this.#isRefused;
   }
 
-  send(frame: PeerFrame): boolean {
+  send(frame: OutgoingFrame): boolean {
     const link = this.#link;
     if (this.#state !== 'open' || !link || link.isDestroyed) return false;
-    if (link.waitingBytes > QUEUE_BYTES_MAX[this.#lane]) return false;
+    const restBytes = frame.rest ? partsLength(frame.rest) : 0;
+    if (!this.#admit(link, frame, restBytes)) return false;
     const { featureLevel } = this.#events.identity();
     const sentAtMs = this.#options.clock.wallMs();
-    if (frame.type === 'protocol' && frame.bytes.length > COPIED_BYTES_MAX) {
-      link.write(encodeFrameStart(frame, featureLevel, sentAtMs));
-      link.write(frame.bytes);
+    const mayBeLong = frame.type === 'protocol' || frame.type === 'forward-request' || frame.type === 'forward-answer';
+    if (mayBeLong && (restBytes > 0 || frame.bytes.length > COPIED_BYTES_MAX)) {
+      link.write(encodeFrameStart(frame, featureLevel, sentAtMs, restBytes));
+      // The bytes of an answer may be a stored value.
+      link.write(frame.bytes, frame.type === 'forward-answer');
+      for (const { bytes, isShared } of frame.rest ?? []) link.write(bytes, isShared);
     } else link.write(encodeFrame(frame, featureLevel, sentAtMs));
+    return true;
+  }
+
+  /** Whether the queue has room for the frame. */
+  #admit(link: PeerLink, frame: OutgoingFrame, restBytes: number): boolean {
+    // The first frame of an answer was admitted for all of them.
+    if (frame.type === 'forward-answer' && frame.offset > 0) return true;
+    const bytes = frame.type === 'forward-answer' ? frame.totalBytes : 'bytes' in frame ? frame.bytes.length + restBytes : 0;
+    const isLong = bytes > FRAME_BYTES_MAX;
+    const { waitingBytes } = link;
+    if (!isLong && waitingBytes <= QUEUE_BYTES_MAX[this.#lane]) return true;
+    const { sentBytes } = link;
+    const longBytes = Math.max(0, this.#long.end - Math.max(this.#long.start, sentBytes));
+    // A second long message of the protocol may well be a repetition, with a copy of the same entry.
+    const countedBytes = isLong && frame.type === 'protocol' ? waitingBytes : waitingBytes - longBytes;
+    if (countedBytes > QUEUE_BYTES_MAX[this.#lane]) return false;
+    const start = sentBytes + waitingBytes;
+    if (isLong && bytes > longBytes) this.#long = { start, end: start + bytes };
     return true;
   }
 
@@ -139,6 +163,7 @@ export class PeerConnection {
     this.#state = 'dialling';
     this.#splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
     this.#link = link;
+    this.#long = { start: 0, end: 0 };
     this.#cancelTimer = this.#options.clock.schedule(DIAL_TIMEOUT_MS, () => link.destroy());
   }
 

@@ -11,8 +11,11 @@ import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../shared/build.ts';
 import { parseMemberId } from '../../shared/ids.ts';
 import type { MemberId } from '../../shared/ids.ts';
 
-/** The largest frame: one entry (a transaction of up to 16 MiB) and its envelope. A longer frame ends the connection. */
+/** The largest frame at feature level 1: one entry (a transaction of up to 16 MiB) and its envelope. Release 0.2.0 accepts no more. */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
+
+/** The largest frame on the bulk lane: a command or reply of 1 GiB and its envelope. A longer frame ends the connection. */
+export const LONG_FRAME_BYTES_MAX = (1024 + 64) * 1024 * 1024;
 
 /** Heartbeats and votes use a separate connection, so that large values never delay them (rule S18). */
 export type Lane = 'control' | 'bulk';
@@ -195,14 +198,19 @@ export function encodeFrame(frame: PeerFrame, featureLevel: number, sentAtMs: nu
   return writer.view();
 }
 
-/** What `encodeFrame` would put before the bytes of this frame, so that a long message can be sent without a copy. */
+/**
+ * What `encodeFrame` would put before the bytes of this frame, so that a long message can be sent without a copy.
+ *
+ * @param restBytes how many bytes of the frame follow those
+ */
 export function encodeFrameStart(
-  frame: PeerFrame & { readonly type: 'protocol' },
+  frame: Extract<PeerFrame, { readonly type: 'protocol' | 'forward-request' | 'forward-answer' }>,
   featureLevel: number,
   sentAtMs: number,
+  restBytes = 0,
 ): Buffer {
   const start = encodeFrame({ ...frame, bytes: frame.bytes.subarray(0, 0) }, featureLevel, sentAtMs);
-  start.writeUInt32LE(start.length - 4 + frame.bytes.length, 0);
+  start.writeUInt32LE(start.length - 4 + frame.bytes.length + restBytes, 0);
   return start;
 }
 

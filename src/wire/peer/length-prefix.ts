@@ -1,9 +1,10 @@
 /** Each unit of a peer connection starts with its length in four bytes. */
-import { MalformedBytesError } from '../../shared/bytes.ts';
+import { asBuffer, MalformedBytesError } from '../../shared/bytes.ts';
 
-export function lengthPrefixed(unit: Uint8Array): Buffer {
+/** @param restBytes how many bytes of the unit follow these */
+export function lengthPrefixed(unit: Uint8Array, restBytes = 0): Buffer {
   const framed = Buffer.allocUnsafe(4 + unit.length);
-  framed.writeUInt32LE(unit.length, 0);
+  framed.writeUInt32LE(unit.length + restBytes, 0);
   framed.set(unit, 4);
   return framed;
 }
@@ -11,10 +12,19 @@ export function lengthPrefixed(unit: Uint8Array): Buffer {
 const EMPTY = Buffer.alloc(0);
 /** A buffer up to this size is used again. That is enough for a full entry, so a follower creates no garbage while it receives. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
+/** A longer unit gets a buffer of exactly its length, which is not used again. */
+const SHORT_UNIT_BYTES_MAX = KEPT_BYTES_MAX / 2;
+
+const longUnits = new WeakSet<ArrayBufferLike>();
+
+/** Returns bytes of a received unit in a form that stays valid. Only those of a short unit have to be copied. */
+export function keepReceived(bytes: Uint8Array): Buffer {
+  return bytes.length > SHORT_UNIT_BYTES_MAX / 2 && longUnits.has(bytes.buffer) ? asBuffer(bytes) : Buffer.from(bytes);
+}
 
 /**
- * Splits a byte stream into length-prefixed units of limited size. A unit is valid until the next call. A chunk may be overwritten
- * once `next` has returned null.
+ * Splits a byte stream into length-prefixed units of limited size. A unit is valid until the next call: see `keepReceived`. A chunk
+ * may be overwritten once `next` has returned null.
  */
 export class FrameSplitter {
   readonly #bytesMax: number;
@@ -24,9 +34,16 @@ export class FrameSplitter {
   #source: Buffer = EMPTY;
   #at = 0;
   #end = 0;
+  /** The long unit that is arriving. The unread bytes continue it. */
+  #long: Buffer | null = null;
+  #longEnd = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
+  }
+
+  get isInLongUnit(): boolean {
+    return this.#long !== null;
   }
 
   push(chunk: Buffer): void {
@@ -43,10 +60,17 @@ export class FrameSplitter {
 
   /** The next unit without its length; null until it is complete. @throws MalformedBytesError if it exceeds the limit. */
   next(): Buffer | null {
+    if (this.#long) return this.#continueLong(this.#long);
     const start = this.#at + 4;
     const length = start <= this.#end ? this.#source.readUInt32LE(this.#at) : 0;
     if (length > this.#bytesMax)
       throw new MalformedBytesError(`a frame of ${length} bytes exceeds the limit of ${this.#bytesMax}`);
+    if (length > SHORT_UNIT_BYTES_MAX) {
+      this.#at = start;
+      this.#long = Buffer.allocUnsafeSlow(length);
+      this.#longEnd = 0;
+      return this.#continueLong(this.#long);
+    }
     if (start + length <= this.#end) {
       this.#at = start + length;
       return this.#source.subarray(start, this.#at);
@@ -54,6 +78,16 @@ export class FrameSplitter {
     if (this.#at < this.#end) this.#keep(0);
     else if (this.#own.length > KEPT_BYTES_MAX) this.#own = this.#source = EMPTY;
     return null;
+  }
+
+  #continueLong(unit: Buffer): Buffer | null {
+    const copied = this.#source.copy(unit, this.#longEnd, this.#at, this.#end);
+    this.#at += copied;
+    this.#longEnd += copied;
+    if (this.#longEnd < unit.length) return null;
+    this.#long = null;
+    longUnits.add(unit.buffer);
+    return unit;
   }
 
   /** Returns and removes the bytes after the last complete unit. */

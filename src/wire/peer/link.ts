@@ -4,8 +4,8 @@
  */
 
 export interface PeerLink {
-  /** The link may free the memory of `bytes` once they are sent. Bytes written after the end are silently lost. */
-  write(bytes: Uint8Array): void;
+  /** The link may free the memory of `bytes` once they are sent, unless they are shared. Bytes written after the end are silently lost. */
+  write(bytes: Uint8Array, isShared?: boolean): void;
   /** For a link that collects the writes of a turn: sends them now. */
   flush?(): void;
   /** Writes these bytes, then closes the connection. */

@@ -7,10 +7,10 @@ import type { MemberId } from '../../shared/ids.ts';
 import type { Random } from '../../shared/random.ts';
 import { acceptPeer } from './accept.ts';
 import { PeerConnection } from './connection.ts';
-import type { Lane, PeerFrame } from './frame.ts';
+import type { Lane } from './frame.ts';
 import type { PeerIdentity } from './handshake.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
-import type { PeerAddress, PeerHandler, PeerNetwork } from './peer-network.ts';
+import type { OutgoingFrame, PeerAddress, PeerHandler, PeerNetwork } from './peer-network.ts';
 import { dialShard } from './shard-link.ts';
 import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
 
@@ -61,7 +61,7 @@ export class MemberNetwork implements PeerNetwork {
     return network;
   }
 
-  send(to: PeerAddress, lane: Lane, frame: PeerFrame): boolean {
+  send(to: PeerAddress, lane: Lane, frame: OutgoingFrame): boolean {
     return !this.#closed && this.#connection(to, lane).send(frame);
   }
 

@@ -1,4 +1,5 @@
 /** The network to the other members, as a node uses it. `MemberNetwork` is the real one, and a simulation has its own. */
+import type { BytePart } from '../../shared/bytes.ts';
 import type { MemberId } from '../../shared/ids.ts';
 import type { Lane, PeerFrame } from './frame.ts';
 import type { PeerIdentity, RefusalCode, AcknowledgedPosition } from './handshake.ts';
@@ -14,12 +15,15 @@ export interface PeerAddress {
  * A best-effort network: frames may be lost, and each lane delivers the others in order. Two members exchange frames only after
  * each has sent the other its record of the other's acknowledgements (rule S12).
  */
+/** In frames of the protocol and forwarded requests, `rest` continues `bytes`. The receiver gets it all as `bytes`. */
+export type OutgoingFrame = PeerFrame & { readonly rest?: readonly BytePart[] };
+
 export interface PeerNetwork {
   /**
    * False if the frame was dropped immediately: not connected yet, or the lane's queue is full. The bytes of a `protocol` frame
    * belong to the network afterwards.
    */
-  send(to: PeerAddress, lane: Lane, frame: PeerFrame): boolean;
+  send(to: PeerAddress, lane: Lane, frame: OutgoingFrame): boolean;
   /** Sends the frames of this turn now, instead of at its end. */
   flush(): void;
   /** Feature levels that a connected member supports (rule S16); null if unknown. */

@@ -7,8 +7,10 @@
  *   dialer   → proof
  */
 import { createHmac } from 'node:crypto';
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import { ByteReader, ByteWriter, MalformedBytesError, partsLength } from '../../shared/bytes.ts';
+import type { BytePart } from '../../shared/bytes.ts';
 import { equalsInConstantTime } from '../../system/constant-time.ts';
+import { LONG_FRAME_BYTES_MAX } from './frame.ts';
 import { generateNonce, HANDSHAKE_BYTES_MAX } from './handshake.ts';
 import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { LinkEvents, PeerLink } from './link.ts';
@@ -16,12 +18,12 @@ import type { MemberNetworkOptions } from './network.ts';
 
 /** The first byte of the hello. Members of the same shard send the version of their handshake there. */
 export const SHARD_HELLO = 0x81;
-/** More than the longest reply needs. */
-const MESSAGE_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface ShardLink {
   /** Messages arrive in order. Those that are sent before the first one has arrived from the acceptor are lost. */
   send(message: Uint8Array): void;
+  /** Sends one message, and copies only its first part. */
+  sendParts(parts: readonly BytePart[]): void;
   destroy(): void;
   /** Sent bytes that are still buffered in this process. */
   readonly waitingBytes: number;
@@ -29,8 +31,10 @@ export interface ShardLink {
 
 /** Never called from within a method of the link. */
 export interface ShardLinkEvents {
-  /** The bytes are overwritten after this call. It may throw MalformedBytesError, which closes the connection. */
+  /** The bytes are overwritten after this call: see `keepReceived`. It may throw MalformedBytesError, which closes the connection. */
   onMessage(message: Buffer): void;
+  /** More of a long message has arrived. Other messages may wait behind it for seconds. */
+  onProgress?(): void;
   onClosed(): void;
 }
 
@@ -60,6 +64,12 @@ class Connection implements ShardLink, LinkEvents {
     if (this.handshake === null) this.link?.write(lengthPrefixed(message));
   }
 
+  sendParts([first, ...rest]: readonly BytePart[]): void {
+    if (this.handshake !== null || !first) return;
+    this.link?.write(lengthPrefixed(first.bytes, partsLength(rest)));
+    for (const { bytes, isShared } of rest) this.link?.write(bytes, isShared);
+  }
+
   destroy(): void {
     this.link?.destroy();
   }
@@ -72,6 +82,7 @@ class Connection implements ShardLink, LinkEvents {
         if (this.handshake) this.#completeHandshake(this.handshake, unit);
         else this.events?.onMessage(unit);
       }
+      if (this.#splitter.isInLongUnit) this.events?.onProgress?.();
     } catch (error) {
       if (!(error instanceof MalformedBytesError)) throw error;
       this.destroy();
@@ -90,7 +101,7 @@ class Connection implements ShardLink, LinkEvents {
     const [own, rest] = [Buffer.from(unit), this.#splitter.rest()];
     this.handshake = null;
     handshake(own);
-    this.#splitter = new FrameSplitter(MESSAGE_BYTES_MAX);
+    this.#splitter = new FrameSplitter(LONG_FRAME_BYTES_MAX);
     this.#splitter.push(rest);
   }
 }

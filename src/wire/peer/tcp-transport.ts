@@ -2,6 +2,7 @@
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import type { BytePart } from '../../shared/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../shared/free-memory.ts';
 import { readBorrowed } from '../../system/socket-input.ts';
 import type { MemberTls } from '../../tls/member-tls.ts';
@@ -9,6 +10,8 @@ import { lookupMember } from './host-lookup.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 
 const KEEP_ALIVE_DELAY_MS = 5000;
+/** Longer bytes are passed to the socket in pieces. It reports progress only for whole writes, and TLS copies each write. */
+const PIECE_BYTES_MAX = 2 * 1024 * 1024;
 
 export interface TcpTransportOptions {
   readonly host: string;
@@ -26,6 +29,11 @@ class TcpLink implements PeerLink {
   readonly #socket: Socket;
   readonly #tls: MemberTls | undefined;
   #corked = false;
+  /** What has not been passed to the socket yet: long bytes, and everything after them. */
+  readonly #queue: BytePart[] = [];
+  #queuedBytes = 0;
+  /** How much of the first part has been passed. */
+  #passedBytes = 0;
 
   constructor(socket: Socket, tls: MemberTls | undefined) {
     this.#socket = socket;
@@ -44,7 +52,7 @@ class TcpLink implements PeerLink {
   }
 
   get waitingBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + this.#queuedBytes;
   }
 
   get sentBytes(): number {
@@ -56,16 +64,51 @@ class TcpLink implements PeerLink {
   }
 
   /** Everything sent in one turn of the event loop leaves in one system call. */
-  write(bytes: Uint8Array): void {
+  write(bytes: Uint8Array, isShared = false): void {
     const socket = this.#socket;
     if (!this.#corked) {
       this.#corked = true;
       socket.cork();
       process.nextTick(() => this.flush());
     }
+    if (this.#queue.length > 0 || bytes.length > PIECE_BYTES_MAX) {
+      this.#queuedBytes += bytes.length;
+      if (this.#queue.push({ bytes, isShared }) === 1) this.#passQueued();
+    } else this.#pass(bytes, isShared);
+  }
+
+  #pass(bytes: Uint8Array, isShared: boolean): void {
     // Long buffers would otherwise cause frequent garbage collections of the whole heap.
-    if (bytes.length >= OWN_MEMORY_BYTES_MIN) socket.write(bytes, () => freeMemory(bytes));
-    else socket.write(bytes);
+    if (!isShared && bytes.length >= OWN_MEMORY_BYTES_MIN) this.#socket.write(bytes, () => freeMemory(bytes));
+    else this.#socket.write(bytes);
+  }
+
+  /** Passes one piece to the socket, and continues when that is written. Until then, its part stays in the queue. */
+  #passQueued(): void {
+    let roomBytes = PIECE_BYTES_MAX;
+    let passed = 0;
+    for (const { bytes, isShared } of this.#queue) {
+      if (bytes.length > roomBytes) break;
+      roomBytes -= bytes.length;
+      this.#queuedBytes -= bytes.length;
+      passed += 1;
+      this.#pass(bytes, isShared);
+    }
+    this.#queue.splice(0, passed);
+    const [part] = this.#queue;
+    if (!part) return;
+    const piece = part.bytes.subarray(this.#passedBytes, this.#passedBytes + PIECE_BYTES_MAX);
+    this.#passedBytes += piece.length;
+    this.#queuedBytes -= piece.length;
+    this.#socket.write(piece, (error) => {
+      if (error || this.#socket.destroyed) return;
+      if (this.#passedBytes === part.bytes.length) {
+        this.#queue.shift();
+        this.#passedBytes = 0;
+        if (!part.isShared && part.bytes.length >= OWN_MEMORY_BYTES_MIN) freeMemory(part.bytes);
+      }
+      this.#passQueued();
+    });
   }
 
   flush(): void {

@@ -115,6 +115,7 @@ export function answerOf(reply: Reply): RecordedAnswer {
       return { type: 'null' };
     case 'array':
       return { type: 'array', items: reply.items.map(answerOf) };
+    case 'lazy':
     case 'map':
     case 'pairs':
     case 'keyed':

@@ -6,8 +6,10 @@ import {
   encodeBatch,
   encodedBatchBytes,
   originsIn,
+  writeSingleBatch,
 } from '../../../src/keyspace/batch-codec.ts';
-import { MalformedBytesError } from '../../../src/shared/bytes.ts';
+import { prepareCommand } from '../../../src/keyspace/command-table.ts';
+import { ByteWriter, joinParts, MalformedBytesError, PartsWriter, SHARED_BYTES_MIN } from '../../../src/shared/bytes.ts';
 import { batches } from '../../support/arbitrary.ts';
 import { commandOf } from '../../support/commands.ts';
 
@@ -72,4 +74,16 @@ describe('encoding batches', () => {
     const bytes = Buffer.concat([encodeBatch({ timeMs: 0, operations: [] }).subarray(0, 15), Buffer.of(255, 255, 255, 255)]);
     expect(() => decodeBatch(bytes)).toThrow('a batch is too short for 4294967295 items');
   });
+});
+
+test('an operation with long arguments is written like its batch, without a copy of them', () => {
+  const long = Buffer.alloc(SHARED_BYTES_MIN, 'abc');
+  const command = prepareCommand([Buffer.from('MSET'), Buffer.from('a'), long, Buffer.from('b'), long], 1);
+  if (command.type !== 'command') throw new Error('MSET is valid');
+  const operation = { type: 'transaction', watches: [], commands: [command, command] } as const;
+  const writer = new PartsWriter();
+  writeSingleBatch(writer, operation);
+  const parts = writer.finish();
+  expect(parts.filter(({ bytes, isShared }) => bytes === long && isShared)).toHaveLength(4);
+  expect(joinParts(parts).equals(new ByteWriter().bytes(encodeBatch({ timeMs: 0, operations: [operation] })).view())).toBe(true);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { FrameSplitter, lengthPrefixed } from '../../../../src/wire/peer/length-prefix.ts';
+import { FrameSplitter, keepReceived, lengthPrefixed } from '../../../../src/wire/peer/length-prefix.ts';
 
 /** Passes the stream through one buffer that is overwritten after each chunk, as a socket does. */
 function split(stream: Buffer, chunkLengths: readonly number[]): string[] {
@@ -34,4 +34,20 @@ test('short units arrive unchanged after one whose buffer is too large to keep',
   const units = ['a'.repeat(5_000_000), 'b', 'c'.repeat(100_000), 'd'];
   const received = split(streamOf(units), [5_000_004 / 4]);
   expect(received.map((unit, at) => unit === units[at])).toEqual([true, true, true, true]);
+});
+
+test('a kept unit stays unchanged, and only a short one is copied', () => {
+  const units = [3_000_000, 1_500_000, 3_000_000, 1_500_000].map((length, at) => Buffer.alloc(length, at + 1));
+  const stream = Buffer.concat(units.map((unit) => lengthPrefixed(unit)));
+  const splitter = new FrameSplitter(stream.length);
+  const received: { readonly kept: Buffer; readonly isCopy: boolean }[] = [];
+  for (let at = 0; at < stream.length; at += 65_536) {
+    splitter.push(stream.subarray(at, at + 65_536));
+    for (let unit = splitter.next(); unit; unit = splitter.next()) {
+      const kept = keepReceived(unit);
+      received.push({ kept, isCopy: kept.buffer !== unit.buffer });
+    }
+  }
+  expect(received.map(({ isCopy }) => isCopy)).toEqual([false, true, false, true]);
+  expect(received.every(({ kept }, at) => units[at]?.equals(kept) === true && kept.buffer.byteLength === kept.length)).toBe(true);
 });

@@ -1,6 +1,13 @@
 import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import {
+  AnswerAssembler,
+  answerFrames,
+  decodeForwardRequests,
+  forwardRequestFrame,
+} from '../../../../src/node/writes/forwarding.ts';
+import { bulkReply } from '../../../../src/shared/reply.ts';
 import { FIRST_GENERATION, parseClusterId, parseMemberId } from '../../../../src/shared/ids.ts';
 import type { Clock } from '../../../../src/shared/clock.ts';
 import type { MemberId } from '../../../../src/shared/ids.ts';
@@ -325,6 +332,32 @@ describe('the network between members', () => {
     socket.write(header);
     await new Promise<void>((resolve) => socket.once('close', () => resolve()));
     expect(b.refusals).toEqual(['not-serving']);
+  });
+
+  test('a request and an answer longer than the queue arrive, with the frames after them, and their value stays intact', async () => {
+    const [a, b] = [new TestPeer('a'), new TestPeer('b')];
+    const network = await listen(a);
+    await listen(b);
+    await sendUntilTaken(a, b, protocol('first'), 'bulk');
+    const value = Buffer.alloc(101 * 1024 * 1024, 'abcdefg');
+    const exchange = async (frames: readonly PeerFrame[]): Promise<PeerFrame[]> => {
+      await eventually('earlier frames have arrived', () => b.frames.length > 0);
+      b.frames.length = 0;
+      const all = [...frames, protocol('after')];
+      expect(all.map((frame) => network.send(b.self, 'bulk', frame))).not.toContain(false);
+      await eventually('all frames have arrived', () => b.frames.length === all.length);
+      return b.frames.map(({ frame }) => frame);
+    };
+    const operation = { type: 'shard', step: { type: 'any' } as never, payload: value } as const;
+    const [request] = await exchange([forwardRequestFrame(3, [{ request: 1, operation }])]);
+    const arrived = request?.type === 'forward-request' ? decodeForwardRequests(request.bytes).requests[0]?.operation : null;
+    expect(arrived?.type === 'shard' && arrived.payload.equals(value)).toBe(true);
+
+    const frames = await exchange([...answerFrames([{ request: 1, outcome: { type: 'replied', reply: bulkReply(value) } }])]);
+    const assembler = new AnswerAssembler();
+    const outcome = frames.flatMap((frame) => (frame.type === 'forward-answer' ? assembler.push(frame) : []))[0]?.outcome;
+    expect(outcome?.type === 'replied' && outcome.reply.type === 'bulk' && value.equals(outcome.reply.bytes)).toBe(true);
+    expect(value.length).toBe(101 * 1024 * 1024);
   });
 
   test('a peer whose process has ended is gone as soon as its machine refuses a connection', async () => {

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/shared/assert.ts';
-import { ByteWriter } from '../../../../src/shared/bytes.ts';
+import { ByteWriter, PartsWriter } from '../../../../src/shared/bytes.ts';
 import { FIRST_GENERATION, parseClusterId, parseMemberId } from '../../../../src/shared/ids.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { systemRandom } from '../../../../src/system/random.ts';
@@ -62,6 +62,20 @@ describe('a link to a member of another shard', () => {
     await eventually('the link has an event', () => events.length > 0);
     return { events, acceptor };
   }
+
+  test('carries a message in parts, and frees none that is shared', async () => {
+    const acceptor = await listen('member-2');
+    const value = Buffer.alloc(5_000_000, 'abc');
+    const link = (await listen('member-1')).network.dialShard('member-2', {
+      onMessage: () => {
+        link?.sendParts(new PartsWriter().raw(Buffer.from('<')).raw(value).raw(Buffer.from('>')).finish());
+        link?.send(Buffer.from('after'));
+      },
+      onClosed: () => undefined,
+    });
+    await eventually('both messages have arrived', () => acceptor.shardMessages.length === 2);
+    expect([acceptor.shardMessages[0] === `<${value.toString()}>`, acceptor.shardMessages[1]]).toEqual([true, 'after']);
+  });
 
   test('carries messages in both directions', async () => {
     const { events, acceptor } = await dial('a shared secret');
