@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { LEASE_ASSUMPTION } from '../../../src/consensus/guarantees.ts';
 import { PASSWORD } from '../../support/local-cluster.ts';
 import { freePorts } from '../../support/ports.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -69,6 +70,15 @@ test('the environment replaces flags, and the member gets the memory settings of
   const environment = readFileSync(`/proc/${memberPid(store, 'member-1')}/environ`, 'utf8');
   expect(environment).toContain('--max-old-space-size=358');
   expect(environment).toContain('MALLOC_ARENA_MAX=1');
+});
+
+test('the flags for leases and scripts reach the member, whose status states the assumption', async () => {
+  const store = await serve(`--port ${port} --reads Lease --script-seconds-max 2`).ready();
+  expect(readFileSync(join(home, 'quorate-data/member-1.yaml'), 'utf8')).toContain('"scriptMsMax": 2000');
+  const status = await fetch(`http://${/HTTP (\S+)/.exec(store.output)?.[1]}/status`);
+  expect(await status.json()).toMatchObject({ guarantees: { assumes: LEASE_ASSUMPTION } });
+  const wrong = serve('--reads Stale');
+  expect([await wrong.closed, wrong.output]).toEqual([2, expect.stringContaining('Expected one of: Quorum, Lease')]);
 });
 
 test('one member grows to a local cluster, which survives a crash and the loss of a folder', async () => {
