@@ -29,7 +29,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards bench-stages shard-clients juicefs s3 bullmq-suite etcd-suite mutants operator-mutants: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only coverage long processes scenarios pages e2e-run endurance bench bench-growth bench-keyspace bench-memory bench-protocols bench-scale bench-shards shard-clients juicefs s3 bullmq-suite etcd-suite mutants operator-mutants: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 .PHONY: node
 node:
@@ -238,10 +238,6 @@ apps: build python sidekiq ## run BullMQ, Celery and other software for Redis wh
 	javac -cp '$(APPS)/java/*' -d $(APPS)/classes test/apps/*.java
 	@npx esbuild test/apps/run.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=node_modules/.cache/apps.mjs
 	TIMES='$(TIMES)' ONLY='$(ONLY)' node node_modules/.cache/apps.mjs dist/quorate.cjs $(APPS)
-
-.PHONY: bench-stages
-bench-stages: install node ## measure the CPU time of each stage of a write
-	node --disable-warning=ExperimentalWarning scripts/bench-stages.ts
 
 .PHONY: bench-keyspace
 bench-keyspace: install node ## measure what a key costs in memory and time, and the longest pauses: KEYS=1000000

@@ -1,10 +1,9 @@
 /** Data that is rebuilt from the archive alone. Verification and restores use this same code. */
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { decodeBatch } from '../keyspace/batch-codec.ts';
 import { StateMachineRestorer } from '../keyspace/restorer.ts';
 import type { StateMachine } from '../keyspace/state-machine.ts';
-import { blobStoredBy } from '../objects/machine.ts';
+import { storedBlob } from '../objects/machine.ts';
 import type { Blob } from '../objects/records.ts';
 import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import { MalformedBytesError } from '../shared/bytes.ts';
@@ -114,12 +113,13 @@ export class Replay {
   }
 
   #applyEntry(payload: Buffer): void {
-    const batch = decodeBatch(payload);
-    this.state.apply(this.index, payload, false, [], batch);
-    for (const operation of batch.operations) {
-      const blob = operation.type === 'space' && operation.space === 'objects' && blobStoredBy(this.objects, operation.payload);
-      if (blob) this.newBlobs.push(blob);
-    }
+    const added: string[] = [];
+    this.state.spaces.onNewRow = (space, table, key) => {
+      if (space === 'objects' && table === 'blobs') added.push(key.toString());
+    };
+    this.state.apply(this.index, payload);
+    this.state.spaces.onNewRow = null;
+    this.newBlobs.push(...added.flatMap((id) => storedBlob(this.objects, id) ?? []));
   }
 }
 

@@ -14,7 +14,7 @@ import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
 import { commandByOpcode } from './command-table.ts';
 import { DATABASES } from './database.ts';
 import { Key } from './key.ts';
-import type { Batch, Operation, WatchedKey } from './operation.ts';
+import type { Batch, Operation, Origin, WatchedKey } from './operation.ts';
 import { SORT_KEYS } from './page.ts';
 import { copyBytes, INTEGER_BYTES, readInteger, writeInteger } from './record.ts';
 import type { ShardStep } from './shard/steps.ts';
@@ -48,16 +48,12 @@ const WATCH_BYTES = 1 + INTEGER_BYTES + INTEGER_BYTES + 4;
 const STOP_REPLIES = ['none', 'timeout', 'error'] as const;
 const NO_BYTES = Buffer.alloc(0);
 
-/** An operation that a member forwarded to the leader, so that this member learns the outcome even if the leader fails (rule S14). */
-export interface Origin {
-  readonly member: string;
-  /** The member's number for it. */
-  readonly request: number;
+export interface LoggedOrigin extends Origin {
   /** Index of the operation in the batch. */
   readonly position: number;
 }
 
-export function encodeBatch(batch: Batch, origins: readonly Origin[] = []): Buffer {
+export function encodeBatch(batch: Batch, origins: readonly LoggedOrigin[] = []): Buffer {
   const originsBytes = origins.length === 0 ? 0 : 4 + origins.length * ORIGIN_BYTES;
   // Not from the shared pool: entries stay in memory for long, and would keep all the replies and messages around them.
   const buffer = Buffer.allocUnsafeSlow(encodedBatchBytes(batch) + originsBytes);
@@ -106,7 +102,7 @@ function gapBytes(operation: Operation): number {
   }
 }
 
-function writeBatch(buffer: Buffer, batch: Batch, origins: readonly Origin[], gaps: Gap[] | null): void {
+function writeBatch(buffer: Buffer, batch: Batch, origins: readonly LoggedOrigin[], gaps: Gap[] | null): void {
   buffer[0] = origins.length === 0 ? BATCH_FORMAT_VERSION : FORMAT_WITH_ORIGINS;
   let offset = writeInteger(buffer, 1, batch.timeMs);
   offset = writeInteger(buffer, offset, Math.min(batch.dataBytesMax ?? Infinity, Number.MAX_SAFE_INTEGER));
@@ -243,16 +239,15 @@ function writeWaiter(buffer: Buffer, { member, process, request }: WaiterId, opc
   return writeInteger(buffer, writeInteger(buffer, next + buffer.write(member, next, 'hex'), process), request);
 }
 
-/** The operations of an encoded batch that `member` forwarded with one of the numbers that `isOpen` accepts. */
-export function originsIn(batch: Uint8Array, member: string, isOpen: (request: number) => boolean): Origin[] {
+export function originsIn(batch: Uint8Array): LoggedOrigin[] {
   if (batch[0] !== FORMAT_WITH_ORIGINS) return [];
   const buffer = asBuffer(batch);
-  const origins: Origin[] = [];
+  const origins: LoggedOrigin[] = [];
   const start = HEADER_BYTES + 4;
   const end = start + buffer.readUInt32LE(HEADER_BYTES) * ORIGIN_BYTES;
   for (let at = start; at < end; at += ORIGIN_BYTES) {
     const request = readInteger(buffer, at + 4);
-    if (!isOpen(request) || buffer.toString('hex', at + ORIGIN_BYTES - MEMBER_BYTES, at + ORIGIN_BYTES) !== member) continue;
+    const member = buffer.toString('hex', at + ORIGIN_BYTES - MEMBER_BYTES, at + ORIGIN_BYTES);
     origins.push({ member, request, position: buffer.readUInt32LE(at) });
   }
   return origins;

@@ -32,6 +32,9 @@ export abstract class Collection implements StoredCollection {
   #owner: object | null = null;
   /** `length` when the collection was last stored. The keyspace needs it after a change in place. */
   storedLength = 0;
+  #source: Collection | null = null;
+  /** The trees that record their edits. A change may replace them. */
+  #trackedTrees: readonly ElementTree[] | null = null;
 
   constructor({ packed, trees, header }: StoredCollection = { packed: Packed.empty, trees: [], header: NO_BYTES }) {
     this.packed = packed;
@@ -73,21 +76,28 @@ export abstract class Collection implements StoredCollection {
     return { packed: this.packed, trees: this.trees.map((tree) => tree.clone()), header: this.header };
   }
 
-  /** If false, a snapshot may refer to the trees, so they must not be changed. */
+  /** If false, a snapshot or the inverse of a change may refer to the trees, so they must not be changed. */
   isChangeableBy(owner: object): boolean {
     return this.packed !== null || this.#owner === null || this.#owner === owner;
   }
 
-  /** Called when a keyspace stores a collection that no keyspace has stored before. */
-  claim(owner: object): void {
+  onStored(owner: object): void {
     this.#owner ??= owner;
+    this.storedLength = this.length;
   }
-}
 
-/** Returns the collection if `owner` may change it, and otherwise a clone. */
-export function changeable<Kind extends Collection>(collection: Kind, owner: object): Kind {
-  // A clone has the same class.
-  return collection.isChangeableBy(owner) ? collection : (collection.clone() as Kind);
+  /** From now on, the trees record their edits for the log. @param source what this is a clone of; null if it is stored itself */
+  trackEdits(source: Collection | null): void {
+    this.#source = source;
+    this.#trackedTrees = this.trees;
+    for (const tree of this.trees) tree.trackEdits();
+  }
+
+  /** Whether the edits of the trees turn the stored value into this collection. */
+  hasEditsSince(stored: unknown): boolean {
+    if (stored === this) return this.#trackedTrees === null || this.#trackedTrees === this.trees;
+    return this.#source !== null && stored === this.#source && this.#trackedTrees === this.trees;
+  }
 }
 
 /** Limits for a command that recreates a part of a collection. */

@@ -34,17 +34,12 @@ import { streamGroupCommands } from './commands/stream-groups.ts';
 import { streamInfoCommands } from './commands/stream-info.ts';
 import { streamReadCommands } from './commands/stream-reads.ts';
 import { stringCommands } from './commands/strings.ts';
-import { Command, fitsArity, isKeyAt } from './command.ts';
+import { Command, commandBytes, fitsArity, invalid } from './command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from './command.ts';
-import {
-  COMMAND_TOO_LONG,
-  KEY_TOO_LONG,
-  NAME_TOO_LONG,
-  unknownCommand,
-  VALUE_TOO_LONG,
-  wrongNumberOfArguments,
-} from './errors.ts';
-import { ARGUMENT_BYTES_OVERHEAD, KEY_BYTES_MAX, TRANSACTION_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { ARGUMENT_TOO_LONG, unknownCommand, wrongNumberOfArguments } from './errors.ts';
+import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from './format-2/limits.ts';
+import { resultError, sizeError } from './format-2/sizes.ts';
+import { VALUE_BYTES_MAX } from './limits.ts';
 import type { Permissions } from './permissions.ts';
 import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
 
@@ -89,6 +84,10 @@ const definitions = rows.map(
       opcode,
       name,
       nameBytes: Buffer.from(name, 'latin1'),
+      isFast: flags.includes('fast') || name === 'set',
+      isScript: categories.includes('scripting'),
+      isNameAt: (at) =>
+        flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0)),
       arity,
       flags: movable ? [...flags, 'movablekeys'] : flags,
       categories,
@@ -144,10 +143,13 @@ export function prepareCommand(words: CommandArguments, featureLevel: number, da
   const definition = definitionOf(words, featureLevel);
   if (!definition) return { type: 'unknown', reply: unknownCommand(words) };
   if (!fitsArity(definition.arity, words.length)) return { type: 'wrong-arity', reply: wrongNumberOfArguments(definition.name) };
-  const tooLong = tooLongError(definition, words);
-  if (tooLong) return { type: 'invalid', reply: tooLong };
+  const tooLong = featureLevel === 1 && sizeError(definition, words);
+  if (tooLong) return invalid(tooLong);
+  if (words.some(({ length }) => length > VALUE_BYTES_MAX)) return invalid(ARGUMENT_TOO_LONG);
   const command = Command.arrived(definition, words, database);
-  return command.action.type === 'invalid' ? command.action : command;
+  if (command.action.type === 'invalid') return command.action;
+  const tooLarge = featureLevel === 1 && resultError(command);
+  return tooLarge ? invalid(tooLarge) : command;
 }
 
 /** Returns a script that can only call what the permissions allow. Other commands stay as they are. */
@@ -155,27 +157,6 @@ export function restrictScript(command: Command, featureLevel: number, permissio
   const definition = byOpcode[RESTRICTED_OPCODES.get(command.definition.name) ?? 0];
   if (!definition) return command;
   const words = restrictedArguments(command.arguments, featureLevel, permissions);
-  if (commandBytes(words) > TRANSACTION_BYTES_MAX) return { type: 'invalid', reply: COMMAND_TOO_LONG };
+  if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
   return new Command(definition, words, command.keys, command.database);
-}
-
-/** How much a command counts towards TRANSACTION_BYTES_MAX. */
-export function commandBytes(command: CommandArguments): number {
-  let bytes = 0;
-  for (const argument of command) bytes += argument.length + ARGUMENT_BYTES_OVERHEAD;
-  return bytes;
-}
-
-function tooLongError(definition: CommandDefinition, words: CommandArguments): Reply | null {
-  const bytes = commandBytes(words);
-  if (bytes <= KEY_BYTES_MAX) return null;
-  if (words.some((word, at) => word.length > KEY_BYTES_MAX && isKeyAt(definition, at, words.length, words))) return KEY_TOO_LONG;
-  if (words.some((word, at) => word.length > KEY_BYTES_MAX && isNameAt(definition, at))) return NAME_TOO_LONG;
-  if (words.some((word) => word.length > VALUE_BYTES_MAX)) return VALUE_TOO_LONG;
-  return bytes > TRANSACTION_BYTES_MAX ? COMMAND_TOO_LONG : null;
-}
-
-/** Whether the command may add an element with this name: a member of a set, or a field of a hash. */
-function isNameAt({ valueType, flags }: CommandDefinition, at: number): boolean {
-  return flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0));
 }

@@ -1,5 +1,4 @@
-/** The parts of a command: its definition in the command table, its parsed arguments, and the action that every member runs. */
-import type { ScriptCost } from '../scripting/cost.ts';
+/** The parts of a command: its definition in the command table, its parsed arguments, and the action that runs it. */
 import { assert, present } from '../shared/assert.ts';
 import type { Reply } from '../shared/reply.ts';
 import type { Announcement } from './announcement.ts';
@@ -12,6 +11,8 @@ import type { EventClass } from './notifications.ts';
 import type { Scripts } from './scripts.ts';
 import type { StringValue, Value } from './value.ts';
 import type { ScriptCaller } from './restricted-scripts.ts';
+import type { Budget } from './budget.ts';
+import { ARGUMENT_BYTES_OVERHEAD, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 
 /** The command's name, then its arguments. */
 export type CommandArguments = readonly Buffer[];
@@ -20,7 +21,7 @@ export type CommandArguments = readonly Buffer[];
 export interface KeyspaceView {
   /** The current time for TTL and similar commands. */
   readonly nowMs: number;
-  readonly isInScript: boolean;
+  readonly budget: Budget;
   find(key: Key): Entry | undefined;
   /** The value's bytes. Later changes of the value don't affect them. */
   bytesOf(value: StringValue): Buffer;
@@ -29,31 +30,8 @@ export interface KeyspaceView {
   readonly scripts: Scripts;
   /** Runs a command for a script. An error is an error reply, worded as in Redis. */
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
-  /** A random integer from 0 to `count` - 1. For writes, it is the same on every member. */
+  /** A random integer from 0 to `count` - 1.  */
   draw(count: number): number;
-  /**
-   * False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG and change nothing.
-   *
-   * @param elements how many elements of the reply to count; 1 by default
-   */
-  spendReplyBytes(bytes: number, elements?: number): boolean;
-  /**
-   * Call this before scanning or copying elements that are neither in the command's arguments nor in its reply. Other work counts as one
-   * element for each microsecond or so. False if the log entry scans too many; the command must then reply ELEMENTS_EXCEEDED and change
-   * nothing.
-   */
-  spendElements(count: number): boolean;
-  /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
-  hasElementsLeft(countMax?: number): boolean;
-  countElements(count: number): void;
-  /** A command that would collect more items before it builds its reply must reply REPLY_TOO_LONG. */
-  readonly collectedItemsMax: number;
-  /** Returns the reply if the script must not start. */
-  beginScript(): Reply | null;
-  /** The current script has computed for a while. This doesn't count towards any limit. */
-  onSlowScript?(): void;
-  /** Returns the script's reply, or an error if that is too long. */
-  endScript(reply: Reply, cost: ScriptCost): Reply;
 }
 
 /** The keyspace as seen by a command that scans all keys, such as SCAN. */
@@ -65,13 +43,15 @@ export interface WholeKeyspaceView extends KeyspaceView {
   randomPosition(): number;
 }
 
-/** The keyspace as seen by a write. Check everything that can fail before the first change: nothing is undone. */
+/** The keyspace as seen by a write. Check everything that can fail before the first change: only scripts and transactions are undone. */
 export interface KeyspaceWriter extends KeyspaceView {
   /** The owner of the values that this writer may change in place. */
   readonly owner: object;
   /** The current command is a blocked one that runs again because its key has changed. */
   readonly isServingWaiter: boolean;
-  /** Stores a value. A collection from `find` must go through `changeable` before it is changed. */
+  /** Returns a collection from `find` or its clone, whichever may be changed. Store it afterwards. */
+  changeable<Kind extends Collection>(collection: Kind): Kind;
+  /** Stores a value. */
   put(key: Key, value: Value, deadlineMs: number | null): void;
   /** Like `put`, for a change that can't end the wait of any command. */
   putQuietly(key: Key, value: Value, deadlineMs: number | null): void;
@@ -81,8 +61,8 @@ export interface KeyspaceWriter extends KeyspaceView {
   remove(key: Key): boolean;
   /** Removes all keys of a database. */
   removeAll(database: number): void;
-  /** Returns the value for another key. Later changes of one don't affect the other. */
-  copyOf(value: Value): Value;
+  /** Gives the value and the deadline of an existing key to another one, without logging the value again. */
+  transfer(kind: 'move' | 'copy', from: Key, to: Key): void;
   /** SWAPDB. */
   swap(first: number, second: number): void;
   /**
@@ -90,17 +70,7 @@ export interface KeyspaceWriter extends KeyspaceView {
    * `spendGeneratedBytes`.
    */
   bytesCopiedByChange(value: StringValue): number;
-  /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY and change nothing. */
-  hasRoom(bytes: number): boolean;
-  /**
-   * Call this before adding bytes that the client didn't send with the command. False if there is no room for them, or if the log
-   * entry adds too many. The command must then reply GENERATED_BYTES_EXCEEDED and change nothing.
-   */
-  spendGeneratedBytes(bytes: number): boolean;
-  /** Call this before announcing a message. False if the log entry has too many; the command must then reply ANNOUNCED_BYTES_EXCEEDED. */
-  spendAnnouncedBytes(bytes: number): boolean;
-  /** False if the log entry has processed too many digits for INCRBYFLOAT. The command must then change nothing. */
-  spendFloatDigits(digits: number): boolean;
+  subscribersOf(channel: Buffer, isSharded: boolean): number;
   announce(announcement: Announcement): void;
   /** Announces a keyspace notification, with the class and the name that Redis uses. */
   notify(eventClass: EventClass, event: string, key: Key): void;
@@ -134,6 +104,8 @@ export interface WriteAction {
   readonly type: 'write';
   /** Rejected while memory or disk is full (rule S17). */
   readonly grows: boolean;
+  /** The length of the element that it adds, if that consists of several arguments. */
+  readonly addedBytes?: number;
   /** For commands that can block. */
   readonly wait: Wait | null;
   /** Returns BLOCKED if the command has to wait. If it then changes something while `isServingWaiter`, it runs forever. */
@@ -200,6 +172,12 @@ export interface CommandInformation {
 export interface CommandDefinition extends CommandInformation {
   /** Identifies the command in the log. */
   readonly opcode: number;
+  /** Its time depends only on its arguments. */
+  readonly isFast: boolean;
+  /** EVAL, FCALL and their relatives. */
+  readonly isScript: boolean;
+  /** Whether the command may add an element with this argument as its name: a member of a set, or a field of a hash. */
+  readonly isNameAt: (at: number) => boolean;
   /** The first argument when the command is decoded from the log. */
   readonly nameBytes: Buffer;
   /** The type that the values of its keys must have; the command fails with WRONGTYPE otherwise. Null: any, or checked by `run`. */
@@ -309,14 +287,27 @@ export function write(run: (writer: KeyspaceWriter) => Reply): WriteAction {
 
 /** Whether there is room for a new deadline, which stores the key again. */
 export function hasRoomForDeadline(writer: KeyspaceWriter, key: Key, current: Entry): boolean {
-  return current.deadlineMs !== null || writer.hasRoom(entryBytes(key.bytes.length, 0, true));
+  return current.deadlineMs !== null || writer.budget.hasRoom(entryBytes(key.bytes.length, 0, true));
 }
 
 /** Upper bound for what a command adds to the data if it stores each argument once, in accounted bytes. */
-export function sentBytesMax({ arguments: words, keys }: Command): number {
+export function sentBytesMax({ arguments: words, keys, definition }: Command): number {
   let bytes = 0;
   for (const key of keys) bytes += entryBytes(key.bytes.length, 0, true);
-  for (let at = 1; at < words.length; at += 1) bytes += entryBytes(0, words[at]?.length ?? 0, false);
+  for (let at = 1; at < words.length; at += 1) {
+    const length = words[at]?.length ?? 0;
+    bytes += entryBytes(0, length, false);
+    // Until the commit, a long argument is also in the entry. A long name is in up to two trees, and is copied on its way there.
+    if (length > LONG_ARGUMENT_BYTES_MIN)
+      bytes += length * (definition.isNameAt(at) || keys.some((key) => key.bytes === words[at]) ? 5 : 1);
+  }
+  return bytes;
+}
+
+/** The memory that a command needs. */
+export function commandBytes(command: CommandArguments): number {
+  let bytes = 0;
+  for (const argument of command) bytes += argument.length + ARGUMENT_BYTES_OVERHEAD;
   return bytes;
 }
 

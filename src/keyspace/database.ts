@@ -8,7 +8,7 @@ import { Entry, entryBytes } from './entry.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
 import type { Page } from './page.ts';
-import { copyBytes, scratchRecord } from './record.ts';
+import { loadRecord } from './record.ts';
 import { RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
@@ -56,7 +56,7 @@ export class Database {
     const { size } = this.records;
     const { length: valueLength, deadlineMs } = new Entry(bytes, start, key.position, null);
     if (deadlineMs !== null) this.deadlines.add(deadlineMs, key.bytes);
-    copyBytes(bytes, start, scratchRecord, 0, length);
+    loadRecord(bytes, start, length);
     this.records.set(key.position, key.bytes, length);
     assert(this.records.size > size, 'a snapshot has each key once');
     const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);

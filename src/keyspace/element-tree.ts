@@ -11,6 +11,8 @@ import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsO
 import { LastKey, RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
+import { ChangeWriter } from './changes/bytes.ts';
+import { EDIT } from './changes/kinds.ts';
 
 export interface Element {
   readonly order: number;
@@ -29,6 +31,19 @@ const lastKey = new LastKey();
 export class ElementTree {
   #tree = new RecordTree(lastKey);
   #bytes = 0;
+  /** What has happened since `trackEdits`; null if nothing. */
+  edits: ChangeWriter | null = null;
+  #isTracked = false;
+
+  trackEdits(): void {
+    this.#isTracked = true;
+    this.edits = null;
+  }
+
+  /** Begins to record an edit; null unless the tree is tracked. */
+  #edit(kind: number, place: number): ChangeWriter | null {
+    return this.#isTracked ? (this.edits ??= new ChangeWriter()).byte(kind).number(place) : null;
+  }
 
   get size(): number {
     return this.#tree.size;
@@ -62,6 +77,7 @@ export class ElementTree {
    * @param isShared whether `value` is a result of `get`, which never changes and needs no copy
    */
   set(order: number, key: Buffer, value: Buffer = NO_BYTES, isShared = false): boolean {
+    this.#edit(EDIT.set, order)?.bytes(key).bytes(value);
     const before = this.#tree.find(order, key);
     if (before) this.#bytes -= bytesAt(before);
     this.#tree.set(order, key, writeRecord(key, value), outsideOf(value, isShared));
@@ -71,6 +87,7 @@ export class ElementTree {
 
   /** Inserts an element after the first `rank` ones. Only for sequences: their elements have neither orders nor keys. */
   insertAt(rank: number, value: Buffer): void {
+    this.#edit(EDIT.insertAt, rank)?.bytes(value);
     this.#tree.insertAt(rank, writeRecord(NO_BYTES, value), outsideOf(value));
     this.#bytes += elementBytes(0, value.length);
   }
@@ -78,12 +95,14 @@ export class ElementTree {
   /** Replaces an element of a sequence. */
   replaceAt(rank: number, value: Buffer): void {
     this.#bytes -= this.#bytesOf(rank);
+    this.#edit(EDIT.replaceAt, rank)?.bytes(value);
     this.#tree.replaceAt(rank, writeRecord(NO_BYTES, value), outsideOf(value));
     this.#bytes += elementBytes(0, value.length);
   }
 
   deleteAt(rank: number): void {
     this.#bytes -= this.#bytesOf(rank);
+    this.#edit(EDIT.deleteAt, rank);
     this.#tree.deleteAt(rank);
   }
 
@@ -95,6 +114,7 @@ export class ElementTree {
     const place = this.#tree.find(order, key);
     if (!place) return false;
     this.#bytes -= bytesAt(place);
+    this.#edit(EDIT.delete, order)?.bytes(key);
     return this.#tree.delete(order, key);
   }
 

@@ -9,7 +9,7 @@ import { Collection } from './collection.ts';
 import { collectionOf, TYPES } from './collections.ts';
 import type { ValueType } from './collections.ts';
 import { INDEX_BYTES } from './page.ts';
-import { COMPACT_VALUE_BYTES_MAX, KEY_BYTES_MAX } from './limits.ts';
+import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { Packed } from './packed.ts';
 import {
   beginRecord,
@@ -45,7 +45,7 @@ export function isEntry(bytes: Buffer, start: number): boolean {
     return false;
   const valueStart = payloadStart + ((first & HAS_DEADLINE) === 0 ? INTEGER_BYTES : 2 * INTEGER_BYTES);
   const valueLengthMax = isLarge || hasTrees ? 0 : COMPACT_VALUE_BYTES_MAX;
-  if (payloadStart - keyStart > KEY_BYTES_MAX || end < valueStart || end - valueStart > valueLengthMax) return false;
+  if (payloadStart - keyStart > VALUE_BYTES_MAX || end < valueStart || end - valueStart > valueLengthMax) return false;
   if (type !== 'string' && !isLarge && !hasTrees && !Packed.isValid(bytes.subarray(valueStart, end))) return false;
   for (let at = payloadStart; at < valueStart; at += INTEGER_BYTES)
     if (!Number.isSafeInteger(readInteger(bytes, at))) return false;
@@ -67,7 +67,8 @@ export class Entry {
   readonly #keyEnd: number;
   readonly #valueStart: number;
   readonly #end: number;
-  readonly #outside: ExternalValue | null;
+  /** The value, unless it is in the record. */
+  readonly outside: ExternalValue | null;
   /** The key's position (see key.ts). */
   readonly position: number;
   /** The revision of the operation that last changed the key (rule S14). */
@@ -85,7 +86,7 @@ export class Entry {
     this.#keyEnd = payloadStart;
     this.#valueStart = payloadStart + (hasDeadline ? 2 * INTEGER_BYTES : INTEGER_BYTES);
     this.#end = end;
-    this.#outside = outside;
+    this.outside = outside;
     this.position = position;
     this.revision = readInteger(bytes, payloadStart);
     this.deadlineMs = hasDeadline ? readInteger(bytes, payloadStart + INTEGER_BYTES) : null;
@@ -106,14 +107,14 @@ export class Entry {
 
   /** Length of the value in bytes; for a collection, when it was last stored. */
   get length(): number {
-    const outside = this.#outside;
+    const outside = this.outside;
     if (!outside) return this.#end - this.#valueStart;
     return outside instanceof Collection ? outside.storedLength : outside.length;
   }
 
   get value(): Value {
-    if (this.#outside instanceof Collection) return this.#outside;
-    const bytes = this.#outside ?? this.#copy(this.#valueStart, this.#end);
+    if (this.outside instanceof Collection) return this.outside;
+    const bytes = this.outside ?? this.#copy(this.#valueStart, this.#end);
     const { type } = this;
     if (type === 'string') return bytes;
     const packed = new Packed(bytes instanceof LargeValue ? bytes.lend(null) : bytes);
@@ -127,8 +128,23 @@ export class Entry {
 
   /** Copies a short string to this memory. */
   stringIn(memory: ReplyMemory | null): StringValue {
-    assert(this.#first >>> 4 === 0 && !(this.#outside instanceof Collection), 'the value must be a string');
-    return this.#outside ?? this.#copy(this.#valueStart, this.#end, memory);
+    assert(this.#first >>> 4 === 0 && !(this.outside instanceof Collection), 'the value must be a string');
+    return this.outside ?? this.#copy(this.#valueStart, this.#end, memory);
+  }
+
+  /** Whether these are the bytes of the string or packed collection. */
+  hasBytes(bytes: Buffer): boolean {
+    const { outside } = this;
+    if (outside) return outside instanceof LargeValue && outside.length === bytes.length && outside.lend(null).equals(bytes);
+    return bytes.compare(this.#bytes, this.#valueStart, this.#end) === 0;
+  }
+
+  /** Writes the record into `scratchRecord`, and returns its length. */
+  copyToScratch(key: Buffer): number {
+    const length = this.#end - this.#keyEnd;
+    const payloadStart = beginRecord(this.#first, key, length);
+    copyBytes(this.#bytes, this.#keyEnd, scratchRecord, payloadStart, length);
+    return payloadStart + length;
   }
 
   #copy(from: number, to: number, memory: ReplyMemory | null = null): Buffer {

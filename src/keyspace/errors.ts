@@ -1,20 +1,7 @@
 /** Error replies, worded as in Redis 7 where Redis has the same error. */
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
-import {
-  ANNOUNCED_BYTES_PER_ENTRY_MAX,
-  ARGUMENT_BYTES_OVERHEAD,
-  CHANNEL_BYTES_MAX,
-  ELEMENTS_PER_ENTRY_MAX,
-  FLOAT_DIGITS_PER_ENTRY_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
-  KEY_BYTES_MAX,
-  PATTERN_BYTES_MAX,
-  REPLY_BYTES_MAX,
-  SCRIPT_STEPS_TOTAL_MAX,
-  TRANSACTION_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from './limits.ts';
+import { CHANNEL_BYTES_MAX, PATTERN_BYTES_MAX, REPLY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import type { CommandArguments } from './command.ts';
 
 export const SYNTAX_ERROR = errorReply('ERR syntax error');
@@ -39,63 +26,21 @@ export const STRING_TOO_LONG = errorReply('ERR string exceeds maximum allowed si
 export const EXPIRE_OPTIONS_CLASH = errorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
 export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the same time are not compatible');
 
-export const KEY_TOO_LONG = errorReply(`ERR key exceeds the limit of ${KEY_BYTES_MAX} bytes`);
+export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
 export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
-export const NAME_TOO_LONG = errorReply(
-  `ERR name of a field, member, group or consumer exceeds the limit of ${KEY_BYTES_MAX} bytes`,
-);
-export const VALUE_TOO_LONG = errorReply(`ERR value exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
-export const COMMAND_TOO_LONG = errorReply(
-  `ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
-);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
 );
-export const ENTRY_EXHAUSTED = errorReply(
-  'TRYAGAIN the writes of all clients that were replicated together exceed a limit; nothing was changed, so it is safe to retry',
-);
-export const ANNOUNCED_BYTES_EXCEEDED = errorReply(
-  `ERR commands sent together publish more than ${ANNOUNCED_BYTES_PER_ENTRY_MAX} bytes; publish outside of scripts and transactions`,
-);
-export const SCRIPT_STEPS_EXCEEDED = errorReply(
-  `ERR the scripts of this transaction exceed the limit of ${SCRIPT_STEPS_TOTAL_MAX} steps; send fewer at a time`,
-);
-export const READING_SCRIPT_TOO_LONG = errorReply('ERR too many keys or elements to read in a script; continue in another call');
-export const GENERATED_BYTES_EXCEEDED = errorReply(
-  `OOM no room for the result, or commands sent together would add more than ${GENERATED_BYTES_PER_ENTRY_MAX} bytes`,
-);
-export const ELEMENTS_EXCEEDED = errorReply(
-  `ERR commands sent together exceed the limit of ${ELEMENTS_PER_ENTRY_MAX} elements; use smaller collections`,
-);
-export const FLOAT_DIGITS_EXCEEDED = errorReply(
-  `ERR INCRBYFLOAT commands sent together exceed the limit of ${FLOAT_DIGITS_PER_ENTRY_MAX} digits; send fewer at a time`,
-);
 export const REPLY_TOO_LONG = errorReply(
   `ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes, or another limit for replies; request less data at a time`,
 );
-export const SCRIPT_REPLY_TOO_LONG = errorReply('ERR the script has run, but its reply is too long; return less data at a time');
-export const SKIPPED_AFTER_LIMIT = errorReply('ERR skipped, because an earlier command of this transaction exceeded a limit');
 
-export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');
-export const SCRIPT_WALK_TOO_LONG = errorReply(
-  'ERR too many keys to scan in a script; give this application its own database, or use SCAN and continue in another call',
-);
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
-/** Errors of limits that Redis doesn't have, or doesn't check during a transaction. Every member returns the same ones. */
-export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([
-  OUT_OF_MEMORY,
-  GENERATED_BYTES_EXCEEDED,
-  ELEMENTS_EXCEEDED,
-  FLOAT_DIGITS_EXCEEDED,
-  ANNOUNCED_BYTES_EXCEEDED,
-  REPLY_TOO_LONG,
-  SCRIPT_REPLY_TOO_LONG,
-  SCRIPT_STEPS_EXCEEDED,
-  SCRIPT_WALK_TOO_LONG,
-]);
+/** A transaction or script that gets one of these can't do what it was meant to. */
+export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, REPLY_TOO_LONG]);
 
 export function wrongNumberOfArguments(name: string): Reply {
   return errorReply(`ERR wrong number of arguments for '${name}' command`);

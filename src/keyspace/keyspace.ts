@@ -1,21 +1,26 @@
 /**
- * Keys, values, deadlines and revisions at one point in the log. They depend only on the applied entries and their order, never
- * on a clock or random numbers. Cloning takes constant time.
+ * Keys, values, deadlines and revisions, and all else that the log replicates. On the leader, each change is also recorded for the log,
+ * and so is its inverse. Cloning takes constant time.
  */
 import { assert, present } from '../shared/assert.ts';
-import type { Reply } from '../shared/reply.ts';
+import { errorReply } from '../shared/reply.ts';
 import type { Announcement } from './announcement.ts';
+import { MemoryBudget } from './budget.ts';
+import type { Budget } from './budget.ts';
+import { NO_LINK } from './changes/entry.ts';
+import { CHANGE } from './changes/kinds.ts';
+import type { ChangeRecorder } from './changes/recorder.ts';
+import type { EarlierValue, UndoLog } from './changes/undo-log.ts';
 import { Collection } from './collection.ts';
 import type { ValueType } from './collections.ts';
-import type { CommandArguments, KeyspaceWriter } from './command.ts';
+import type { KeyspaceWriter } from './command.ts';
 import { Database, DATABASES } from './database.ts';
-import { buildEntry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
-import type { Entry } from './entry.ts';
-import { EntryBudget } from './entry-budget.ts';
+import { buildEntry, Entry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
 import { drawFrom, hashOf, Key, slotAt } from './key.ts';
 import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
+import { Pace } from './pace.ts';
 import { Scripts } from './scripts.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
@@ -25,45 +30,74 @@ import type { KeyspacePoint } from './state-hash.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { EntryToken, ExternalValue, StringValue, Value } from './value.ts';
 import { Waiters } from './waiters.ts';
+import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
-/** The state hash covers the content of values up to this length. */
+/** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
-
-/** The kinds of changes that the state hash distinguishes. */
 const REPLACED = 1;
 const ADDED = 2;
 const REMOVED = 3;
 const FLUSHED = 4;
 const SWAPPED = 5;
 
-export class Keyspace extends EntryBudget implements KeyspaceWriter {
+/** A point in the open entry to which the leader can go back. */
+export interface Savepoint {
+  readonly undo: number;
+  readonly changes: number;
+  readonly announcements: number;
+  readonly needsRevision: boolean;
+}
+
+export class Keyspace implements KeyspaceWriter {
   #databases = Array.from({ length: DATABASES }, (_, number) => new Database(number));
   #waiters = new Waiters();
-  notifiedEvents = NotifiedEvents.none;
   #scripts = new Scripts();
-  /** Null if this is the only shard, and always was. */
-  shard: ShardState | null = null;
-  slotWrites = SlotWrites.unused;
   spaces = new Spaces();
-  isServingWaiter = false;
-  /** Set by the state machine, which knows the commands. */
-  runForScript: KeyspaceWriter['callFromScript'] | null = null;
-  #announcements: Announcement[] = [];
+  #notifiedEvents = NotifiedEvents.none;
+  #shard: ShardState | null = null;
+  slotWrites = SlotWrites.unused;
+  #featureLevel = 1;
   hash = new StateHash();
-  #owner: object = {};
+  link = NO_LINK;
+  /** The payloads so far of a long entry, which takes effect with its last one. */
+  parts: Buffer[] = [];
+  /** That of the last entry that took effect. */
+  index = 0;
   #timeMs = 0;
-  #index = 0;
-  #entry: EntryToken = {};
   #revision = 0;
   #dataBytes = 0;
+
+  readonly pace = new Pace();
+  /** The executor of the current entry sets these two. */
+  budget: Budget = new MemoryBudget(this, false);
+  callFromScript: KeyspaceWriter['callFromScript'] = () => errorReply('ERR scripts cannot run here');
+  /** What the current entry has announced so far. */
+  announcements: Announcement[] = [];
+  /** The spaces before the open entry; null unless it has changed them. */
+  spacesBefore: Spaces | null = null;
+  /** The entry holds commands, so the hash has to cover what they do (rule S15). */
+  hashesChanges = true;
+  isServingWaiter = false;
+  /** The current operation has changed a key. */
+  hasChanged = false;
+  /** Number of expired keys that were removed. A statistic, not part of the state. */
+  expiredKeys = 0;
+  #undo: UndoLog | null = null;
+  #changes: ChangeRecorder | null = null;
+  #owner: object = {};
+  /** Like `owner`, for collections. It changes at each savepoint, so that the inverse of a change is just the old collection. */
+  #editor: object = {};
+  #entry: EntryToken = {};
+  /** The current operation gets a new revision with its first change. */
+  #needsRevision = false;
   #draws = 0;
   /** True if the keyspace may contain a key that has expired and wasn't removed yet. */
   #mayContainExpired = false;
-  /** Number of expired keys that were removed. A statistic, not part of the state. */
-  expiredKeys = 0;
+  /** Null until it is needed. */
+  #nextDeadlineMs: number | null = null;
 
   get owner(): object {
     return this.#owner;
@@ -74,11 +108,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return this.#timeMs;
   }
 
-  get index(): number {
-    return this.#index;
-  }
-
-  /** Increases with every operation, and once at the beginning of each entry for the keys that expire there. */
+  /** Increases with every operation that changes a key. */
   get revision(): number {
     return this.#revision;
   }
@@ -96,13 +126,42 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return this.#dataBytes + this.spaces.bytes;
   }
 
+  /** Use `addWaiter` and `removeWaiter` for changes that must be recorded. */
   get waiters(): Waiters {
     return this.#waiters;
   }
 
-  /** What the current entry has announced so far. */
-  get announcements(): readonly Announcement[] {
-    return this.#announcements;
+  get scripts(): Scripts {
+    return this.#scripts;
+  }
+
+  get featureLevel(): number {
+    return this.#featureLevel;
+  }
+
+  set featureLevel(level: number) {
+    this.#changes?.record(CHANGE.featureLevel, level);
+    this.#featureLevel = level;
+  }
+
+  get notifiedEvents(): NotifiedEvents {
+    return this.#notifiedEvents;
+  }
+
+  set notifiedEvents(events: NotifiedEvents) {
+    this.#changes?.text(CHANGE.notifiedEvents, events.text);
+    this.#notifiedEvents = events;
+  }
+
+  /** Null if this is the only shard, and always was. */
+  get shard(): ShardState | null {
+    return this.#shard;
+  }
+
+  set shard(shard: ShardState | null) {
+    if (shard && !this.#shard) this.slotWrites = new SlotWrites();
+    if (shard && shard !== this.#shard) this.#changes?.text(CHANGE.shard, shard.toText());
+    this.#shard = shard;
   }
 
   databaseAt(number: number): Database {
@@ -114,86 +173,121 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return this.#databases.filter(({ isUnused }) => !isUnused);
   }
 
-  /** As in Redis, clients keep their selected database number, and see the other database's keys from now on. */
-  swap(first: number, second: number): void {
-    const [left, right] = [this.databaseAt(first).clone(second), this.databaseAt(second).clone(first)];
-    for (const database of [left, right]) {
-      database.tombstones.raiseFloor(this.#revision);
-      this.#databases[database.number] = database;
-    }
-    this.hash.add(SWAPPED + 8 * (first + DATABASES * second));
-    for (const database of [first, second]) {
-      for (const key of this.#awaitedIn(database)) this.#waiters.keyChanged(key, this.find(key)?.type ?? null);
-      this.announce({ type: 'stream', database, key: null });
-    }
-  }
-
-  liveKeys(number: number, walk: ScanBudget): number {
-    const [database, slots] = [this.databaseAt(number), this.shard?.served];
-    const keys = slots ? database.keysIn(slots) : database.records.size;
-    return keys - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
-  }
-
   clone(): Keyspace {
     const copy = new Keyspace();
     copy.#databases = this.#databases.map((database) => database.clone());
     copy.#waiters = this.#waiters.clone();
-    copy.notifiedEvents = this.notifiedEvents;
     copy.#scripts = this.#scripts.clone();
     copy.spaces = this.spaces.clone();
-    copy.shard = this.shard;
-    if (this.shard) copy.slotWrites = this.slotWrites.clone();
-    copy.hash = this.hash.clone();
-    copy.#timeMs = this.#timeMs;
-    copy.#index = this.#index;
-    copy.#revision = this.#revision;
+    copy.parts = [...this.parts];
     copy.#dataBytes = this.#dataBytes;
-    copy.#mayContainExpired = this.#mayContainExpired;
+    this.#settings()(copy);
+    if (this.#shard) copy.slotWrites = this.slotWrites.clone();
     // The clone shares the values that this keyspace changed in place so far, so it no longer owns them.
-    this.#owner = {};
+    [this.#owner, this.#editor] = [{}, {}];
     return copy;
   }
 
-  /**
-   * Begins a log entry. Time never runs backwards (rule S13).
-   *
-   * @param dataBytesMax limit for the data; commands that would exceed it fail (rule S17)
-   */
-  beginEntry(index: number, timeMs: number, dataBytesMax: number): void {
-    assert(index > this.#index, 'entries are applied in the order of their indexes');
-    this.#index = index;
-    this.#entry = {};
-    this.#revision += 1;
-    this.advanceTime(timeMs);
-    this.resetForEntry(dataBytesMax);
-    this.#announcements = [];
+  /** Returns a function that gives a keyspace the single values that this one has now. */
+  #settings(): (keyspace: Keyspace) => void {
+    const { index, link, nowMs, revision, featureLevel, notifiedEvents, shard } = this;
+    const [hash, mayContainExpired] = [this.hash.clone(), this.#mayContainExpired];
+    return (keyspace) => {
+      [keyspace.index, keyspace.link, keyspace.hash, keyspace.#timeMs] = [index, link, hash.clone(), nowMs];
+      [keyspace.#revision, keyspace.#featureLevel, keyspace.#shard] = [revision, featureLevel, shard];
+      [keyspace.#notifiedEvents, keyspace.#mayContainExpired, keyspace.#nextDeadlineMs] = [
+        notifiedEvents,
+        mayContainExpired,
+        null,
+      ];
+      keyspace.#waiters.forgetChanges();
+    };
   }
 
+  /** Begins an entry that holds commands. Each of its operations has a revision, and so do the keys that expire before them. */
+  beginCommands(index: number): void {
+    [this.index, this.#entry, this.announcements, this.hashesChanges] = [index, {}, [], true];
+    [this.#needsRevision, this.hasChanged] = [false, false];
+    this.#revision += 1;
+  }
+
+  /** Begins an entry that holds changes. */
+  beginChanges(): void {
+    this.announcements = [];
+    this.hashesChanges = this.#needsRevision = false;
+  }
+
+  /** Begins an entry of the leader. @param changes null if the entry holds commands */
+  beginRecording(undo: UndoLog, changes: ChangeRecorder | null): void {
+    this.beginChanges();
+    this.#undo = undo;
+    this.#changes = changes;
+    this.#scripts.journal = { undo, changes };
+    this.savepoint();
+  }
+
+  endRecording(): void {
+    this.#undo = this.#changes = this.#scripts.journal = this.spaces.changes = this.spacesBefore = null;
+    this.#editor = {};
+  }
+
+  savepoint(): Savepoint {
+    const undo = present(this.#undo, 'only the leader goes back');
+    const [changes, announcements] = [this.#changes?.out.length ?? 0, this.announcements.length];
+    const savepoint = { undo: undo.length, changes, announcements, needsRevision: this.#needsRevision };
+    undo.add(this.#settings());
+    this.#editor = {};
+    return savepoint;
+  }
+
+  rollBack(savepoint: Savepoint): void {
+    const { journal } = this.#scripts;
+    const undo = present(this.#undo, 'only the leader goes back');
+    this.#scripts.journal = null;
+    undo.revert(this, savepoint.undo);
+    this.#scripts.journal = journal;
+    undo.truncate(savepoint.undo);
+    this.#changes?.out.truncate(savepoint.changes);
+    this.announcements.length = savepoint.announcements;
+    this.#needsRevision = savepoint.needsRevision;
+  }
+
+  /** Time never runs backwards (rule S13). */
   advanceTime(timeMs: number): void {
     this.#timeMs = Math.max(this.#timeMs, timeMs);
-    if (this.shard) this.slotWrites.advanceTo(this.#timeMs);
+    if (this.#nextDeadlineMs !== null && this.#nextDeadlineMs <= this.#timeMs) this.#nextDeadlineMs = null;
+
+    if (this.#shard) this.slotWrites.advanceTo(this.#timeMs);
   }
 
-  get scripts(): Scripts {
-    return this.#scripts;
+  beginOperation(isServingWaiter = false): void {
+    this.isServingWaiter = isServingWaiter;
+    this.hasChanged = false;
+    if (this.#changes) this.#needsRevision = true;
+    else [this.#revision, this.#draws] = [this.#revision + 1, 0];
   }
 
-  callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
-    this.resetForCall();
-    return present(this.runForScript, 'a state machine runs commands for scripts')(words, database, isReadOnly);
+  nextRevision(): void {
+    this.#changes?.out.byte(CHANGE.nextRevision);
+    this.#revision += 1;
+    this.#needsRevision = false;
+  }
+
+  /** The recorder for a change of a key; null unless changes are recorded. */
+  #recorder(): ChangeRecorder | null {
+    if (this.#needsRevision) this.nextRevision();
+    if (this.#changes) this.hasChanged = true;
+    return this.#changes;
   }
 
   draw(count: number): number {
     this.#draws += 1;
-    return drawFrom(count, this.#revision, this.#draws);
+    return drawFrom(count, this.#changes ? this.#timeMs : this.#revision, this.#draws);
   }
 
-  /** Begins an operation of the entry. Each has its own revision and its own limit for the reply. */
-  beginOperation(isServingWaiter = false): void {
-    this.isServingWaiter = isServingWaiter;
-    this.#revision += 1;
-    this.#draws = 0;
-    this.resetForOperation();
+  subscribersOf(channel: Buffer, isSharded: boolean): number {
+    // If every member runs the command, they must agree.
+    return this.budget.isFormat2 ? 0 : this.pace.supervisor.subscribersOf(channel, isSharded);
   }
 
   /** Whether all of these keys that exist have values of this type; always true for null. */
@@ -211,12 +305,12 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   find(key: Key): Entry | undefined {
-    const entry = this.#held(key);
+    const entry = this.held(key);
     return entry && !this.isExpired(entry) ? entry : undefined;
   }
 
   /** Finds a key even if it has expired. */
-  #held(key: Key): Entry | undefined {
+  held(key: Key): Entry | undefined {
     const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
     return place ? entryAt(place) : undefined;
   }
@@ -225,6 +319,7 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return valueBytes(value, this.#entry);
   }
 
+  /** Returns the value for another key. Later changes of one don't affect the other. */
   copyOf(value: Value): Value {
     if (value instanceof Collection) return value.clone();
     return value instanceof LargeValue ? value.share(this.#entry) : value;
@@ -235,21 +330,35 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
   }
 
   bytesCopiedByChange(value: StringValue): number {
-    return value instanceof LargeValue && value.wasLentIn(this.#entry) ? value.length : 0;
+    return this.budget.isFormat2 && value instanceof LargeValue && value.wasLentIn(this.#entry) ? value.length : 0;
   }
 
-  *entriesFrom(database: number, position: number, walk: ScanBudget, prefix?: Buffer): Generator<Entry, void, undefined> {
-    for (const place of this.databaseAt(database).recordsFrom(position, this.shard?.served, prefix && { prefix, walk })) {
+  changeable<Kind extends Collection>(collection: Kind): Kind {
+    if (collection.isChangeableBy(this.#editor)) return collection;
+    // A clone has the same class.
+    const copy = collection.clone() as Kind;
+    if (this.#changes) copy.trackEdits(collection);
+    return copy;
+  }
+
+  liveKeys(number: number, walk: ScanBudget): number {
+    const [database, slots] = [this.databaseAt(number), this.#shard?.served];
+    const keys = slots ? database.keysIn(slots) : database.records.size;
+    return keys - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
+  }
+
+  *entriesFrom(number: number, position: number, walk: ScanBudget, prefix?: Buffer): Generator<Entry, void, undefined> {
+    const database = this.databaseAt(number);
+    if (prefix) this.pace.count(database.records.size >>> 6);
+    for (const place of database.recordsFrom(position, this.#shard?.served, prefix && { prefix, walk })) {
       const entry = entryAt(place);
+      this.pace.count(1);
       if (!walk.step(entry.keyLength)) return;
       if (!this.isExpired(entry)) yield entry;
     }
   }
 
-  /**
-   * The position of a random key, chosen by `draw`; 0 if there are no keys. It must not depend on the pages: they differ between
-   * members, and a script may store the key.
-   */
+  /** The position of a random key, chosen by `draw`; 0 if there are no keys. It doesn't depend on the pages, which differ between members. */
   positionBy(database: number, draw: number): number {
     const { records } = this.databaseAt(database);
     const place = records.placeAt(draw % Math.max(1, records.size));
@@ -266,6 +375,11 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     return first;
   }
 
+  /** No key that exists now expires before this time. Every read asks for it. */
+  get nextDeadlineMs(): number {
+    return (this.#nextDeadlineMs ??= this.deadlineAfter(this.#timeMs) ?? Infinity);
+  }
+
   /** Whether a key exists now and will have expired at a later time. */
   expiresBefore(key: Key, laterMs: number): boolean {
     const deadlineMs = this.find(key)?.deadlineMs ?? null;
@@ -274,34 +388,31 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
 
   /** Whether a key has expired at a given time and wasn't removed yet. */
   containsExpired(key: Key, momentMs: number): boolean {
-    const deadlineMs = this.#held(key)?.deadlineMs ?? null;
+    const deadlineMs = this.held(key)?.deadlineMs ?? null;
     return deadlineMs !== null && deadlineMs <= momentMs;
   }
 
   /** The revision that last changed a key, whether or not the key exists. */
   modRevision(key: Key): number {
-    return this.#held(key)?.revision ?? this.databaseAt(key.database).tombstones.modRevision(key.position);
+    return this.held(key)?.revision ?? this.databaseAt(key.database).tombstones.modRevision(key.position);
   }
 
   putQuietly(key: Key, value: Value, deadlineMs: number | null): void {
-    const before = this.#held(key);
-    const stored = this.#store(key, before, value, deadlineMs, this.#revision);
-    if (deadlineMs !== null && deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
-    this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
-    if (!before) this.notify('n', 'new', key);
+    if (!this.store(key, value, deadlineMs)) this.notify('n', 'new', key);
   }
 
   put(key: Key, value: Value, deadlineMs: number | null): void {
     this.putQuietly(key, value, deadlineMs);
+    this.#wake(key, value);
+  }
+
+  #wake(key: Key, value: Value): void {
     const type = value instanceof Collection ? value.type : 'string';
     this.#waiters.keyChanged(key, type);
+    if (type !== 'stream') return;
     // Without its key, readers check all streams, which is better than many copies of a long key.
-    if (type === 'stream')
-      this.announce({
-        type: 'stream',
-        database: key.database,
-        key: this.spendAnnouncedBytes(key.bytes.length) ? Buffer.from(key.bytes) : null,
-      });
+    const named = this.budget.spendAnnouncedBytes(key.bytes.length) ? Buffer.from(key.bytes) : null;
+    this.announce({ type: 'stream', database: key.database, key: named });
   }
 
   putOrRemove(key: Key, collection: Collection, deadlineMs: number | null): void {
@@ -309,21 +420,58 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     else if (this.remove(key)) this.notify('g', 'del', key);
   }
 
-  /** Stores a record in place of `before`, and updates the deadlines and the accounted bytes. Returns the stored value. */
-  #store(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, revision: number): Buffer | ExternalValue {
-    const database = this.databaseAt(key.database);
-    if (before) this.#forget(key, before, deadlineMs);
-    if (deadlineMs !== null && before?.deadlineMs !== deadlineMs) database.deadlines.add(deadlineMs, key.bytes);
+  transfer(kind: 'move' | 'copy', from: Key, to: Key): void {
+    const { value, deadlineMs } = present(this.find(from), 'the command has found the key');
+    const changes = this.#recorder();
+    changes?.keys(CHANGE[kind], from, to);
+    // The inverse of the move keeps the value, so it must not be changed in place any more.
+    if (value instanceof LargeValue) value.lend(null);
+    this.#changes = null;
+    if (kind === 'move') this.remove(from);
+    const [stored, announced] = [kind === 'move' ? value : this.copyOf(value), this.announcements.length];
+    this.put(to, stored, deadlineMs);
+    this.#changes = changes;
+    if (changes && kind === 'copy' && stored instanceof Collection) stored.trackEdits(null);
+    for (const announcement of this.announcements.slice(announced)) changes?.announce(announcement);
+  }
+
+  /** Stores a value without telling any client. True if it replaces another. */
+  store(key: Key, value: Value, deadlineMs: number | null): boolean {
+    const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
+    const before = place ? entryAt(place) : undefined;
+    this.#recorder()?.put(key, before, value, deadlineMs);
+    this.#undo?.addRecord(key, place, value instanceof LargeValue ? value.inverseTo(before) : (before?.outside ?? null));
+    const stored = this.#write(key, before, value, deadlineMs, this.#revision);
+    this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
+    return before !== undefined;
+  }
+
+  /** Writes a record in place of `before`, and updates the deadlines and the accounted bytes. Returns the stored value. */
+  #write(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, revision: number): Buffer | ExternalValue {
     const stored = storedForm(value);
-    if (stored instanceof Collection) {
-      stored.claim(this.#owner);
-      stored.storedLength = stored.length;
-    }
-    this.#account(key, entryBytes(key.bytes.length, stored.length, deadlineMs !== null));
-    const type = value instanceof Collection ? value.type : 'string';
-    const length = buildEntry(key.bytes, type, stored, deadlineMs, revision);
-    database.records.set(key.position, key.bytes, length, Buffer.isBuffer(stored) ? null : stored);
+    if (before) this.#forget(key, before, deadlineMs);
+    if (stored instanceof Collection) stored.onStored(this.#editor);
+    else if (stored instanceof LargeValue) stored.forgetPatches();
+    this.#remember(key, stored.length, deadlineMs, before?.deadlineMs);
+    const length = buildEntry(key.bytes, value instanceof Collection ? value.type : 'string', stored, deadlineMs, revision);
+    this.databaseAt(key.database).records.set(key.position, key.bytes, length, Buffer.isBuffer(stored) ? null : stored);
     return stored;
+  }
+
+  /** Adds an entry to the accounted bytes, and adds its deadline unless the previous one was the same. */
+  #remember(key: Key, length: number, deadlineMs: number | null, previousDeadlineMs?: number | null): void {
+    this.#account(key, entryBytes(key.bytes.length, length, deadlineMs !== null));
+    if (deadlineMs === null) return;
+    if (deadlineMs !== previousDeadlineMs) this.databaseAt(key.database).deadlines.add(deadlineMs, key.bytes);
+    if (deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
+    else if (this.#nextDeadlineMs !== null && deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = deadlineMs;
+  }
+
+  /** The opposite of `#remember`. */
+  #forget(key: Key, { length, deadlineMs }: Entry, nextDeadlineMs: number | null): void {
+    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null));
+    if (deadlineMs !== null && deadlineMs !== nextDeadlineMs)
+      this.databaseAt(key.database).deadlines.remove(deadlineMs, key.bytes);
   }
 
   #account(key: Key, bytes: number): void {
@@ -331,53 +479,148 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     this.databaseAt(key.database).account(key, bytes);
   }
 
-  /** Subtracts an entry from the accounted bytes, and removes its deadline unless the new one is the same. */
-  #forget(key: Key, { length, deadlineMs }: Entry, nextDeadlineMs: number | null): void {
-    const database = this.databaseAt(key.database);
-    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null));
-    if (deadlineMs !== null && deadlineMs !== nextDeadlineMs) database.deadlines.remove(deadlineMs, key.bytes);
+  /** Undoes a change of a key. @param records has its earlier record at `start`; null if it had none */
+  revertRecord(key: Key, records: Buffer | null, start: number, value: EarlierValue): void {
+    const tree = this.databaseAt(key.database).records;
+    const current = this.held(key);
+    const outside = typeof value === 'function' ? value(current?.outside ?? null, this.#owner) : value;
+    if (current) this.#forget(key, current, null);
+    if (!records) {
+      tree.delete(key.position, key.bytes);
+      return;
+    }
+    const earlier = new Entry(records, start, key.position, outside);
+    this.#remember(key, earlier.length, earlier.deadlineMs);
+    tree.set(key.position, key.bytes, earlier.copyToScratch(key.bytes), outside);
   }
 
   remove(key: Key): boolean {
-    const before = this.#held(key);
-    if (!before) return false;
+    const before = this.discard(key);
+    if (before) this.#waiters.keyChanged(key, null);
+    return before !== undefined && !this.isExpired(before);
+  }
+
+  /** Removes a key without telling any client. Returns what is left of its entry: the length and the deadline. */
+  discard(key: Key, kind: number = CHANGE.remove): Entry | undefined {
+    const { records, tombstones, number } = this.databaseAt(key.database);
+    const place = records.find(key.position, key.bytes);
+    if (!place) return undefined;
+    const before = entryAt(place);
+    this.#recorder()?.keys(kind, key);
+    if (this.#undo) {
+      const inverse = tombstones.inverseOfAdd(key.position);
+      this.#undo.addRecord(key, place, before.outside);
+      this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));
+    }
     this.#forget(key, before, null);
-    const { records, tombstones } = this.databaseAt(key.database);
     records.delete(key.position, key.bytes);
     tombstones.add(key.position, this.#revision);
     this.#changed(REMOVED, key, NO_BYTES, null);
-    this.#waiters.keyChanged(key, null);
-    return !this.isExpired(before);
+    return before;
   }
 
   /** As in Redis, watched keys that don't exist don't count as changed. If there are too many keys for tombstones, all keys do. */
   removeAll(number: number): void {
-    const { records, tombstones, dataBytes } = this.databaseAt(number);
+    const database = this.databaseAt(number);
+    const { records } = database;
+    this.#recorder()?.record(CHANGE.flush, number);
     // The keys that another shard has sent so far are deleted, too, so it has to start over.
-    if (this.shard?.incoming && this.databaseAt(number).keysIn(this.shard.incoming.slots) > 0)
-      this.shard = this.shard.with({ incoming: null });
+    if (this.#shard?.incoming && database.keysIn(this.#shard.incoming.slots) > 0)
+      this.#shard = this.#shard.with({ incoming: null });
+    const emptied = new Database(number);
+    const tombstones = (emptied.tombstones = database.tombstones.clone());
     if (records.size > FLUSH_TOMBSTONES_MAX) tombstones.raiseFloor(this.#revision);
     else for (const { page, at } of records.recordsFrom(0)) tombstones.add(page.sortKeyAt(at), this.#revision);
-    const emptied = new Database(number);
-    emptied.tombstones = tombstones;
-    this.#databases[number] = emptied;
-    this.#dataBytes -= dataBytes;
-    this.hash.add(FLUSHED + 8 * number);
+    this.#replace(emptied);
+    if (this.hashesChanges) this.hash.add(FLUSHED + 8 * number);
     for (const key of this.#awaitedIn(number)) this.#waiters.keyChanged(key, null);
   }
 
+  /** As in Redis, clients keep their selected database number, and see the other database's keys from now on. */
+  swap(first: number, second: number): void {
+    this.exchange(first, second);
+    for (const database of [first, second]) {
+      for (const key of this.#awaitedIn(database)) this.#waiters.keyChanged(key, this.find(key)?.type ?? null);
+      this.announce({ type: 'stream', database, key: null });
+    }
+  }
+
+  /** Swaps two databases without telling any client. */
+  exchange(first: number, second: number): void {
+    this.#recorder()?.record(CHANGE.swap, first, second);
+    for (const database of [this.databaseAt(first).clone(second), this.databaseAt(second).clone(first)]) {
+      database.tombstones.raiseFloor(this.#revision);
+      this.#replace(database);
+    }
+    // The inverse keeps the old databases, which share their values with the new ones.
+    [this.#owner, this.#editor] = [{}, {}];
+    if (this.hashesChanges) this.hash.add(SWAPPED + 8 * (first + DATABASES * second));
+  }
+
+  /** From now on, every key that doesn't exist counts as changed (rule S14). */
+  touchMissing(): void {
+    this.#recorder()?.record(CHANGE.touchMissing);
+    for (const { number, tombstones } of this.databases) {
+      const before = tombstones.clone();
+      this.#undo?.add((keyspace) => void (keyspace.databaseAt(number).tombstones = before.clone()));
+      tombstones.raiseFloor(this.#revision);
+    }
+  }
+
+  #replace(database: Database): void {
+    const before = this.databaseAt(database.number);
+    this.#undo?.add((keyspace) => keyspace.#install(before.clone()));
+    this.#install(database);
+  }
+
+  #install(database: Database): void {
+    this.#dataBytes += database.dataBytes - this.databaseAt(database.number).dataBytes;
+    this.#databases[database.number] = database;
+  }
+
   #awaitedIn(database: number): readonly Key[] {
-    this.countElements(this.#waiters.keyCount);
+    this.budget.countElements(this.#waiters.keyCount);
     return this.#waiters.keysIn(database);
   }
 
+  addWaiter(waiter: Waiter): void {
+    this.#changes?.putWaiter(waiter);
+    this.#undo?.add((keyspace) => keyspace.#waiters.remove(waiter));
+    this.#waiters.add(waiter);
+  }
+
+  removeWaiter({ id }: Waiter): void {
+    const waiter = this.#waiters.get(id);
+    if (!waiter) return;
+    this.#changes?.removeWaiter(id);
+    this.#undo?.add((keyspace) => keyspace.#waiters.putBack(waiter));
+    this.#waiters.remove(waiter);
+  }
+
+  /** Other clients must not see changes of the spaces before they are committed, so the leader keeps a clone without them. */
+  spacesForChange(): Spaces {
+    if (this.#undo && !this.spacesBefore) {
+      const before = (this.spacesBefore = this.spaces.clone());
+      this.#undo.add((keyspace) => void (keyspace.spaces = before.clone()));
+      this.spaces.changes = this.#changes;
+    }
+    return this.spaces;
+  }
+
+  /** The counts only guide rebalancing, so they are never undone. */
+  setSlotWrites(first: number, counts: readonly number[]): void {
+    this.#changes?.record(CHANGE.slotWrites, first, counts.length, ...counts);
+    this.slotWrites.counts.set(counts, first);
+  }
+
   announce(announcement: Announcement): void {
-    this.#announcements.push(announcement);
+    this.#changes?.announce(announcement);
+    this.announcements.push(announcement);
   }
 
   notify(eventClass: EventClass, event: string, key: Key): void {
-    if (!this.notifiedEvents.includes(eventClass) || this.shard?.serves(slotAt(key.position)) === false) return;
-    if (this.spendAnnouncedBytes(key.bytes.length))
+    if (!this.#notifiedEvents.includes(eventClass) || this.#shard?.serves(slotAt(key.position)) === false) return;
+    if (this.budget.spendAnnouncedBytes(key.bytes.length))
       this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
   }
 
@@ -394,7 +637,8 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
 
   #expire(key: Key): void {
     const { hasChanged } = this;
-    this.remove(key);
+    this.discard(key, CHANGE.expire);
+    this.#waiters.keyChanged(key, null);
     this.hasChanged = hasChanged;
     this.expiredKeys += 1;
     this.notify('x', 'expired', key);
@@ -406,29 +650,28 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
     for (const key of keys) if (this.containsExpired(key, this.#timeMs)) this.#expire(key);
   }
 
-  /** Called for every change of a key. The state hash, which members compare (rule S15), covers every change. */
   #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
-    if (this.shard) this.slotWrites.add(slotAt(position));
+    if (this.#shard) this.slotWrites.add(slotAt(position));
     this.hasChanged = true;
-    const hash = this.hash;
+    if (!this.hashesChanges) return;
+    const { hash } = this;
     hash.add(position);
     hash.add((value.length * DATABASES + database) * 8 + kind);
     if (deadlineMs !== null) hash.add(deadlineMs);
     if (Buffer.isBuffer(value) && value.length <= HASHED_VALUE_BYTES_MAX) hash.add(hashOf(value));
   }
 
-  /** Resets everything in database 0 that depends on earlier entries, except for its live keys. Also renews the limits of the entry. */
+  /** Resets everything in database 0 that depends on earlier entries, except for its live keys. */
   forgetHistory(): void {
     this.removeExpired(Infinity);
     this.databaseAt(0).tombstones.raiseFloor(0);
     [this.#revision, this.hash] = [0, new StateHash()];
-    this.resetForEntry(Infinity);
   }
 
   /** Creates an empty keyspace; `restoreEntry` then adds the keys. */
   static restore(at: KeyspacePoint): Keyspace {
     const restored = new Keyspace();
-    [restored.#timeMs, restored.#index, restored.#revision, restored.hash] = [at.timeMs, at.index, at.revision, at.hash];
+    [restored.#timeMs, restored.index, restored.#revision, restored.hash] = [at.timeMs, at.index, at.revision, at.hash];
     // Snapshots don't store this flag. The next entry corrects it.
     restored.#mayContainExpired = true;
     return restored;
@@ -436,8 +679,8 @@ export class Keyspace extends EntryBudget implements KeyspaceWriter {
 
   /** Adds a key during a restore, without counting as a change. */
   restoreEntry(key: Key, value: Value, deadlineMs: number | null, revision: number): void {
-    assert(this.#held(key) === undefined, 'a snapshot has each key once');
-    this.#store(key, undefined, value, deadlineMs, revision);
+    assert(this.held(key) === undefined, 'a snapshot has each key once');
+    this.#write(key, undefined, value, deadlineMs, revision);
   }
 
   /** Like `restoreEntry`, for a valid record that contains its value. */

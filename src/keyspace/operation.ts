@@ -1,12 +1,10 @@
-/**
- * The content of a log entry of kind `command`: a batch of operations and the log time at which all of them are applied (rule
- * S13). Everything that clients send during one turn of the leader's event loop becomes one batch.
- */
+/** What the leader runs. An entry of format 2 is a batch of operations, and so is what members forward to each other. */
 import type { SpaceName } from '../shared/space.ts';
 import type { WaiterId } from './announcement.ts';
 import type { Command } from './command.ts';
 import type { Key } from './key.ts';
 import type { ShardStep } from './shard/steps.ts';
+import type { Reply } from '../shared/reply.ts';
 
 /** A watched key, and the revision that had last changed it when WATCH ran (rule S14). */
 export interface WatchedKey {
@@ -62,11 +60,16 @@ export type Operation =
   /** Raises the feature level. Levels that are not higher than the current one change nothing (rule S16). */
   | { readonly type: 'raise-feature-level'; readonly level: number };
 
-/**
- * Reads that this member answers between the operations of an entry. They are not part of the log. There is one item per reply,
- * in order: a read, or null for an operation.
- */
-export type InterleavedReads = readonly (Command | null)[];
+/** Who forwarded an operation to the leader. That member learns the outcome from the log if the leader fails (rule S14). */
+export interface Origin {
+  readonly member: string;
+  /** The member's number for it. */
+  readonly request: number;
+}
+
+export interface ForwardedOutcome extends Origin {
+  readonly reply: () => Reply;
+}
 
 export interface Batch {
   /**

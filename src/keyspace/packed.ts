@@ -4,12 +4,27 @@
  */
 import { assert } from '../shared/assert.ts';
 import { copyBytes, lengthBytes, readLength, writeLength } from './record.ts';
+import { MalformedBytesError } from '../shared/bytes.ts';
 
 const COUNT_BYTES = 2;
+
+/** Replaces bytes of a packed collection. */
+export interface Splice {
+  readonly start: number;
+  readonly removedBytes: number;
+  readonly inserted: Buffer;
+}
+
+/** After more changes in one command, or with fewer bytes, the log gets the whole collection. */
+const SPLICES_MAX = 32;
+const SPLICED_BYTES_MIN = 48;
 
 export class Packed {
   static readonly empty = new Packed(Buffer.alloc(COUNT_BYTES));
   readonly bytes: Buffer;
+
+  /** What `splice` made this one from. */
+  #origin: { readonly previous: Packed; readonly start: number; readonly end: number; readonly depth: number } | null = null;
 
   /** @param bytes the `bytes` of another Packed */
   constructor(bytes: Buffer) {
@@ -135,7 +150,40 @@ export class Packed {
       offset += element.length;
     }
     copyBytes(this.bytes, end, bytes, offset, this.bytes.length - end);
+    const [changed, depth] = [new Packed(bytes), (this.#origin?.depth ?? 0) + 1];
+    if (depth <= SPLICES_MAX) changed.#origin = { previous: this, start, end, depth };
+    return changed;
+  }
+
+  /** The splices that made this one from the bytes that `isStart` accepts, in order; null if they aren't known. They leave out the count. */
+  splicesSince(isStart: (bytes: Buffer) => boolean): readonly Splice[] | null {
+    if (this.bytes.length < SPLICED_BYTES_MIN) return null;
+    const splices: Splice[] = [];
+    let { bytes } = this;
+    for (let origin = this.#origin; origin; origin = origin.previous.#origin) {
+      const { previous, start, end } = origin;
+      const insertedEnd = end + bytes.length - previous.bytes.length;
+      splices.push({ start, removedBytes: end - start, inserted: bytes.subarray(start, insertedEnd) });
+      ({ bytes } = previous);
+    }
+    return isStart(bytes) ? splices.reverse() : null;
+  }
+
+  /** Applies a result of `splicesSince`. Call `withCount` after the last one. */
+  spliceBytes(start: number, removedBytes: number, inserted: Buffer): Packed {
+    const end = start + removedBytes;
+    if (end > this.bytes.length) throw new MalformedBytesError('a change reaches beyond the end of a collection');
+    const bytes = Buffer.allocUnsafe(this.bytes.length - removedBytes + inserted.length);
+    copyBytes(this.bytes, 0, bytes, 0, start);
+    copyBytes(inserted, 0, bytes, start, inserted.length);
+    copyBytes(this.bytes, end, bytes, start + inserted.length, this.bytes.length - end);
     return new Packed(bytes);
+  }
+
+  /** Changes this one in place, unless it has that count already. */
+  withCount(count: number): Packed {
+    if (count !== this.count) this.bytes.writeUInt16LE(count, 0);
+    return this;
   }
 
   #offsetOf(index: number): number {

@@ -2,7 +2,6 @@
  * The format of records in pages and snapshots: one byte for the caller, the length of the key, the length of the payload, the
  * key, the payload.
  */
-import { KEY_BYTES_MAX } from './limits.ts';
 
 /** Maximum length of what follows the key. */
 export const PAYLOAD_BYTES_MAX = 2048;
@@ -10,8 +9,8 @@ export const PAYLOAD_BYTES_MAX = 2048;
 /** Sorted sets put the lower bits of the score in front of the member. */
 const KEY_PREFIX_BYTES_MAX = 16;
 
-/** Maximum length of a record whose key has up to KEY_BYTES_MAX. */
-export const RECORD_BYTES_MAX = 1 + 3 + 3 + KEY_PREFIX_BYTES_MAX + KEY_BYTES_MAX + PAYLOAD_BYTES_MAX;
+/** Maximum length of a record whose key has up to 64 KiB. Longer ones need memory of their own. */
+export const RECORD_BYTES_MAX = 1 + 3 + 3 + KEY_PREFIX_BYTES_MAX + 64 * 1024 + PAYLOAD_BYTES_MAX;
 
 /** Maximum length of any record: keys, members and fields may have 512 MiB. */
 export const LONG_RECORD_BYTES_MAX = 1 + 5 + 3 + KEY_PREFIX_BYTES_MAX + 512 * 1024 * 1024 + PAYLOAD_BYTES_MAX;

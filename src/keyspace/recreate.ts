@@ -1,6 +1,6 @@
 /** The commands that recreate a key elsewhere. */
 import { Collection } from './collection.ts';
-import type { KeyContent } from './state-facts.ts';
+import type { KeyContent } from './state-machine.ts';
 import { valueBytes } from './value.ts';
 
 /** The first command removes or replaces the old value, so it is safe to send all commands again. */

@@ -17,7 +17,6 @@ export class StateMachineRestorer {
   finish(): StateMachine {
     assert(!this.#finished, 'finish is called only once');
     this.#finished = true;
-    const { keyspace, featureLevel } = this.#reader.finish();
-    return new StateMachine(featureLevel, keyspace);
+    return new StateMachine(this.#reader.finish());
   }
 }

@@ -6,9 +6,14 @@
 import { createHash } from 'node:crypto';
 import { ScriptEngine } from '../scripting/engine.ts';
 import type { Library } from '../scripting/engine.ts';
-import { EVALUATED_SCRIPTS_MAX, SCRIPT_BYTES_MAX, SCRIPT_MEMORY_BYTES_MAX, SCRIPT_STEPS_MAX } from './limits.ts';
+import { EVALUATED_SCRIPTS_MAX, SCRIPT_BYTES_MAX } from './limits.ts';
+import { CHANGE } from './changes/kinds.ts';
+import type { ChangeRecorder } from './changes/recorder.ts';
+import type { UndoLog } from './changes/undo-log.ts';
+import { SCRIPT_LIMITS } from './format-2/limits.ts';
 
-export const SCRIPT_LIMITS = { stepsMax: SCRIPT_STEPS_MAX, bytesMax: SCRIPT_MEMORY_BYTES_MAX } as const;
+/** A stored library was loaded once already, so it gets more room than any version has given a new one. */
+const RELOADING_LIMITS = { stepsMax: 10 * SCRIPT_LIMITS.stepsMax, bytesMax: 10 * SCRIPT_LIMITS.bytesMax };
 
 let sharedEngine: ScriptEngine | null = null;
 
@@ -21,6 +26,8 @@ interface StoredScript {
   readonly source: Buffer;
   /** Stored by SCRIPT LOAD. */
   readonly isLoaded: boolean;
+  /** Higher for scripts that were stored or evaluated later. */
+  readonly rank: number;
 }
 
 const REMEMBERED_SOURCE_BYTES_MAX = 64 * 1024;
@@ -52,10 +59,20 @@ export function libraryBytes({ source, functions, loadingSteps }: Library): numb
   );
 }
 
+/** Keeps the place of a library while its removal is undone. */
+const NO_LIBRARY: Library = { name: '', source: Buffer.alloc(0), functions: [], loadingSteps: 0 };
+
 /** The order defines their codes. */
 export const SCRIPT_KINDS = ['loaded', 'evaluated', 'library'] as const;
 
+export type ScriptKind = (typeof SCRIPT_KINDS)[number];
+
 export class Scripts {
+  /** Set while the leader records its changes. */
+  journal: { readonly undo: UndoLog; readonly changes: ChangeRecorder | null } | null = null;
+  #lastRank = 0;
+  /** An undo has put a script back at the end. */
+  #isUnsorted = false;
   /** By SHA-1, the least recently evaluated first. */
   #scripts = new Map<string, StoredScript>();
   /** By name. */
@@ -81,8 +98,8 @@ export class Scripts {
     const before = this.#scripts.get(sha);
     if (before?.isLoaded) return true;
     if (!this.#hasRoom(scriptBytes(source))) return false;
-    if (before) this.#drop(sha, before);
-    this.#keep(sha, { source: Buffer.from(source), isLoaded: true });
+    this.drop(sha);
+    this.#keep(sha, Buffer.from(source), true);
     this.#evict();
     return true;
   }
@@ -90,9 +107,11 @@ export class Scripts {
   evaluated(sha: string, source: Buffer): void {
     const before = this.#scripts.get(sha);
     if (before?.isLoaded) return;
-    if (before) this.#drop(sha, before);
+    // Only a script that may soon be evicted is worth a change in the log.
+    if (before && this.journal?.changes && before.rank > this.#lastRank - EVALUATED_SCRIPTS_MAX / 2) return;
+    this.drop(sha);
     if (source.length > SCRIPT_BYTES_MAX / 2) return;
-    this.#keep(sha, before ?? { source: Buffer.from(source), isLoaded: false });
+    this.#keep(sha, before?.source ?? Buffer.from(source), false);
     this.#evict();
   }
 
@@ -102,30 +121,50 @@ export class Scripts {
   }
 
   #evict(): void {
-    for (const [oldest, script] of this.#scripts) {
+    for (const [oldest, script] of this.#sorted) {
       if (this.#evaluated <= EVALUATED_SCRIPTS_MAX && this.#bytes <= SCRIPT_BYTES_MAX) return;
-      if (!script.isLoaded) this.#drop(oldest, script);
+      if (!script.isLoaded) this.drop(oldest);
     }
   }
 
-  #keep(sha: string, script: StoredScript): void {
-    this.#scripts.set(sha, script);
-    this.#bytes += scriptBytes(script.source);
-    if (script.isLoaded) return;
-    this.#evaluated += 1;
-    this.#evaluatedBytes += scriptBytes(script.source);
+  get #sorted(): ReadonlyMap<string, StoredScript> {
+    if (this.#isUnsorted) this.#scripts = new Map([...this.#scripts].sort(([, left], [, right]) => left.rank - right.rank));
+    this.#isUnsorted = false;
+    return this.#scripts;
   }
 
-  #drop(sha: string, script: StoredScript): void {
-    this.#scripts.delete(sha);
-    this.#bytes -= scriptBytes(script.source);
-    if (script.isLoaded) return;
-    this.#evaluated -= 1;
-    this.#evaluatedBytes -= scriptBytes(script.source);
+  #keep(sha: string, source: Buffer, isLoaded: boolean): void {
+    this.journal?.changes?.putScript(isLoaded ? 'loaded' : 'evaluated', source);
+    this.#set(sha, { source, isLoaded, rank: this.#scripts.get(sha)?.rank ?? (this.#lastRank += 1) });
+  }
+
+  drop(sha: string): void {
+    if (!this.#scripts.has(sha)) return;
+    this.journal?.changes?.text(CHANGE.removeScript, sha);
+    this.#set(sha, undefined);
+  }
+
+  #set(sha: string, script: StoredScript | undefined): void {
+    const before = this.#scripts.get(sha);
+    this.journal?.undo.add(({ scripts }) => {
+      scripts.#set(sha, before);
+      scripts.#isUnsorted = true;
+    });
+    if (before) this.#count(before, -1);
+    if (script) this.#count(script, 1);
+    if (script) this.#scripts.set(sha, script);
+    else this.#scripts.delete(sha);
+  }
+
+  #count({ source, isLoaded }: StoredScript, sign: 1 | -1): void {
+    this.#bytes += sign * scriptBytes(source);
+    if (isLoaded) return;
+    this.#evaluated += sign;
+    this.#evaluatedBytes += sign * scriptBytes(source);
   }
 
   flushScripts(): void {
-    for (const [sha, script] of [...this.#scripts]) this.#drop(sha, script);
+    for (const sha of [...this.#scripts.keys()]) this.drop(sha);
   }
 
   get libraries(): readonly Library[] {
@@ -145,32 +184,45 @@ export class Scripts {
   addLibrary(library: Library): boolean {
     const before = this.#libraries.get(library.name);
     if (!this.#hasRoom(libraryBytes(library) - (before ? libraryBytes(before) : 0))) return false;
-    if (before) this.#unregister(before);
     this.#register(library);
     this.#evict();
     return true;
   }
 
   #register(library: Library): void {
-    this.#bytes += libraryBytes(library);
-    this.#libraries.set(library.name, library);
-    for (const { name } of library.functions) this.#byFunction.set(name.toLowerCase(), library);
+    this.journal?.changes?.putScript('library', library.source);
+    this.#setLibrary(library.name, library);
   }
 
   deleteLibrary(name: string): boolean {
-    const library = this.#libraries.get(name);
-    if (library) this.#unregister(library);
-    return this.#libraries.delete(name);
+    if (!this.#libraries.has(name)) return false;
+    this.journal?.changes?.text(CHANGE.removeLibrary, name);
+    this.#setLibrary(name, undefined);
+    return true;
   }
 
-  #unregister(library: Library): void {
-    this.#bytes -= libraryBytes(library);
-    for (const { name } of library.functions) this.#byFunction.delete(name.toLowerCase());
+  #setLibrary(name: string, library: Library | undefined): void {
+    const before = this.#libraries.get(name);
+    const place = this.journal && !library ? [...this.#libraries.keys()].indexOf(name) : null;
+    this.journal?.undo.add(({ scripts }) => {
+      if (before && place !== null) scripts.#libraries = new Map([...scripts.#libraries].toSpliced(place, 0, [name, NO_LIBRARY]));
+      scripts.#setLibrary(name, before);
+    });
+    for (const each of before?.functions ?? []) this.#byFunction.delete(each.name.toLowerCase());
+    this.#bytes -= before ? libraryBytes(before) : 0;
+    if (!library) {
+      this.#libraries.delete(name);
+      return;
+    }
+    this.#libraries.set(name, library);
+    for (const each of library.functions) this.#byFunction.set(each.name.toLowerCase(), library);
+    this.#bytes += libraryBytes(library);
   }
 
   clone(): Scripts {
     const copy = new Scripts();
-    copy.#scripts = new Map(this.#scripts);
+    copy.#scripts = new Map(this.#sorted);
+    copy.#lastRank = this.#lastRank;
     copy.#libraries = new Map(this.#libraries);
     copy.#byFunction = new Map(this.#byFunction);
     copy.#evaluated = this.#evaluated;
@@ -180,21 +232,21 @@ export class Scripts {
   }
 
   /** For snapshots: the sources, in the order in which `restore` needs them. */
-  stored(): readonly { readonly kind: 'loaded' | 'evaluated' | 'library'; readonly source: Buffer }[] {
+  stored(): readonly { readonly kind: ScriptKind; readonly source: Buffer }[] {
     return [
-      ...[...this.#scripts.values()].map(
-        ({ source, isLoaded }) => ({ kind: isLoaded ? 'loaded' : 'evaluated', source }) as const,
-      ),
+      ...[...this.#sorted.values()].map(({ source, isLoaded }) => ({ kind: isLoaded ? 'loaded' : 'evaluated', source }) as const),
       ...this.libraries.map(({ source }) => ({ kind: 'library', source }) as const),
     ];
   }
 
-  /** Doesn't check for room, because all of it was acknowledged. */
-  restore(kind: 'loaded' | 'evaluated' | 'library', source: Buffer): void {
-    if (kind !== 'library') this.#keep(sha1(source), { source: Buffer.from(source), isLoaded: kind === 'loaded' });
-    else {
-      const library = scriptEngine().loadLibrary(Buffer.from(source), SCRIPT_LIMITS);
-      if (library.ok) this.#register(library.value);
+  /** Doesn't check for room, because all of it was acknowledged. False if it is a library that can't be loaded. */
+  restore(kind: ScriptKind, source: Buffer): boolean {
+    if (kind !== 'library') {
+      this.#keep(sha1(source), Buffer.from(source), kind === 'loaded');
+      return true;
     }
+    const library = scriptEngine().loadLibrary(Buffer.from(source), RELOADING_LIMITS);
+    if (library.ok) this.#register(library.value);
+    return library.ok;
   }
 }

@@ -17,7 +17,7 @@ import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
-import { copyBytes, partsOf, RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
+import { copyBytes, partsOf, LONG_RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
 import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
 import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
@@ -27,9 +27,12 @@ import { LargeValue, valueBytes, valueOf } from './value.ts';
 import type { ExternalValue } from './value.ts';
 
 export const STATE_FORMAT_VERSION = 3;
+/** From feature level 2 on. The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
+const FORMAT_WITH_CHANGES = 4;
 
 const HEADER_BYTES = 1 + 8 + 8 + 8 + 4 + 4 + 4 + 1;
 const DATABASE_BYTES = 1 + 8 + 4 + 4 + 8;
+const LINK_BYTES = 8 + 8 + 4;
 const TOMBSTONE_BYTES = 8 + 8;
 /** The order of an element, in front of its record. */
 const ORDER_BYTES = 8;
@@ -39,20 +42,19 @@ const END_BYTES = RECORD_HEADER_BYTES_MAX;
 const REUSED_BYTES_MAX = 4 * 1024 * 1024;
 
 /** @param keyspace a clone, which is empty afterwards */
-export function* keyspaceChunks(
-  keyspace: Keyspace,
-  featureLevel: number,
-  isReusing: boolean,
-): Generator<Buffer, void, undefined> {
-  const { hash } = keyspace;
-  const { databases } = keyspace;
+export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean): Generator<Buffer, void, undefined> {
+  const { hash, databases, featureLevel, link, parts } = keyspace;
   const tables = keyspace.spaces.stored();
   const sections = databases.length + (tables.length > 0 ? 1 : 0);
   const chunks = new Chunks(isReusing);
-  const writer = new ByteWriter(HEADER_BYTES).uint8(STATE_FORMAT_VERSION);
+  const writer = new ByteWriter(HEADER_BYTES).uint8(featureLevel === 1 ? STATE_FORMAT_VERSION : FORMAT_WITH_CHANGES);
   writer.uint53(keyspace.nowMs).uint53(keyspace.index).uint53(keyspace.revision).uint32(featureLevel);
   chunks.add(writer.uint32(hash.first).uint32(hash.second).uint8(sections).view());
   chunks.addWithLength(encodeSettings(keyspace));
+  if (featureLevel > 1) {
+    chunks.add(new ByteWriter(LINK_BYTES).uint53(link.term).uint53(link.count).uint32(parts.length).view());
+    for (const part of parts) chunks.addWithLength(part);
+  }
   for (const database of databases) yield* databaseChunks(database, chunks);
   if (tables.length > 0) yield* tableChunks(tables, chunks);
   chunks.add(Buffer.alloc(END_BYTES));
@@ -160,7 +162,8 @@ export class KeyspaceReader {
   #lastKey: Buffer = Buffer.alloc(0);
   #lastKeyLength = 0;
   #keyspace: Keyspace | null = null;
-  #featureLevel = 0;
+  /** Null before the link was read. */
+  #partsLeft: number | null = 0;
   #databasesLeft = 0;
   #isComplete = false;
   #database: OpenDatabase | null = null;
@@ -198,16 +201,17 @@ export class KeyspaceReader {
   }
 
   /** @throws MalformedBytesError if the snapshot is incomplete */
-  finish(): { readonly keyspace: Keyspace; readonly featureLevel: number } {
+  finish(): Keyspace {
     const keyspace = this.#keyspace;
     if (!keyspace || this.#waitingBytes > 0 || !this.#isComplete) throw new MalformedBytesError('unexpected end of the data');
-    return { keyspace, featureLevel: this.#featureLevel };
+    return keyspace;
   }
 
   /** False if the item is not complete yet. */
   #readItem(reader: ByteReader, bytes: Buffer): boolean {
     const keyspace = this.#keyspace;
     if (!keyspace) return this.#readHeader(reader, bytes);
+    if (this.#partsLeft !== 0) return this.#readLinkOrPart(reader, bytes, keyspace);
     const database = this.#database;
     if (!database && this.#databasesLeft === 1 && bytes[reader.offset] === SPACES_MARK)
       this.#tables ??= new TableReader(keyspace.spaces);
@@ -234,15 +238,31 @@ export class KeyspaceReader {
 
   #readHeader(reader: ByteReader, bytes: Buffer): boolean {
     const version = bytes[0] ?? 0;
-    if (version !== STATE_FORMAT_VERSION) throw new MalformedBytesError(`unsupported data format ${version}`);
+    if (version !== STATE_FORMAT_VERSION && version !== FORMAT_WITH_CHANGES)
+      throw new MalformedBytesError(`unsupported data format ${version}`);
     if (!this.#hasWithLength(reader, bytes, HEADER_BYTES, Infinity)) return false;
     reader.uint8();
     const [timeMs, index, revision] = [reader.uint53(), reader.uint53(), reader.uint53()];
-    this.#featureLevel = reader.uint32();
+    const featureLevel = reader.uint32();
     const hash = new StateHash(reader.uint32(), reader.uint32());
     this.#databasesLeft = reader.uint8();
     this.#keyspace = Keyspace.restore({ timeMs, index, revision, hash });
+    this.#keyspace.featureLevel = featureLevel;
     decodeSettings(Buffer.from(reader.bytes()), this.#keyspace);
+    if (version === FORMAT_WITH_CHANGES) this.#partsLeft = null;
+    return true;
+  }
+
+  #readLinkOrPart(reader: ByteReader, bytes: Buffer, keyspace: Keyspace): boolean {
+    if (this.#partsLeft === null) {
+      if (!this.#has(reader, LINK_BYTES)) return false;
+      keyspace.link = { term: reader.uint53(), count: reader.uint53() };
+      this.#partsLeft = reader.uint32();
+    } else {
+      if (!this.#hasWithLength(reader, bytes, 0, VALUE_BYTES_MAX)) return false;
+      keyspace.parts.push(Buffer.from(reader.bytes()));
+      this.#partsLeft -= 1;
+    }
     return true;
   }
 
@@ -326,7 +346,7 @@ export class KeyspaceReader {
     if (!this.#has(reader, offset + RECORD_HEADER_BYTES_MAX)) return null;
     const start = reader.offset + offset;
     const length = partsOf(bytes, start).end - start;
-    if (length > RECORD_BYTES_MAX) throw new MalformedBytesError('a record in the data is too long');
+    if (length > LONG_RECORD_BYTES_MAX) throw new MalformedBytesError('a record in the data is too long');
     return this.#has(reader, offset + length) ? length : null;
   }
 

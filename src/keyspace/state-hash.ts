@@ -1,7 +1,7 @@
 /**
  * A rolling hash of every applied entry and its effects (rule S15). If two members apply the same log with different results,
- * their hashes differ from that entry on. For each change, the hash covers the key, the lengths, the deadline and the content of
- * a short value. The content of longer values is covered by the checksum of the entry's payload.
+ * their hashes differ from that entry on. It covers the checksum of each entry, and the number of keys after it. In format 2, it
+ * covers the key, the lengths, the deadline and the content of a short value for each change instead.
  */
 import { finalMix } from './key.ts';
 

@@ -5,8 +5,11 @@
  */
 import { assert } from '../shared/assert.ts';
 import type { Collection } from './collection.ts';
-import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { COMPACT_VALUE_BYTES_MAX, LONG_ARGUMENT_BYTES_MIN, VALUE_BYTES_MAX } from './limits.ts';
 import { unpooled } from './record.ts';
+import { asBuffer } from '../shared/bytes.ts';
+import type { EarlierValue } from './changes/undo-log.ts';
+import type { Entry } from './entry.ts';
 
 /** A string. */
 export type StringValue = Buffer | LargeValue;
@@ -27,7 +30,18 @@ const SPARE_FRACTION = 1 / 8;
 /** Identifies a log entry while a keyspace applies it. Clones of a keyspace share values but not tokens. */
 export type EntryToken = object;
 
+/** A write into a value. */
+export interface Patch {
+  readonly offset: number;
+  readonly bytes: Buffer;
+  /** What was there before; shorter than `bytes` if the value grew. */
+  readonly overwritten: Buffer;
+  readonly previous: LargeValue;
+}
+
 export class LargeValue {
+  /** How this value came from another one. Only known until it is stored. */
+  #patch: Patch | null = null;
   /** The keyspace that may change the bytes in place; null once a reply, a copy or a snapshot refers to them. */
   #owner: object | null;
   readonly #bytes: Buffer;
@@ -81,26 +95,62 @@ export class LargeValue {
   /** Returns the changed value. It may reuse the bytes of this one, which must not be read afterwards, except for its length. */
   write(offset: number, bytes: Uint8Array, owner: object): LargeValue {
     const length = Math.max(this.#length, offset + bytes.length);
+    const overwritten = this.copyPart(Math.min(offset, this.#length), Math.min(offset + bytes.length, this.#length));
     const target = this.#owner === owner && length <= this.#bytes.length ? this.#bytes : this.#copy(length);
     this.#owner = null;
     if (offset > this.#length) target.fill(0, this.#length, offset);
     target.set(bytes, offset);
-    return new LargeValue(target, length, owner);
+    const changed = new LargeValue(target, length, owner);
+    changed.#patch = { offset, bytes: asBuffer(bytes), overwritten, previous: this };
+    return changed;
+  }
+
+  /** The writes that turn a key's value into this one, in order; null if it didn't come from there. */
+  patchesSince(before: Entry | undefined): readonly Patch[] | null {
+    const patches: Patch[] = [];
+    for (let patch = this.#patch; patch; patch = patch.previous.#patch) patches.push(patch);
+    const first = patches.at(-1)?.previous ?? this;
+    if (before?.outside === first) return patches.toReversed();
+    // A short value has no object of its own.
+    const start = first.length <= COMPACT_VALUE_BYTES_MAX ? first.copyPart(0, first.length) : null;
+    const isSame = start && (before?.type === 'string' ? before.hasBytes(start) : start.length === 0);
+    return isSame ? patches.toReversed() : null;
+  }
+
+  /** How to get the value back that this one replaces, whose memory it may have taken over. */
+  inverseTo(before: Entry | undefined): EarlierValue {
+    const earlier = before?.outside ?? null;
+    const patches = earlier instanceof LargeValue && before?.type === 'string' ? this.patchesSince(before) : null;
+    if (!earlier || !patches) return earlier;
+    const { length } = earlier;
+    const writes = patches.map(({ offset, overwritten }) => ({ offset, overwritten })).toReversed();
+    return (current, owner) => {
+      assert(current instanceof LargeValue, 'changes are undone in reverse order');
+      let value = current;
+      for (const { offset, overwritten } of writes) if (overwritten.length > 0) value = value.write(offset, overwritten, owner);
+      // Somebody may still read the bytes after the end, unless they are ours.
+      return new LargeValue(value.#bytes, length, value.#owner === owner ? owner : null);
+    };
+  }
+
+  forgetPatches(): void {
+    this.#patch = null;
   }
 
   #copy(length: number): Buffer {
     const spare = length > this.#length ? Math.floor(length * SPARE_FRACTION) : 0;
-    const bytes = Buffer.allocUnsafeSlow(Math.min(length + spare, VALUE_BYTES_MAX));
+    const bytes = Buffer.allocUnsafeSlow(Math.min(length + spare, Math.max(length, VALUE_BYTES_MAX)));
     this.#bytes.copy(bytes, 0, 0, this.#length);
     return bytes;
   }
 }
 
-/** Wraps a value that a client sent. A short value still refers to the client's buffer until `put` copies it. */
+/** Wraps a value that a client sent. A short value still refers to the client's buffer until `put` copies it, and a very long one keeps it. */
 export function valueOf(bytes: Buffer, owner: object): StringValue {
   if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
   assert(bytes.length <= VALUE_BYTES_MAX, 'values longer than the limit are rejected earlier');
-  return new LargeValue(unpooled(bytes), bytes.length, owner);
+  const hasOwnMemory = bytes.length > LONG_ARGUMENT_BYTES_MIN && bytes.length >= bytes.buffer.byteLength * (1 - SPARE_FRACTION);
+  return hasOwnMemory ? new LargeValue(bytes, bytes.length, null) : new LargeValue(unpooled(bytes), bytes.length, owner);
 }
 
 /** The value's bytes. Later changes of the value don't affect them. */

@@ -20,7 +20,12 @@ function nameOf({ member, process, request }: WaiterId): string {
   return `${member} ${process} ${request}`;
 }
 
+/** The order in which they began to wait, for when the end of a wait is undone. */
+const ranks = new WeakMap<Waiter, number>();
+let lastRank = 0;
+
 export class Waiters {
+  #isUnsorted = false;
   /** In the order in which they began to wait. */
   readonly #all = new Map<string, Waiter>();
   readonly #byKey = new WaitingByKey<Waiter>();
@@ -47,7 +52,25 @@ export class Waiters {
     return this.#byKey.hasRoomFor(command);
   }
 
+  /** Undoes `remove`. Call `forgetChanges` afterwards. */
+  putBack(waiter: Waiter): void {
+    this.add(waiter);
+    this.#isUnsorted = true;
+  }
+
+  /** For changes that have already served their waiters, or were undone. */
+  forgetChanges(): void {
+    if (this.#changed.size > 0) this.#changed = new Map();
+    if (!this.#isUnsorted) return;
+    this.#isUnsorted = false;
+    for (const waiter of [...this.all()].sort((left, right) => (ranks.get(left) ?? 0) - (ranks.get(right) ?? 0))) {
+      this.remove(waiter);
+      this.add(waiter);
+    }
+  }
+
   add(waiter: Waiter): void {
+    if (!ranks.has(waiter)) ranks.set(waiter, (lastRank += 1));
     this.#all.set(nameOf(waiter.id), waiter);
     this.#byKey.add(waiter);
   }
@@ -61,6 +84,7 @@ export class Waiters {
 
   /** Waiters that have timed out, the earliest deadline first. */
   dueAt(timeMs: number): readonly Waiter[] {
+    if (this.#all.size === 0) return [];
     const due = [...this.#all.values()].filter(({ deadlineMs }) => deadlineMs !== null && deadlineMs <= timeMs);
     return due.sort((left, right) => (left.deadlineMs ?? 0) - (right.deadlineMs ?? 0));
   }

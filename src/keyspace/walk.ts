@@ -1,4 +1,4 @@
-/** Limits how many keys a command may scan. The limit counts steps instead of time, so that it is the same on every member. */
+/** Counts the steps of a scan. Only entries of format 2 limit them. */
 import { KEY_STEPS, SKIPPED_BYTES, SKIPPED_KEY_STEPS } from './limits.ts';
 
 export class ScanBudget {

@@ -9,6 +9,7 @@ import type { ReadHandler } from './reads/read-part.ts';
 import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
 import type { CommandHandler } from './writes/command-part.ts';
+import type { Watchdog } from './watchdog.ts';
 
 export interface FrameTargets {
   readonly commands: CommandHandler;
@@ -19,6 +20,7 @@ export interface FrameTargets {
   readonly hashes: StateHashes;
   readonly receiver: SnapshotReceiver;
   readonly sender: SnapshotSender;
+  readonly watchdog: Watchdog;
 }
 
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
@@ -49,6 +51,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'replicas-answer':
       targets.replicas.onAnswer(from.id, frame);
+      return;
+    case 'busy':
+      targets.watchdog.onBusy(from.id, frame.forMs);
       return;
     case 'state-hash':
       targets.hashes.onReport(from, frame);

@@ -105,8 +105,16 @@ export const SLOW_APPLY_MS = 0.2;
 /** Whenever the input of clients has taken this long, everything else gets its turn. Node.js would read up to 2 MiB from each in a row. */
 export const INPUT_MS_BETWEEN_PAUSES = 5;
 
-/**
- * The turn also ends when reads between the writes share this many bytes of long values with their replies. Those replies must be
- * sent first.
- */
-export const LENT_BYTES_PER_TURN = 64 * 1024 * 1024;
+/** How long one turn runs the operations that have waited for it. */
+export const RUN_MS_PER_TURN = 5;
+
+/** The parts of a long entry are proposed in several turns, because each is copied for the disk and for every follower. */
+export const PROPOSED_BYTES_PER_TURN = 4 * MIB;
+
+/** A script that takes longer is undone, and runs again with pauses, each after SCRIPT_SLICE_MS. */
+export const QUICK_SCRIPT_MS = 100;
+export const SCRIPT_SLICE_MS = 10;
+
+/** A member that works this long without a pause tells the others. They then wait for it, but no longer than BUSY_MS_MAX (rule S18). */
+export const BUSY_NOTICE_MS = 120;
+export const BUSY_MS_MAX = 20_000;

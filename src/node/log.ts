@@ -8,6 +8,7 @@ export type LogEvent =
   | 'chunk-upkeep-failed'
   | 'client-disconnected'
   | 'client-server-failed'
+  | 'command-failed'
   | 'data-folder-migrating'
   | 'data-folder-opened'
   | 'data-folder-replaced'

@@ -18,6 +18,8 @@ import { RoutedCalls } from './shards/routed-calls.ts';
 import type { ShardPart } from './shards/shard-part.ts';
 import type { LocalNode } from './shards/local-node.ts';
 import type { StorageNode } from './storage-node.ts';
+import type { Command } from '../keyspace/command.ts';
+import type { Leader } from './writes/leader.ts';
 
 export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
@@ -49,6 +51,10 @@ export class NodeService implements RequestTarget, LocalNode {
 
   shards(): ShardPart | null {
     return this.#node.serving?.shards ?? null;
+  }
+
+  leaderFor(command: Command): Leader | null {
+    return this.#node.serving?.commands.leaderFor(command) ?? null;
   }
 
   leaderTerm(): number | null {

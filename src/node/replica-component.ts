@@ -1,7 +1,5 @@
 /** How the parts of a member, such as reads and writes, take part in the turns of its replica (replica.ts). */
 import type { Answer, CoreStatus, Entry, LogBase, SnapshotToSend } from '../consensus/core.ts';
-import type { Batch, InterleavedReads } from '../keyspace/operation.ts';
-import type { Reply } from '../shared/reply.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
 import type { PeerAddress } from './ports.ts';
 
@@ -26,19 +24,12 @@ export interface ReplicaComponent {
   /** Passes the requests since the last turn to the core. */
   propose?(status: CoreStatus): void;
   answered?(answer: Answer): void;
-  /** Null if nobody waits for the entry's replies. */
-  awaits?(entry: Entry): AwaitedEntry | null;
-  applied?(entry: Entry, replies: readonly Reply[] | null): void;
+  /** Whether it may need the outcomes of the next entry. */
+  awaits?(): boolean;
+  applied?(entry: Entry): void;
   installed?(base: LogBase): void;
   /** Called at the end of the turn. */
   settle?(status: CoreStatus, appliedIndex: number): void;
-}
-
-export interface AwaitedEntry {
-  /** The reads to answer while the entry is applied. */
-  readonly reads: InterleavedReads;
-  /** The entry's content, if this member proposed it. */
-  readonly batch?: Required<Batch>;
 }
 
 type Phases = { readonly [Phase in Exclude<keyof ReplicaComponent, 'installed'>]: readonly Required<ReplicaComponent>[Phase][] };

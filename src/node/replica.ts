@@ -13,7 +13,6 @@ import { assert } from '../shared/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
 import type { Clock } from '../shared/clock.ts';
 import type { MemberId } from '../shared/ids.ts';
-import type { Reply } from '../shared/reply.ts';
 import type { PeerRecord, WriteAheadLog } from '../wal/types.ts';
 import type { PeerFrame } from '../wire/peer/frame.ts';
 import { Backlog } from './backlog.ts';
@@ -22,18 +21,11 @@ import type { TimeAhead } from './writes/log-time.ts';
 import type { NodeLimits } from '../api/node-settings.ts';
 import { CoreHost } from './core-host.ts';
 import type { CoreInForce, ProtocolEnd } from './core-host.ts';
-import {
-  APPLY_BYTES_PER_TURN,
-  APPLY_MS_PER_TURN,
-  FRAME_BYTES_WAITING_MAX,
-  FRAMES_WAITING_MAX,
-  LENT_BYTES_PER_TURN,
-  SLOW_APPLY_MS,
-} from './limits.ts';
+import { APPLY_BYTES_PER_TURN, APPLY_MS_PER_TURN, FRAME_BYTES_WAITING_MAX, FRAMES_WAITING_MAX, SLOW_APPLY_MS } from './limits.ts';
 import { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
 import { phasesOf } from './replica-component.ts';
-import type { AwaitedEntry, ReplicaComponent, ReplicaEvents } from './replica-component.ts';
+import type { ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 
 export interface ReplicaParts {
@@ -81,7 +73,7 @@ export class Replica {
     // Less than the log keeps, because a snapshot needs the last applied entry.
     this.#backlogBytesMax = parts.limits.logMemoryBytesMax / 2;
     this.#state = parts.state;
-    this.#state.onSlowEntry(() => this.#applyTogether());
+
     this.#appliedIndex = parts.appliedIndex;
     this.#memories = new PeerRecords(parts.peerMemory);
     this.#host = new CoreHost(parts.inForce, this.#memories);
@@ -128,6 +120,11 @@ export class Replica {
 
   get status(): CoreStatus {
     return this.#status;
+  }
+
+  /** Unlike `status`, this includes the proposals of the current turn. */
+  get lastIndex(): number {
+    return this.#host.status().lastIndex;
   }
 
   /** The term in which this member started, or switched protocols. */
@@ -304,7 +301,7 @@ export class Replica {
   #install({ state, base }: ReceivedSnapshot): void {
     assert(base.index >= this.#appliedIndex, 'an installed snapshot never rolls back what was applied');
     this.#state = state;
-    state.onSlowEntry(() => this.#applyTogether());
+
     this.#appliedIndex = base.index;
     // The snapshot contains everything that was waiting.
     this.#backlog.remove();
@@ -365,11 +362,11 @@ export class Replica {
     }
     const startedMs = this.#clock.monotonicMs();
     let [bytes, count, passedMs] = [0, 0, 0];
-    const lentBytesMax = this.#state.sharedBytes + LENT_BYTES_PER_TURN;
+
     for (const entry of this.#backlog.entries) {
       // What follows the last entry of a protocol has no effect.
       if (this.#protocolEnd !== null) break;
-      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || this.#state.sharedBytes >= lentBytesMax;
+      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN;
       // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
       if (isSpent && !isFilledGap(this.#backlog.entries[count - 1]?.term)) break;
       this.#apply(entry);
@@ -387,12 +384,15 @@ export class Replica {
   #apply(entry: Entry): void {
     if (this.#stopped) return;
     assert(entry.index === this.#appliedIndex + 1, 'entries are applied in order, without gaps');
-    let replies: readonly Reply[] | null = null;
+
     if (entry.kind === 'command') {
       const levelBefore = this.#state.featureLevel;
       try {
-        const awaited = this.#awaited(entry);
-        replies = this.#state.apply(entry.index, entry.payload, awaited !== null, awaited?.reads, awaited?.batch);
+        this.#state.apply(
+          entry.index,
+          entry.payload,
+          this.#phases.awaits.some((awaits) => awaits()),
+        );
         this.#checkFeatureLevel();
       } catch (error) {
         this.stop();
@@ -404,21 +404,7 @@ export class Replica {
     }
     this.#appliedIndex = entry.index;
     if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
-    for (const applied of this.#phases.applied) applied(entry, replies);
-  }
-
-  /** Followers would take a busy leader for dead, unless they are busy with the same entry: their own pauses don't count. */
-  #applyTogether(): void {
-    for (const { id } of this.#status.progress) this.step({ type: 'commit-awaited', by: id });
-    this.network.flush();
-  }
-
-  #awaited(entry: Entry): AwaitedEntry | null {
-    for (const awaits of this.#phases.awaits) {
-      const awaited = awaits(entry);
-      if (awaited) return awaited;
-    }
-    return null;
+    for (const applied of this.#phases.applied) applied(entry);
   }
 
   /**

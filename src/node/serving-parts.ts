@@ -38,6 +38,8 @@ export interface RunningMemberParts {
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;
+  /** The level that a new cluster starts with, if this process has helped to create it; otherwise 1 (rule S16). */
+  readonly firstFeatureLevel: number;
   readonly log: Log;
   readonly events: RunningMemberEvents;
 }

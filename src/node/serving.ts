@@ -42,9 +42,13 @@ import { Relay } from './shards/relay.ts';
 import { ShardPart } from './shards/shard-part.ts';
 import { SpaceChanges } from './spaces/space-changes.ts';
 import type { ShardLink, ShardLinkEvents } from '../wire/peer/shard-link.ts';
+import { Watchdog } from './watchdog.ts';
+import { Leader } from './writes/leader.ts';
 
 export class RunningMember implements PeerHandler {
   readonly replica: Replica;
+  readonly leader: Leader;
+  readonly watchdog: Watchdog;
   readonly commands: CommandHandler;
   readonly commitTimes: CommitTimes;
   readonly blocked: BlockedPart;
@@ -96,20 +100,24 @@ export class RunningMember implements PeerHandler {
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
       frame: (from: PeerAddress, frame: PeerFrame) => {
-        const { commands, reads, replicas, membership, channels } = this;
+        const { commands, reads, replicas, membership, channels, watchdog } = this;
         const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender };
-        routeFrame({ commands, reads, replicas, membership, channels, ...internal }, from, frame);
+        routeFrame({ commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
       },
     };
-    opened.state.limitReads(limits.dataBytesMax);
+
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
-    this.commands = new CommandHandler(this.replica, numbers, parts.ports, limits, parts.admission);
+    this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
+    opened.state.superviseBy(this.watchdog, limits.dataBytesMax);
+    const leaderParts = { ...parts, replica: this.replica, numbers, limits, watchdog: this.watchdog };
+    this.leader = new Leader(leaderParts);
+    this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
     this.commitTimes = new CommitTimes(clock);
     this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
-    this.reads = new ReadHandler(this.replica, numbers, clock, () => this.commands.write({ type: 'tick' }, () => undefined));
-    this.waitingReads = new WaitingReads(this.replica, this.reads, clock);
+    this.reads = new ReadHandler(this.leader, leaderParts, () => this.commands.write({ type: 'tick' }, () => undefined));
+    this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock);
     this.admin = new AdminHandler(this.replica, numbers);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
@@ -118,7 +126,7 @@ export class RunningMember implements PeerHandler {
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.replica.register(this.shards);
     // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
-    this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.commitTimes);
+    this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     this.#hashes = new StateHashes(this.replica, {
@@ -171,6 +179,7 @@ export class RunningMember implements PeerHandler {
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },
       sendSnapshot: (wanted) => void this.#sender.send(wanted),
       switched: () => {
+        this.leader.onProtocolSwitched();
         this.commands.onProtocolSwitched();
         this.admin.abandon('switching-protocol');
         // After a snapshot, nothing that the old protocol wrote is needed any more.
@@ -300,6 +309,7 @@ export class RunningMember implements PeerHandler {
   }
 
   onExited(id: MemberId): void {
+    this.watchdog.onBusy(id, 0);
     this.replica.enqueue({ type: 'leader-exited', id });
   }
 
@@ -327,6 +337,8 @@ export class RunningMember implements PeerHandler {
     this.#stopped = true;
     this.#cancelTick();
     this.replica.stop();
+    this.leader.abandon('this member is stopping');
+    this.watchdog.abandon();
     this.commands.abandon('this member is stopping');
     this.blocked.abandon('this member is stopping');
     this.channels.abandon();
@@ -355,7 +367,9 @@ export class RunningMember implements PeerHandler {
     const nowMs = this.#parts.ports.clock.monotonicMs();
     this.#ticks += 1;
     if (this.replica.status.leader) this.#leaderSeenAtMs = nowMs;
+    this.watchdog.beforeTick(nowMs);
     this.replica.onTick();
+    this.leader.expire(nowMs);
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.#failedWaiters.expire();
@@ -380,7 +394,7 @@ export class RunningMember implements PeerHandler {
     if (replay || this.#replayed || this.replica.status.leader === null) return;
     this.#replayed = true;
     // Users restart the members to clear this count.
-    this.replica.state.crossSlotCalls = 0;
+    this.replica.state.resetCrossSlotCalls();
   }
 
   /** The repair ends only when all missing entries are on disk. Before that, a crash could lose the restored entries again. */
@@ -420,7 +434,7 @@ export class RunningMember implements PeerHandler {
   }
 
   #onSnapshot(snapshot: ReceivedSnapshot): void {
-    snapshot.state.limitReads(this.#parts.config.limits.dataBytesMax);
+    snapshot.state.superviseBy(this.watchdog, this.#parts.config.limits.dataBytesMax);
     const installed = this.replica.offerSnapshot(snapshot);
     const { base } = snapshot;
     this.#parts.log.info(

@@ -11,7 +11,7 @@ import { QUORUM_UNKNOWN, recoverRunningMember } from '../recovery/recover-own.ts
 import type { Recovered } from '../recovery/recover.ts';
 import { errorMessage } from '../shared/error-message.ts';
 import { present } from '../shared/assert.ts';
-import { FEATURE_LEVEL_MAX } from '../shared/build.ts';
+import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../shared/build.ts';
 import type { MemberId } from '../shared/ids.ts';
 import { refuse, succeed } from '../shared/result.ts';
 import type { Result } from '../shared/result.ts';
@@ -81,6 +81,7 @@ export class StorageNode {
   #failed: Error | null = null;
   #poison: Poison | null = null;
   #divergence: string | null = null;
+  #firstFeatureLevel = 1;
   /** The last queued operation. Operations that open, close or change the serving member run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -148,6 +149,7 @@ export class StorageNode {
     return this.#runExclusivelyOrExit(async () => {
       const accepted = await this.#dataFolder.bootstrap(request.clusterId, request.generation, bootstrap);
       if (!accepted.ok) return refuse(accepted.reason);
+      this.#firstFeatureLevel = request.featureLevel ?? NEW_CLUSTER_FEATURE_LEVEL;
       await this.#dataFolder.beginWithProtocol(request.protocol ?? this.config.protocol);
       if (!this.#serving && !this.#halt) await this.#open();
       return succeed(null);
@@ -285,7 +287,15 @@ export class StorageNode {
     const { config, ports, admission, subscriptions, spaceListeners } = this;
     const target = new NodeService(this, 0);
     const clients = { admission, subscriptions, spaceListeners, target };
-    const parts = { config, membership, folder: CURRENT_FOLDER, ports, ...clients, log: this.#log };
+    const parts = {
+      config,
+      membership,
+      folder: CURRENT_FOLDER,
+      ports,
+      ...clients,
+      log: this.#log,
+      firstFeatureLevel: this.#firstFeatureLevel,
+    };
     let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);
     if (!opened.ok && canRepair(opened.reason)) {
       // Save this before the damaged part is overwritten, so that the next start still knows that acknowledged entries were lost

@@ -69,11 +69,7 @@ export const objectsMachine: SpaceMachine = {
   },
 };
 
-/** The blob that this operation has stored, if it still exists after the entry. */
-export function blobStoredBy(view: SpaceView, payload: Buffer): Blob | null {
-  const operation = parseOperation(payload);
-  if (operation === null || !('content' in operation) || typeof operation.content === 'string') return null;
-  const { id } = operation.content;
+export function storedBlob(view: SpaceView, id: string): Blob | null {
   const row = rowOf(view, 'blobs', id);
   return row ? { id, size: row[0] } : null;
 }

@@ -9,12 +9,14 @@ declare const __QUORATE_CONSOLE_FILES__: string | undefined;
 export const BUILD_VERSION: string = typeof __QUORATE_VERSION__ === 'string' ? __QUORATE_VERSION__ : '0.0.0-development';
 
 /**
- * The highest feature level that this build supports (rule S16). It reads this level and the one below, and writes the active
+ * The highest feature level that this build supports (rule S16). It reads all levels up to this one, and writes the active
  * level, which a log entry raises once every member supports it.
  */
-export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 1;
+export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 2;
 
-export const FEATURE_LEVEL_MIN: number = Math.max(1, FEATURE_LEVEL_MAX - 1);
+export const FEATURE_LEVEL_MIN: number = 1;
+/** From this level on, the log holds changes instead of commands. */
+export const NEW_CLUSTER_FEATURE_LEVEL = 2;
 
 /** The script of the page that `kubectl quorate advise --chart` writes: src/cli/view/chart-script.ts, for browsers. */
 export const CHART_SCRIPT: string = typeof __QUORATE_CHART_SCRIPT__ === 'string' ? __QUORATE_CHART_SCRIPT__ : '';

@@ -25,6 +25,8 @@ import type { Clock } from '../../src/shared/clock.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { commandOf } from './commands.ts';
+import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/shared/build.ts';
+import type { Replica } from '../../src/node/replica.ts';
 
 const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
@@ -93,16 +95,19 @@ export class NodeGroup {
     limits: Partial<NodeLimits> = {},
     diskOptions?: DiskOptions,
     protocol?: ProtocolName,
+    featureLevel = NEW_CLUSTER_FEATURE_LEVEL,
   ): Promise<NodeGroup> {
     const group = new NodeGroup(size, limits, diskOptions, protocol);
     for (const member of group.members) await group.start(member);
     const members = group.members.map((member) => ({ id: group.idOf(member), name: member.name }));
     for (const { node } of group.members) {
-      await node?.bootstrap({ clusterId: CLUSTER, generation: FIRST_GENERATION, epoch: 1, members });
+      await node?.bootstrap({ clusterId: CLUSTER, generation: FIRST_GENERATION, epoch: 1, members, featureLevel });
     }
     await group.until('there is a leader that everybody follows', () => {
       const leader = group.leader();
-      return leader !== null && group.running().every(({ node }) => node?.serving?.replica.status.leader?.name === leader.name);
+      const isReady = (replica?: Replica): boolean =>
+        replica?.status.leader?.name === leader?.name && replica?.state.featureLevel === featureLevel;
+      return leader !== null && group.running().every(({ node }) => isReady(node?.serving?.replica));
     });
     return group;
   }
@@ -236,7 +241,7 @@ export class NodeGroup {
       send: (to, lane, frame) => isOpen() && this.#send(member, to, lane, frame),
       dialShard: () => null,
       flush: () => this.onFlush(member),
-      supportedLevels: () => ({ min: 1, max: 1 }),
+      supportedLevels: () => ({ min: 1, max: FEATURE_LEVEL_MAX }),
       setPeers: (peers) => {
         for (const peer of peers) this.time.schedule(LATENCY_MS, () => isOpen() && this.#meet(member, peer));
       },

@@ -106,6 +106,14 @@ export class SingleMemberService implements CommandService {
     return () => clearTimeout(timer);
   }
 
+  leaderFor(): null {
+    return null;
+  }
+
+  wroteDirectly(): void {
+    throw new Error('nothing runs directly here');
+  }
+
   isOverloaded(): boolean {
     return false;
   }

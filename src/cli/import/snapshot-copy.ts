@@ -1,5 +1,5 @@
 /** Writes the keys of an RDB file to the target. */
-import { KEY_BYTES_MAX } from '../../keyspace/limits.ts';
+import { KEY_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';

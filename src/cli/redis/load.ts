@@ -3,7 +3,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { pause } from '../../shared/timing.ts';
 import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
 import { recreate } from '../../keyspace/recreate.ts';
-import type { KeyContent } from '../../keyspace/state-facts.ts';
+import type { KeyContent } from '../../keyspace/state-machine.ts';
 import { CommandError, EXIT_FAILED } from '../command.ts';
 import { ConnectionLostError } from './connection.ts';
 import type { RespConnection } from './connection.ts';

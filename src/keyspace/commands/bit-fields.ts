@@ -6,9 +6,8 @@ import { FAST_READ, GROW, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
-import { BIT_OFFSET_OUT_OF_RANGE, NOT_AN_INTEGER, STRING_TOO_LONG, SYNTAX_ERROR, GENERATED_BYTES_EXCEEDED } from '../errors.ts';
+import { BIT_OFFSET_OUT_OF_RANGE, NOT_AN_INTEGER, STRING_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
 import type { Key } from '../key.ts';
-import { VALUE_BYTES_MAX } from '../limits.ts';
 import { byteAt, EMPTY_VALUE, writeIntoValue } from '../value.ts';
 import type { StringValue } from '../value.ts';
 import { choiceAt } from './collections.ts';
@@ -125,9 +124,9 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
   let value = current?.string ?? EMPTY_VALUE;
   const changes = fields.filter(({ operation }) => operation !== 'GET');
   const length = changes.reduce((longest, { offset, bits }) => Math.max(longest, Math.ceil((offset + bits) / 8)), 0);
-  if (length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
-  if (!writer.spendGeneratedBytes(Math.max(0, length - value.length) + writer.bytesCopiedByChange(value)))
-    return GENERATED_BYTES_EXCEEDED;
+  if (length > writer.budget.valueBytesMax) return STRING_TOO_LONG;
+  if (!writer.budget.spendGeneratedBytes(Math.max(0, length - value.length) + writer.bytesCopiedByChange(value)))
+    return writer.budget.noRoomForResult;
   const replies = fields.map((field) => {
     const before = readField(value, field);
     if (field.operation === 'GET') return integerReply(narrow(before));

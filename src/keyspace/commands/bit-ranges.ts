@@ -6,10 +6,11 @@ import { GROW, ONE_KEY, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { valueBytes, valueOf } from '../value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
@@ -60,7 +61,7 @@ function parseBitcount(command: CommandArguments, keys: readonly Key[]): Action 
   return read((view) => {
     const bytes = bytesAt(view, keyAt(keys, 0));
     const { start, end } = find(bytes.length);
-    if (!view.spendElements(Math.floor((end - start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(Math.floor((end - start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
     let count = 0;
     let at = start;
     for (; at < end && at % 8 !== 0; at += 1) count += bitAt(bytes, at);
@@ -89,14 +90,14 @@ function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
     const bytes = bytesAt(view, key);
     const { start, end } = find(bytes.length);
     const skipped = wanted === 1 ? 0 : 255;
-    if (!view.hasElementsLeft()) return ELEMENTS_EXCEEDED;
+    if (!view.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     let at = start;
     while (at < end) {
       if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;
       else if (bitAt(bytes, at) === wanted) break;
       else at += 1;
     }
-    view.countElements(Math.floor((at - start) / BITS_PER_ELEMENT));
+    view.budget.countElements(Math.floor((at - start) / BITS_PER_ELEMENT));
     if (at < end) return integerReply(at);
     // Without an end, Redis treats the string as if it were followed by zeros.
     return integerReply(wanted === 0 && !hasEnd && start < end ? bytes.length * 8 : -1);
@@ -125,7 +126,7 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
       if (writer.remove(target)) writer.notify('g', 'del', target);
       return integerReply(0);
     }
-    if (!writer.spendGeneratedBytes(length * (sources.length + 1))) return GENERATED_BYTES_EXCEEDED;
+    if (!writer.budget.spendGeneratedBytes(length * (sources.length + 1))) return writer.budget.noRoomForResult;
     const result = Buffer.alloc(length);
     for (const [at, key] of sources.entries()) {
       const value = bytesAt(writer, key);

@@ -6,13 +6,10 @@ import { FAST_READ, GROW, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments } from '../command.ts';
 import type { Key } from '../key.ts';
-import { BIT_OFFSET_OUT_OF_RANGE, NOT_A_BIT, STRING_TOO_LONG, GENERATED_BYTES_EXCEEDED } from '../errors.ts';
-import { VALUE_BYTES_MAX } from '../limits.ts';
+import { BIT_OFFSET_OUT_OF_RANGE, NOT_A_BIT } from '../errors.ts';
 import { byteAt, EMPTY_VALUE, writeIntoValue } from '../value.ts';
 
-/**
- * The number of bits in Redis' longest string. Our values are shorter: bits beyond VALUE_BYTES_MAX can be read but not written.
- */
+/** The number of bits in the longest string. */
 const BIT_OFFSETS = 2 ** 32;
 
 interface BitPlace {
@@ -44,7 +41,7 @@ function parseSetbit(command: CommandArguments, keys: readonly Key[]): Action {
   if (!place) return invalid(BIT_OFFSET_OUT_OF_RANGE);
   const wanted = integerAt(command, 3);
   if (wanted !== 0 && wanted !== 1) return invalid(NOT_A_BIT);
-  if (place.byte >= VALUE_BYTES_MAX) return invalid(STRING_TOO_LONG);
+
   return growingWrite((writer) => {
     const current = writer.find(key);
     const value = current?.string ?? EMPTY_VALUE;
@@ -52,7 +49,7 @@ function parseSetbit(command: CommandArguments, keys: readonly Key[]): Action {
     const changed = wanted === 1 ? before | place.mask : before & ~place.mask;
     if (changed !== before || place.byte >= value.length) {
       const zeros = Math.max(0, place.byte - value.length);
-      if (!writer.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(value))) return GENERATED_BYTES_EXCEEDED;
+      if (!writer.budget.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(value))) return writer.budget.noRoomForResult;
       writer.put(key, writeIntoValue(value, place.byte, Uint8Array.of(changed), writer.owner), current?.deadlineMs ?? null);
     }
     writer.notify('$', 'setbit', key);

@@ -8,18 +8,17 @@ import { NO_KEYS, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, write } from '../command.ts';
 import type { CommandDefinition } from '../command.ts';
-import { ANNOUNCED_BYTES_EXCEEDED, CHANNEL_TOO_LONG } from '../errors.ts';
+import { CHANNEL_TOO_LONG } from '../errors.ts';
 import { CHANNEL_BYTES_MAX } from '../limits.ts';
 
-/** The reply is always 0, because the number of receivers differs between members, and a script could act on it. */
 function parsePublish(isSharded: boolean): CommandDefinition['parse'] {
   return (command) => {
     if (argumentAt(command, 1).length > CHANNEL_BYTES_MAX) return invalid(CHANNEL_TOO_LONG);
     const [channel, message] = [argumentAt(command, 1), argumentAt(command, 2)];
     return write((writer) => {
-      if (!writer.spendAnnouncedBytes(channel.length + message.length)) return ANNOUNCED_BYTES_EXCEEDED;
+      if (!writer.budget.spendAnnouncedBytes(channel.length + message.length)) return writer.budget.noRoomForMessage;
       writer.announce({ type: 'message', channel: Buffer.from(channel), message: Buffer.from(message), isSharded });
-      return integerReply(0);
+      return integerReply(writer.subscribersOf(channel, isSharded));
     });
   };
 }

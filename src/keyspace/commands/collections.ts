@@ -2,15 +2,15 @@
 import { arrayReply, bulkReply, integerReply, NULL } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../arguments.ts';
-import { changeable } from '../collection.ts';
 import type { Collection } from '../collection.ts';
 import { invalid, read } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import type { Entry } from '../entry.ts';
-import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, INVALID_CURSOR, NOT_AN_INTEGER, REPLY_TOO_LONG } from '../errors.ts';
+import { INVALID_CURSOR, NOT_AN_INTEGER, REPLY_TOO_LONG } from '../errors.ts';
 import type { Key } from '../key.ts';
 import type { EventClass } from '../notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 type Kind<Value extends Collection> = new () => Value;
 
@@ -29,7 +29,7 @@ export function editable<Value extends Collection>(
   const entry = writer.find(key);
   const value = entry?.value;
   return {
-    value: value instanceof kind ? changeable(value, writer.owner) : new kind(),
+    value: value instanceof kind ? writer.changeable(value) : new kind(),
     entry,
     deadlineMs: entry?.deadlineMs ?? null,
   };
@@ -38,14 +38,14 @@ export function editable<Value extends Collection>(
 /** Returns REPLY_TOO_LONG if the element doesn't fit into the reply. */
 export function elementReply(view: KeyspaceView, element: Buffer | undefined): Reply {
   if (!element) return NULL;
-  return view.spendReplyBytes(element.length) ? bulkReply(element) : REPLY_TOO_LONG;
+  return view.budget.spendReplyBytes(element.length) ? bulkReply(element) : REPLY_TOO_LONG;
 }
 
 /** Returns REPLY_TOO_LONG if the elements don't fit into the reply. */
 export function elementsReply(view: KeyspaceView, elements: Iterable<Buffer>, type: 'array' | 'set' = 'array'): Reply {
   const items: Reply[] = [];
   for (const element of elements) {
-    if (!view.spendReplyBytes(element.length)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(element.length)) return REPLY_TOO_LONG;
     items.push(bulkReply(element));
   }
   return { type, items };
@@ -117,9 +117,9 @@ export function parseCollectionScan(
       looked += 1;
       last = position;
       const matchSteps = glob ? name.length * Math.ceil((options.pattern?.length ?? 0) / 32) : 0;
-      if (!view.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+      if (!view.budget.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
       if (glob && !glob.matches(name)) continue;
-      if (!view.spendReplyBytes(name.length + (rest?.length ?? 0), rest ? 2 : 1)) return REPLY_TOO_LONG;
+      if (!view.budget.spendReplyBytes(name.length + (rest?.length ?? 0), rest ? 2 : 1)) return REPLY_TOO_LONG;
       found.push(bulkReply(name));
       if (rest) found.push(bulkReply(rest));
     }
@@ -189,7 +189,7 @@ export function intersectionSize(view: KeyspaceView, sets: readonly Members[], l
   const [smallest, ...larger] = sets.toSorted((left, right) => left.size - right.size);
   let count = 0;
   for (const member of smallest?.from() ?? []) {
-    if (!view.spendElements(sets.length * (1 + Math.floor(member.length / BYTES_PER_ELEMENT)))) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(sets.length * (1 + Math.floor(member.length / BYTES_PER_ELEMENT)))) return ELEMENTS_EXCEEDED;
     if (!larger.every((other) => other.has(member))) continue;
     count += 1;
     if (count === limit) break;
@@ -216,8 +216,8 @@ export function store(
   event: string,
   spentBytes = 0,
 ): Reply {
-  if (!writer.hasRoom(result.length) || !writer.spendGeneratedBytes(Math.max(0, result.length - spentBytes)))
-    return GENERATED_BYTES_EXCEEDED;
+  if (!writer.budget.hasRoom(result.length) || !writer.budget.spendGeneratedBytes(Math.max(0, result.length - spentBytes)))
+    return writer.budget.noRoomForResult;
   if (result.size > 0) {
     writer.put(key, result, null);
     writer.notify(eventClass, event, key);

@@ -8,9 +8,10 @@ import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments } from '../command.ts';
 import { DATABASES } from '../database.ts';
-import { DATABASE_OUT_OF_RANGE, ELEMENTS_EXCEEDED, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../errors.ts';
+import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../errors.ts';
 import type { Entry } from '../entry.ts';
 import { Key } from '../key.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 function parseMove(command: CommandArguments, keys: readonly Key[], selected: number): Action {
   const from = keyAt(keys, 0);
@@ -20,11 +21,8 @@ function parseMove(command: CommandArguments, keys: readonly Key[], selected: nu
   if (database === selected) return invalid(SAME_OBJECT);
   const to = new Key(from.bytes, Number(database), from.position);
   return growingWrite((writer) => {
-    const current = writer.find(from);
-    if (!current || writer.find(to)) return integerReply(0);
-    const { value, deadlineMs } = current;
-    writer.remove(from);
-    writer.put(to, value, deadlineMs);
+    if (!writer.find(from) || writer.find(to)) return integerReply(0);
+    writer.transfer('move', from, to);
     writer.notify('g', 'move_from', from);
     writer.notify('g', 'move_to', to);
     return integerReply(1);
@@ -37,7 +35,7 @@ function parseSwapdb(command: CommandArguments): Action {
   if (typeof second !== 'number') return invalid(errorReply('ERR invalid second DB index'));
   if (Math.min(first, second) < 0 || Math.max(first, second) >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
   return write((writer) => {
-    if (!writer.hasElementsLeft()) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     if (first !== second) writer.swap(first, second);
     return OK;
   });

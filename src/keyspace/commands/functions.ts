@@ -13,10 +13,12 @@ import { growingWrite, invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../limits.ts';
-import { libraryBytes, SCRIPT_LIMITS, scriptEngine } from '../scripts.ts';
+import { libraryBytes, scriptEngine } from '../scripts.ts';
 import type { Scripts } from '../scripts.ts';
 import { globOf } from './scan-options.ts';
 import { NOT_BUSY, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
+import { SCRIPT_LIMITS } from '../format-2/limits.ts';
+import { LIBRARY_ELEMENTS } from '../pace.ts';
 
 const NO_FUNCTION = errorReply('ERR Function not found');
 const NO_NAME = errorReply('ERR library name argument was not given');
@@ -42,9 +44,10 @@ function parseFcall(isReadOnly: boolean): CommandDefinition['parse'] {
       if (!library || !found) return NO_FUNCTION;
       const readsOnly = found.flags.includes('no-writes');
       if (isReadOnly && !readsOnly) return WRITES;
-      return runScript(view, database, readsOnly, caller, (host, options) =>
-        scriptEngine().runFunction(library, found.name, given.keys, given.values, host, options),
-      );
+      return runScript(view, database, readsOnly, caller, {
+        run: (host, options) => scriptEngine().runFunction(library, found.name, given.keys, given.values, host, options),
+        start: (host, options) => scriptEngine().startFunction(library, found.name, given.keys, given.values, host, options),
+      });
     };
     return isReadOnly ? read(run) : write(run);
   };
@@ -106,11 +109,11 @@ function wrongArguments(command: CommandArguments): Reply {
 
 /** The code of a library is a script, so its steps count like those of EVAL. */
 function loadLibrary(writer: KeyspaceWriter, source: Buffer, limits: RunLimits): Result<Library, Reply> {
-  const refusal = writer.beginScript();
+  const refusal = writer.budget.beginLoading(LIBRARY_ELEMENTS);
   if (refusal) return refuse(refusal);
   const engine = scriptEngine();
   const loaded = engine.loadLibrary(Buffer.from(source), limits);
-  writer.endScript(OK, engine.loadingCost);
+  writer.budget.endLoading(engine.loadingCost);
   return loaded;
 }
 
@@ -128,7 +131,7 @@ function load(writer: KeyspaceWriter, source: Buffer, replaces: boolean): Reply 
 function dump(view: KeyspaceView): Reply {
   const sources = view.scripts.libraries.map(({ source }) => source);
   // Check first, so that a transaction can't build one payload after the other in vain.
-  return sources.every(({ length }) => view.spendReplyBytes(length)) ? bulkReply(dumpLibraries(sources)) : REPLY_TOO_LONG;
+  return sources.every(({ length }) => view.budget.spendReplyBytes(length)) ? bulkReply(dumpLibraries(sources)) : REPLY_TOO_LONG;
 }
 
 function parseRestore(command: CommandArguments): Action {

@@ -6,7 +6,7 @@ import { GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
 import type { MovableKeys, Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { distanceWithin, positionAt, rangesAround } from '../geohash.ts';
 import type { Position, Shape } from '../geohash.ts';
 import type { Key } from '../key.ts';
@@ -14,6 +14,7 @@ import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
 import { collectionAt, parseFloat64, take, store } from './collections.ts';
 import { distanceReply, pointAt, pointReply, unitAt } from './geo.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const NO_MEMBER = errorReply('ERR could not decode requested zset member');
 
@@ -159,13 +160,13 @@ function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly
   const found: Found[] = [];
   for (const { start, end } of rangesAround(shape)) {
     const [first, last] = [set.rankAfter(start), set.rankAfter(end)];
-    if (!view.spendElements(last - first)) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(last - first)) return ELEMENTS_EXCEEDED;
     for (const scored of take(set.from(first), last - first)) {
       const position = positionAt(scored.score);
       const metres = distanceWithin(shape, position);
       if (metres === null) continue;
       found.push({ ...scored, position, metres });
-      if (found.length > view.collectedItemsMax) return REPLY_TOO_LONG;
+      if (found.length > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
       if (any && found.length === count) return ordered(found, search);
     }
   }
@@ -183,7 +184,7 @@ function ordered(found: readonly Found[], { order, any, count }: Search): readon
 function foundReply(view: KeyspaceView, found: readonly Found[], { shown, unit }: Search): Reply {
   const items: Reply[] = [];
   for (const { member, score, metres, position } of found) {
-    if (!view.spendReplyBytes(member.length, 1 + 2 * shown.size)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(member.length, 1 + 2 * shown.size)) return REPLY_TOO_LONG;
     const details: Reply[] = [];
     if (shown.has('WITHDIST')) details.push(distanceReply(metres / unit));
     if (shown.has('WITHHASH')) details.push(integerReply(score));

@@ -6,15 +6,7 @@ import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ } from '../command-row.
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import {
-  ELEMENTS_EXCEEDED,
-  NOT_A_FLOAT,
-  NOT_AN_INTEGER,
-  OVERFLOW,
-  REPLY_TOO_LONG,
-  SYNTAX_ERROR,
-  wrongNumberOfArguments,
-} from '../errors.ts';
+import { NOT_A_FLOAT, NOT_AN_INTEGER, OVERFLOW, REPLY_TOO_LONG, SYNTAX_ERROR, wrongNumberOfArguments } from '../errors.ts';
 import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { NUMBER_CHARACTERS_MAX, parseLongDouble } from '../long-double.ts';
@@ -24,6 +16,7 @@ import { collectionAt, editable, elementReply, indexAt, parseCollectionScan } fr
 import type { Scannable } from './collections.ts';
 import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 /** HSET and HMSET. */
 function parseHset(name: 'hset' | 'hmset', reply: (added: number) => Reply): CommandDefinition['parse'] {
@@ -114,7 +107,7 @@ function fieldReplies(
   const replies: (readonly [Reply, Reply])[] = [];
   for (const [field, value] of fields) {
     const bytes = (part === 'values' ? 0 : field.length) + (part === 'fields' ? 0 : value.length);
-    if (!view.spendReplyBytes(bytes, part === 'all' ? 2 : 1)) return null;
+    if (!view.budget.spendReplyBytes(bytes, part === 'all' ? 2 : 1)) return null;
     replies.push([part === 'values' ? NULL : bulkReply(field), part === 'fields' ? NULL : bulkReply(value)]);
   }
   return replies;
@@ -170,8 +163,8 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
     const hash = collectionAt(view, keyAt(keys, 0), HashValue);
     if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
     if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
-    if (count > 0 && count < hash.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
-    if (count < hash.size && count > view.collectedItemsMax) return REPLY_TOO_LONG;
+    if (count > 0 && count < hash.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
+    if (count < hash.size && count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
     const drawn =
       count < 0
         ? repeatedly(-count, () => hash.at(view.draw(hash.size)))

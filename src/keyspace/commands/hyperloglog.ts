@@ -4,8 +4,7 @@ import type { Reply } from '../../shared/reply.ts';
 import { ALL_KEYS, FAST_GROW, GROW, ONE_KEY, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, keyAt, read } from '../command.ts';
-import type { Action, CommandArguments, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED } from '../errors.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import {
   addElement,
   DENSE_BYTES,
@@ -19,7 +18,9 @@ import {
 } from '../hyperloglog.ts';
 import type { Registers } from '../hyperloglog.ts';
 import type { Key } from '../key.ts';
-import { valueOf } from '../value.ts';
+import { valueOf, writeIntoValue } from '../value.ts';
+import type { StringValue } from '../value.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const NOT_A_HYPERLOGLOG = errorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const CORRUPTED = errorReply('INVALIDOBJ Corrupted HLL object detected');
@@ -39,6 +40,14 @@ function sketchAt(view: KeyspaceView, key: Key): Sketch | Reply {
   return registers ? { bytes, registers } : CORRUPTED;
 }
 
+/** Writes only the bytes that differ, so that the log doesn't get the whole sketch. */
+function patched(writer: KeyspaceWriter, value: StringValue, before: Buffer, after: Buffer): StringValue {
+  let [first, end] = [0, after.length];
+  while (first < end && before[first] === after[first]) first += 1;
+  while (end > first && before[end - 1] === after[end - 1]) end -= 1;
+  return writeIntoValue(value, first, after.subarray(first, end), writer.owner);
+}
+
 function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return growingWrite((writer) => {
@@ -47,9 +56,14 @@ function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
     const { bytes, registers } = sketch;
     const changes = command.slice(2).filter((element) => addElement(registers, element)).length;
     if (bytes && changes === 0) return integerReply(0);
-    if (!writer.spendGeneratedBytes(DENSE_BYTES)) return GENERATED_BYTES_EXCEEDED;
+    if (!writer.budget.spendGeneratedBytes(DENSE_BYTES)) return writer.budget.noRoomForResult;
     const changed = writeRegisters(registers, bytes, bytes !== null && isDense(bytes));
-    writer.put(key, valueOf(changed, writer.owner), writer.find(key)?.deadlineMs ?? null);
+    const current = writer.find(key);
+    const value =
+      current && bytes?.length === DENSE_BYTES && changed.length === DENSE_BYTES
+        ? patched(writer, current.string, bytes, changed)
+        : null;
+    writer.put(key, value ?? valueOf(changed, writer.owner), current?.deadlineMs ?? null);
     writer.notify('$', 'pfadd', key);
     return integerReply(1);
   });
@@ -60,7 +74,7 @@ const ELEMENTS_PER_SKETCH = 128;
 
 /** The registers of all keys together, or the error to reply. */
 function merged(view: KeyspaceView, keys: readonly Key[]): { readonly registers: Registers; readonly isDense: boolean } | Reply {
-  if (!view.spendElements(keys.length * ELEMENTS_PER_SKETCH)) return ELEMENTS_EXCEEDED;
+  if (!view.budget.spendElements(keys.length * ELEMENTS_PER_SKETCH)) return ELEMENTS_EXCEEDED;
   const registers = noRegisters();
   let hasDense = false;
   for (const key of keys) {
@@ -84,7 +98,7 @@ function parsePfmerge(_command: CommandArguments, keys: readonly Key[]): Action 
   return growingWrite((writer) => {
     const all = merged(writer, keys);
     if ('type' in all) return all;
-    if (!writer.spendGeneratedBytes(DENSE_BYTES)) return GENERATED_BYTES_EXCEEDED;
+    if (!writer.budget.spendGeneratedBytes(DENSE_BYTES)) return writer.budget.noRoomForResult;
     const current = writer.find(target);
     const before = current ? writer.partOf(current.string, 0, current.length) : null;
     const value = writeRegisters(all.registers, before, all.isDense);

@@ -8,8 +8,6 @@ import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../command.ts';
 import {
   DATABASE_OUT_OF_RANGE,
-  ELEMENTS_EXCEEDED,
-  GENERATED_BYTES_EXCEEDED,
   INTEGER_OUT_OF_RANGE,
   NO_SUCH_KEY,
   NOT_AN_INTEGER,
@@ -18,6 +16,7 @@ import {
 } from '../errors.ts';
 import { DATABASES } from '../database.ts';
 import { Key } from '../key.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 /** DEL and UNLINK. */
 function parseDelete(_command: CommandArguments, keys: readonly Key[]): Action {
@@ -52,13 +51,11 @@ function parseRenamenx(_command: CommandArguments, keys: readonly Key[]): Action
 }
 
 function rename(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): Reply {
-  const current = writer.find(from);
-  if (!current) return NO_SUCH_KEY;
+  if (!writer.find(from)) return NO_SUCH_KEY;
   if (from.bytes.equals(to.bytes)) return replaces ? OK : integerReply(0);
-  const { value, deadlineMs } = current;
+
   if (!replaces && writer.find(to)) return integerReply(0);
-  writer.remove(from);
-  writer.put(to, value, deadlineMs);
+  writer.transfer('move', from, to);
   writer.notify('g', 'rename_from', from);
   writer.notify('g', 'rename_to', to);
   return replaces ? OK : integerReply(1);
@@ -92,8 +89,8 @@ function parseCopy(command: CommandArguments, keys: readonly Key[], selected: nu
 function copy(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): Reply {
   const current = writer.find(from);
   if (!current || (!replaces && writer.find(to))) return integerReply(0);
-  if (!writer.spendGeneratedBytes(current.length)) return GENERATED_BYTES_EXCEEDED;
-  writer.put(to, writer.copyOf(current.value), current.deadlineMs);
+  if (!writer.budget.spendGeneratedBytes(current.length)) return writer.budget.noRoomForResult;
+  writer.transfer('copy', from, to);
   writer.notify('g', 'copy_to', to);
   return integerReply(1);
 }
@@ -113,7 +110,7 @@ function flush(command: CommandArguments, databases: readonly number[]): Action 
   const option = optionAt(command, 1);
   if (command.length > 2 || (command.length === 2 && option !== 'ASYNC' && option !== 'SYNC')) return invalid(SYNTAX_ERROR);
   return write((writer) => {
-    if (!writer.hasElementsLeft()) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     for (const database of databases) writer.removeAll(database);
     return OK;
   });

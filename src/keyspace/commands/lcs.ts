@@ -6,8 +6,9 @@ import { READ, TWO_KEYS } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments } from '../command.ts';
-import { ELEMENTS_EXCEEDED, NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
+import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
 import type { Key } from '../key.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 /** Maximum product of the lengths, which determines the time and memory needed. */
 const CELLS_MAX = 16 * 1024 * 1024;
@@ -83,10 +84,11 @@ function parseLcs(command: CommandArguments, keys: readonly Key[]): Action {
       entry ? view.bytesOf(entry.string) : Buffer.alloc(0),
     );
     if (left.length * right.length > CELLS_MAX) return TOO_LONG;
-    if (!view.spendElements(Math.ceil(((left.length + 1) * (right.length + 1)) / CELLS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(Math.ceil(((left.length + 1) * (right.length + 1)) / CELLS_PER_ELEMENT)))
+      return ELEMENTS_EXCEEDED;
     const { bytes, matches } = longestCommon(left, right);
     if (wantsLength) return integerReply(bytes.length);
-    if (!wantsIndexes) return view.spendReplyBytes(bytes.length) ? bulkReply(bytes) : REPLY_TOO_LONG;
+    if (!wantsIndexes) return view.budget.spendReplyBytes(bytes.length) ? bulkReply(bytes) : REPLY_TOO_LONG;
     const shown = matches.filter(({ length }) => length >= lengthMin);
     const range = (ends: readonly number[]): Reply => arrayReply(ends.map(integerReply));
     const replies = shown.map((match) =>

@@ -7,7 +7,6 @@ import type { Row } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import {
-  ELEMENTS_EXCEEDED,
   INDEX_OUT_OF_RANGE,
   NO_SUCH_KEY,
   NOT_AN_INTEGER,
@@ -22,7 +21,7 @@ import { ListValue } from '../values/list.ts';
 import type { End } from '../values/list.ts';
 import { choiceAt, collectionAt, countAt, editable, elementReply, elementsReply, indexAt, rangeOf, take } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
-import { ELEMENTS_PER_ENTRY_MAX } from '../limits.ts';
+import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../format-2/limits.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -42,7 +41,7 @@ function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
 /** Removes up to `count` elements. Returns REPLY_TOO_LONG, without removing any, if they don't fit into the reply. */
 function pop(writer: KeyspaceWriter, key: Key, end: End, count: number): Reply {
   const { value: list, deadlineMs } = editable(writer, key, ListValue);
-  if (!writer.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
+  if (!writer.budget.spendElements(Math.min(count, list.size))) return ELEMENTS_EXCEEDED;
   const reply = elementsReply(writer, take(list.from(end === 'left' ? 0 : list.size - 1, end === 'right'), count));
   if (reply.type === 'array' && reply.items.length > 0) {
     const left = list.size - reply.items.length;
@@ -119,7 +118,7 @@ function parseLtrim(command: CommandArguments, keys: readonly Key[]): Action {
     if (!entry) return OK;
     const { start, end } = rangeOf(list.size, first, last);
     const kept = end - start;
-    if (!writer.spendElements(Math.min(kept, list.size - kept))) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.spendElements(Math.min(kept, list.size - kept))) return ELEMENTS_EXCEEDED;
     list.trim(start, end);
     writer.notify('l', 'ltrim', key);
     writer.putOrRemove(key, list, deadlineMs);
@@ -141,17 +140,18 @@ interface ListSearch {
 /** The indexes of an element, in the order of the search; null if that exceeds the limit for elements. */
 function search(view: KeyspaceView, list: ListValue, element: Buffer, options: ListSearch): readonly number[] | null {
   const { end, skipped = 0, count, lengthMax = Infinity } = options;
-  if (!view.hasElementsLeft(list.size / COMPARISONS_PER_ELEMENT)) return null;
+  if (!view.budget.hasElementsLeft(list.size / COMPARISONS_PER_ELEMENT)) return null;
+  const foundMax = view.budget.isFormat2 ? ELEMENTS_PER_ENTRY_MAX : Infinity;
   const found: number[] = [];
   let [matches, compared] = [0, Math.min(list.size, lengthMax)];
   for (const index of list.indexesOf(element, end, lengthMax)) {
     matches += 1;
-    if (matches <= skipped || found.push(index) < Math.min(count, ELEMENTS_PER_ENTRY_MAX + 1)) continue;
+    if (matches <= skipped || found.push(index) < Math.min(count, foundMax + 1)) continue;
     compared = end === 'left' ? index + 1 : list.size - index;
     break;
   }
-  view.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT));
-  return found.length > ELEMENTS_PER_ENTRY_MAX ? null : found;
+  view.budget.countElements(Math.floor(compared / COMPARISONS_PER_ELEMENT));
+  return found.length > foundMax ? null : found;
 }
 
 function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
@@ -164,7 +164,7 @@ function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
       end: count < 0 ? 'right' : 'left',
       count: Math.abs(count) || Infinity,
     });
-    if (!found || !writer.spendElements(found.length)) return ELEMENTS_EXCEEDED;
+    if (!found || !writer.budget.spendElements(found.length)) return ELEMENTS_EXCEEDED;
     // From the highest index down, so that the others stay valid.
     for (const index of count < 0 ? found : found.toReversed()) list.delete(index);
     if (found.length > 0) {
@@ -240,7 +240,7 @@ function move(writer: KeyspaceWriter, from: Key, to: Key, fromEnd: End, toEnd: E
   const isSame = from.bytes.equals(to.bytes);
   const current = writer.find(to);
   if (current && current.type !== 'list') return WRONG_TYPE;
-  if (!writer.spendReplyBytes(element.length)) return REPLY_TOO_LONG;
+  if (!writer.budget.spendReplyBytes(element.length)) return REPLY_TOO_LONG;
   source.value.pop(fromEnd);
   const target = isSame ? source : editable(writer, to, ListValue);
   target.value.push(toEnd, element);

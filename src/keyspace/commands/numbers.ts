@@ -8,12 +8,13 @@ import { growingWrite, invalid, keyAt } from '../command.ts';
 import { FAST_GROW, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../command.ts';
-import { DECREMENT_OVERFLOW, FLOAT_DIGITS_EXCEEDED, NOT_A_FLOAT, NOT_AN_INTEGER, NOT_FINITE, OVERFLOW } from '../errors.ts';
+import { DECREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER, NOT_FINITE, OVERFLOW } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { addLongDoubles, formatLongDouble, NUMBER_CHARACTERS_MAX, parseLongDouble } from '../long-double.ts';
 import type { ParsedLongDouble } from '../long-double.ts';
 import { LargeValue } from '../value.ts';
 import type { StringValue } from '../value.ts';
+import { FLOAT_DIGITS_EXCEEDED } from '../format-2/limits.ts';
 
 /** INCR and DECR. */
 function parseStep(step: 1 | -1): CommandDefinition['parse'] {
@@ -83,13 +84,13 @@ export function addFloat(
   amount: ParsedLongDouble,
 ): Result<Buffer, Reply> {
   const text = current ? floatText(current) : '0';
-  if (!writer.spendFloatDigits(text.length)) return refuse(FLOAT_DIGITS_EXCEEDED);
+  if (!writer.budget.spendFloatDigits(text.length)) return refuse(FLOAT_DIGITS_EXCEEDED);
   const before = parseLongDouble(text);
   if (before === null) return refuse(NOT_A_FLOAT);
   const sum = addLongDoubles(before, amount);
   if (sum === null) return refuse(NOT_FINITE);
   // A positive exponent adds that many binary digits, and the decimal text spells them all out.
-  if (!writer.spendFloatDigits(Math.max(0, sum.exponent))) return refuse(FLOAT_DIGITS_EXCEEDED);
+  if (!writer.budget.spendFloatDigits(Math.max(0, sum.exponent))) return refuse(FLOAT_DIGITS_EXCEEDED);
   return succeed(Buffer.from(formatLongDouble(sum), 'latin1'));
 }
 

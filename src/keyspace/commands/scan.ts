@@ -32,7 +32,7 @@ function parseKeys(command: CommandArguments): Action {
     const found: Reply[] = [];
     for (const { key } of view.entriesFrom(0, literalPrefixOf(pattern))) {
       if (glob && !glob.matches(key)) continue;
-      if (!view.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
+      if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
       found.push(bulkReply(key));
     }
     return arrayReply(found);
@@ -66,7 +66,7 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
     checked += 1;
     last = position;
     if ((type !== null && type !== entry.type) || (glob && !glob.matches(key))) continue;
-    if (!view.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
     found.push(bulkReply(key));
   }
   return arrayReply([bulkReply(String(next)), arrayReply(found)]);

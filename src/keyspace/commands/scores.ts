@@ -18,7 +18,7 @@ export function scoreText(score: number): string {
 export function scoredReply(view: KeyspaceView, members: Iterable<Scored>, withScores: boolean): Reply {
   const pairs: (readonly [Reply, Reply])[] = [];
   for (const { member, score } of members) {
-    if (!view.spendReplyBytes(member.length, withScores ? 2 : 1)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(member.length, withScores ? 2 : 1)) return REPLY_TOO_LONG;
     pairs.push([bulkReply(member), scoreReply(score)]);
   }
   return withScores ? { type: 'pairs', entries: pairs } : arrayReply(pairs.map(([member]) => member));

@@ -1,8 +1,8 @@
-/** EVAL and its relatives, and SCRIPT. Every member runs every script that may write, with the same result. */
+/** EVAL and its relatives, and SCRIPT.  */
 import { helpReply } from '../command-docs.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import type { RunResult, ScriptHost } from '../../scripting/engine.ts';
+import type { ScriptHost } from '../../scripting/engine.ts';
 import { readScript } from '../../scripting/shebang.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../arguments.ts';
 import { commandNameOf } from '../command-name.ts';
@@ -12,9 +12,10 @@ import { fitsArity, invalid, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../command.ts';
 import { DATABASES } from '../database.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, wrongNumberOfArguments } from '../errors.ts';
-import { SCRIPT_LIMITS, scriptEngine, sha1 } from '../scripts.ts';
+import { scriptEngine, sha1 } from '../scripts.ts';
 import { sortDenied } from '../permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
+import type { Program } from '../budget.ts';
 
 export const NOT_IN_SCRIPT = errorReply('ERR This Redis command is not allowed from script');
 const TOO_MANY_KEYS = errorReply("ERR Number of keys can't be greater than number of args");
@@ -35,7 +36,7 @@ export function parseScriptArguments(
   return { keys: command.slice(3, 3 + count), values: command.slice(3 + count) };
 }
 
-/** Commands that members answer without the log, so the result would differ between them. */
+/** Commands about a connection or a member. */
 const SESSION_COMMANDS = new Set(
   'acl auth client command config discard exec function hello info monitor multi psubscribe pubsub punsubscribe quit reset script slowlog subscribe unsubscribe unwatch watch'.split(
     ' ',
@@ -113,12 +114,8 @@ class Host implements ScriptHost {
     }
   }
 
-  onSlow(): void {
-    this.#view.onSlowScript?.();
-  }
-
   log(): void {
-    // Scripts run on every member, and may run again after a restart, so their log messages would be duplicated.
+    // The keyspace does no I/O, and a script may run more than once.
   }
 }
 
@@ -128,12 +125,9 @@ export function runScript(
   database: number,
   isReadOnly: boolean,
   caller: ScriptCaller | undefined,
-  run: (host: ScriptHost, options: { readonly seed: number; readonly stepsMax: number; readonly bytesMax: number }) => RunResult,
+  program: Program,
 ): Reply {
-  const refusal = view.beginScript();
-  if (refusal) return refusal;
-  const result = run(new Host(view, database, isReadOnly, caller), { ...SCRIPT_LIMITS, seed: view.draw(2 ** 32) });
-  return view.endScript(result.reply, result);
+  return view.budget.runScript(program, new Host(view, database, isReadOnly, caller), () => view.draw(2 ** 32));
 }
 
 /** EVAL, EVALSHA and their read-only variants. */
@@ -145,9 +139,10 @@ function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['pars
     const run = (view: KeyspaceView, source: Buffer, sha: string): Reply => {
       const script = readScript(source);
       const readsOnly = isReadOnly || (script.ok && (script.value.flags?.includes('no-writes') ?? false));
-      return runScript(view, database, readsOnly, caller, (host, options) =>
-        scriptEngine().run({ source, sha }, given.keys, given.values, host, options),
-      );
+      return runScript(view, database, readsOnly, caller, {
+        run: (host, options) => scriptEngine().run({ source, sha }, given.keys, given.values, host, options),
+        start: (host, options) => scriptEngine().start({ source, sha }, given.keys, given.values, host, options),
+      });
     };
     const find = (view: KeyspaceView): readonly [source: Buffer, sha: string] | null => {
       if (!isSha) return [text, sha1(text)];
@@ -217,11 +212,11 @@ function load(writer: KeyspaceWriter, source: Buffer): Reply {
 /** Checks a script before it is stored, and returns the error if there is one. The steps of the compiler count like those of a script. */
 function compile(writer: KeyspaceWriter, source: Buffer, sha: string): Reply | null {
   if (writer.scripts.find(sha)) return null;
-  const refusal = writer.beginScript();
+  const refusal = writer.budget.beginLoading(source.length >> 2);
   if (refusal) return refusal;
   const engine = scriptEngine();
   const compiled = engine.compile(source);
-  writer.endScript(OK, engine.loadingCost);
+  writer.budget.endLoading(engine.loadingCost);
   return compiled.ok ? null : compiled.reason;
 }
 

@@ -5,7 +5,7 @@ import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY,
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
@@ -22,6 +22,7 @@ import {
   store,
 } from './collections.ts';
 import type { Combination } from './collections.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 function parseSadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
@@ -100,7 +101,7 @@ function parseSpop(command: CommandArguments, keys: readonly Key[]): Action {
   return write((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
     const popped = Math.min(count, set.size);
-    if (!writer.spendElements(popped)) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.spendElements(popped)) return ELEMENTS_EXCEEDED;
     const isAll = popped === set.size;
     const members = isAll ? [...set.from()] : drawRanks(writer, set.size, popped).map((rank) => set.at(rank));
     const reply = elementsReply(writer, members, 'set');
@@ -129,8 +130,8 @@ function parseSrandmember(command: CommandArguments, keys: readonly Key[]): Acti
     if (command.length === 2) return elementReply(view, set.size === 0 ? undefined : set.at(view.draw(set.size)));
     if (set.size === 0) return arrayReply([]);
     if (count >= set.size) return elementsReply(view, set.from());
-    if (!view.spendElements(Math.max(0, count))) return ELEMENTS_EXCEEDED;
-    if (count > view.collectedItemsMax) return REPLY_TOO_LONG;
+    if (!view.budget.spendElements(Math.max(0, count))) return ELEMENTS_EXCEEDED;
+    if (count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
     if (count >= 0)
       return elementsReply(
         view,
@@ -189,7 +190,9 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
       const sets = keys.map((key) => collectionAt(view, key, SetValue));
-      return view.spendElements(elementsOf(kind, sets)) ? elementsReply(view, combine(kind, sets), 'set') : ELEMENTS_EXCEEDED;
+      return view.budget.spendElements(elementsOf(kind, sets))
+        ? elementsReply(view, combine(kind, sets), 'set')
+        : ELEMENTS_EXCEEDED;
     });
 }
 
@@ -200,7 +203,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
       const sets = sources.map((key) => collectionAt(writer, key, SetValue));
-      if (!writer.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
       const result = new SetValue();
       for (const member of combine(kind, sets)) result.add(member);
       return target ? store(writer, target, result, 's', name) : NULL;

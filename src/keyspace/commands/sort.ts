@@ -6,7 +6,7 @@ import { argumentAt } from '../arguments.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { Key } from '../key.ts';
 import { HashValue } from '../values/hash.ts';
 import { ListValue } from '../values/list.ts';
@@ -14,6 +14,7 @@ import { SetValue } from '../values/set.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import { valueBytes } from '../value.ts';
 import { choiceAt, indexAt, parseFloat64, store } from './collections.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 interface Options {
   readonly by: Buffer | null;
@@ -93,8 +94,8 @@ function elementsAt(view: KeyspaceView, key: Key, { by, get }: Options): readonl
   // Each pattern is combined with each element.
   const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
   const bytes = value.length * (1 + get.length) + value.size * patternBytes;
-  if (!view.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
-  if (value.size > view.collectedItemsMax) return REPLY_TOO_LONG;
+  if (!view.budget.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+  if (value.size > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
   return value instanceof SortedSetValue ? [...value.from()].map(({ member }) => member) : [...value.from()];
 }
 
@@ -119,7 +120,7 @@ function sorted(view: KeyspaceView, elements: readonly Buffer[], options: Option
     const number = isAlphabetic ? 0 : parseFloat64(text);
     if (number === null) return NOT_NUMBERS;
     // The values of other keys stay in memory like a reply.
-    if (by && isAlphabetic && !view.spendReplyBytes(text.length)) return REPLY_TOO_LONG;
+    if (by && isAlphabetic && !view.budget.spendReplyBytes(text.length)) return REPLY_TOO_LONG;
     weighted.push({ element, text: isAlphabetic ? text : element, number });
   }
   const direction = isDescending ? -1 : 1;
@@ -154,7 +155,7 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
         if ('type' in result) return result;
         const items: Reply[] = [];
         for (const element of result) {
-          if (!view.spendReplyBytes(element?.length ?? 0)) return REPLY_TOO_LONG;
+          if (!view.budget.spendReplyBytes(element?.length ?? 0)) return REPLY_TOO_LONG;
           items.push(element ? bulkReply(element) : NULL);
         }
         return { type: 'array', items };
@@ -171,7 +172,7 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
       let spentBytes = 0;
       for (const found of result) {
         const element = found ?? Buffer.alloc(0);
-        if (!writer.spendGeneratedBytes(element.length)) return GENERATED_BYTES_EXCEEDED;
+        if (!writer.budget.spendGeneratedBytes(element.length)) return writer.budget.noRoomForResult;
         spentBytes += element.length;
         list.push('right', element);
       }

@@ -6,7 +6,7 @@ import { countedKeys, GROW, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../command.ts';
-import { ELEMENTS_EXCEEDED, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
@@ -14,6 +14,7 @@ import type { Scored } from '../values/sorted-set.ts';
 import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store } from './collections.ts';
 import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
 
@@ -165,7 +166,7 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
     return read((view) => {
       const sources = sourcesAt(view, keys);
       if (!sources) return WRONG_TYPE;
-      if (!view.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
     });
   };
@@ -180,7 +181,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       const sources = sourcesAt(writer, keys.slice(1));
       if (!sources) return WRONG_TYPE;
-      if (!writer.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
     });
   };

@@ -6,7 +6,7 @@ import { FAST_READ, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition } from '../command.ts';
-import { ELEMENTS_EXCEEDED, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
@@ -14,6 +14,7 @@ import { choiceAt, collectionAt, editable, indexAt, take, store } from './collec
 import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
 import { scoredReply } from './scores.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */
 function parseZcount(kind: RangeKind): CommandDefinition['parse'] {
@@ -127,7 +128,7 @@ function parseZrangestore(command: CommandArguments, keys: readonly Key[]): Acti
     const entry = writer.find(source);
     if (entry && entry.type !== 'zset') return WRONG_TYPE;
     const { size, members } = membersIn(collectionAt(writer, source, SortedSetValue), options);
-    if (!writer.spendElements(size)) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.spendElements(size)) return ELEMENTS_EXCEEDED;
     const result = new SortedSetValue();
     for (const { member, score } of members) result.set(member, score);
     return store(writer, target, result, 'z', 'zrangestore');
@@ -143,7 +144,7 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
     return write((writer) => {
       const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
       const { start, end } = find(set);
-      if (!writer.spendElements(end - start)) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(end - start)) return ELEMENTS_EXCEEDED;
       if (end > start) {
         set.deleteRange(start, end);
         writer.notify('z', event, key);

@@ -6,7 +6,7 @@ import { countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ, WRITE } f
 import type { Row } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../command.ts';
-import { ELEMENTS_EXCEEDED, NOT_A_FLOAT, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
+import { NOT_A_FLOAT, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
@@ -17,6 +17,7 @@ import { parseMpopOptions } from './lists.ts';
 import { scoredReply, scoreReply, scoreText } from './scores.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { parseTimeout } from './timeout.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const NOT_A_NUMBER = errorReply('ERR resulting score is not a number (NaN)');
 const OPTIONS_CLASH = errorReply('ERR GT, LT, and/or NX options at the same time are not compatible');
@@ -133,7 +134,7 @@ function pop(writer: KeyspaceWriter, key: Key, side: Side, count: number): reado
   const popped = [...take(set.from(side === 'MIN' ? 0 : set.size - 1, side === 'MAX'), count)];
   const pairs: (readonly [Reply, Reply])[] = [];
   for (const { member, score } of popped) {
-    if (!writer.spendReplyBytes(member.length, 2)) return null;
+    if (!writer.budget.spendReplyBytes(member.length, 2)) return null;
     pairs.push([bulkReply(Buffer.from(member)), scoreReply(score)]);
   }
   for (const { member } of popped) set.delete(member);
@@ -153,7 +154,7 @@ function parseZpop(side: Side): CommandDefinition['parse'] {
     if (command.length > 3) return invalid(SYNTAX_ERROR);
     return write((writer) => {
       const size = Math.min(count, collectionAt(writer, key, SortedSetValue).size);
-      if (!writer.spendElements(size)) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(size)) return ELEMENTS_EXCEEDED;
       const pairs = pop(writer, key, side, count);
       if (!pairs) return REPLY_TOO_LONG;
       return command.length > 2 ? { type: 'pairs', entries: pairs } : arrayReply(pairs.flat());
@@ -173,7 +174,7 @@ function popFirst(
     const entry = writer.find(key);
     if (!entry) continue;
     if (entry.type !== 'zset') return WRONG_TYPE;
-    if (!writer.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size))) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.spendElements(Math.min(count, collectionAt(writer, key, SortedSetValue).size))) return ELEMENTS_EXCEEDED;
     const pairs = pop(writer, key, side, count);
     return pairs ? reply(key, pairs) : REPLY_TOO_LONG;
   }
@@ -229,8 +230,8 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
         withScores,
       );
     }
-    if (count < set.size && !view.spendElements(count)) return ELEMENTS_EXCEEDED;
-    if (count < set.size && count > view.collectedItemsMax) return REPLY_TOO_LONG;
+    if (count < set.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
+    if (count < set.size && count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
     const ranks = count >= set.size ? null : drawRanks(view, set.size, count);
     return scoredReply(view, ranks ? ranks.map((rank) => set.at(rank)) : set.from(), withScores);
   });

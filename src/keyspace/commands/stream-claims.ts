@@ -6,17 +6,9 @@ import { FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { invalid, keyAt, write } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../command.ts';
-import {
-  ELEMENTS_EXCEEDED,
-  GENERATED_BYTES_EXCEEDED,
-  NAME_TOO_LONG,
-  noSuchGroup,
-  OUT_OF_MEMORY,
-  REPLY_TOO_LONG,
-  SYNTAX_ERROR,
-} from '../errors.ts';
+import { noSuchGroup, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
 import type { Key } from '../key.ts';
-import { KEY_BYTES_MAX } from '../limits.ts';
+import { GROUP_NAME_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, isAfter, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import type { Consumer, Group, PendingEntry } from '../values/consumer-groups.ts';
@@ -24,6 +16,7 @@ import { StreamValue } from '../values/stream.ts';
 import { editable } from './collections.ts';
 import { entryReply, idReply, INVALID_ID, startAt } from './stream-ids.ts';
 import { hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
+import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../format-2/limits.ts';
 
 interface ClaimOptions {
   readonly ids: readonly StreamId[];
@@ -71,7 +64,7 @@ function parseClaimOptions(command: CommandArguments): ClaimOptions | Reply {
 
 function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
   const [key, groupName, consumerName] = [keyAt(keys, 0), argumentAt(command, 2), argumentAt(command, 3)];
-  if (consumerName.length > KEY_BYTES_MAX) return invalid(NAME_TOO_LONG);
+  if (consumerName.length > GROUP_NAME_BYTES_MAX) return invalid(NAME_TOO_LONG);
   const options = parseClaimOptions(command);
   return write((writer) => {
     const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
@@ -89,7 +82,7 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
       replies.push(reply);
     }
     const added = isForced ? ids.filter((id, at) => replies[at] && !groups.pendingEntry(group, id)).length : 0;
-    if (added > 0 && !writer.spendGeneratedBytes(added * PENDING_BYTES)) return GENERATED_BYTES_EXCEEDED;
+    if (added > 0 && !writer.budget.spendGeneratedBytes(added * PENDING_BYTES)) return writer.budget.noRoomForResult;
     const givenMs = options.deliveredMs(nowMs);
     const deliveredMs = givenMs >= 0 && givenMs <= nowMs ? givenMs : nowMs;
     const isBehind = isAfter(options.lastId, group.lastId);
@@ -118,7 +111,7 @@ function claimedReply(writer: KeyspaceWriter, stream: StreamValue, id: StreamId,
   const entry = stream.entry(id);
   if (!entry) return undefined;
   if (!onlyIds) return entryReply(writer, entry);
-  return writer.spendReplyBytes(id.length) ? idReply(id) : null;
+  return writer.budget.spendReplyBytes(id.length) ? idReply(id) : null;
 }
 
 /** The consumer that claims an entry now. */
@@ -135,7 +128,7 @@ const DEFAULT_COUNT = 100;
 
 function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Action {
   const [key, groupName, consumerName] = [keyAt(keys, 0), argumentAt(command, 2), argumentAt(command, 3)];
-  if (consumerName.length > KEY_BYTES_MAX) return invalid(NAME_TOO_LONG);
+  if (consumerName.length > GROUP_NAME_BYTES_MAX) return invalid(NAME_TOO_LONG);
   const idleMsGiven = integerAt(command, 4);
   if (idleMsGiven === null) return invalid(errorReply('ERR Invalid min-idle-time argument for XAUTOCLAIM'));
   const idleMsMin = Math.max(0, clampToSafe(idleMsGiven));
@@ -168,10 +161,10 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         break;
       }
       looked += 1;
-      if (!writer.spendElements(1)) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
       const isIdle = nowMs - pending.deliveredMs >= idleMsMin;
       if (!stream.has(pending.id)) {
-        if (!writer.spendReplyBytes(pending.id.length)) return REPLY_TOO_LONG;
+        if (!writer.budget.spendReplyBytes(pending.id.length)) return REPLY_TOO_LONG;
         deleted.push(pending.id);
       } else if (isIdle) {
         const reply = claimedReply(writer, stream, pending.id, onlyIds);

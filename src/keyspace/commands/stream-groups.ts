@@ -7,18 +7,9 @@ import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../command.ts';
-import {
-  ELEMENTS_EXCEEDED,
-  NAME_TOO_LONG,
-  NOT_AN_INTEGER,
-  noSuchGroup,
-  noSuchGroupOfKey,
-  REPLY_TOO_LONG,
-  subcommandSyntaxError,
-  SYNTAX_ERROR,
-} from '../errors.ts';
+import { NOT_AN_INTEGER, noSuchGroup, noSuchGroupOfKey, REPLY_TOO_LONG, subcommandSyntaxError, SYNTAX_ERROR } from '../errors.ts';
 import type { Key } from '../key.ts';
-import { KEY_BYTES_MAX } from '../limits.ts';
+import { GROUP_NAME_BYTES_MAX } from '../limits.ts';
 import { isAfter, parseAnyId, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { UNKNOWN_COUNT } from '../values/consumer-groups.ts';
@@ -27,6 +18,7 @@ import { StreamValue } from '../values/stream.ts';
 import { collectionAt, editable } from './collections.ts';
 import { endAt, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
 import { subcommandOf } from './subcommands.ts';
+import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../format-2/limits.ts';
 
 const XGROUP_ARITIES = { CREATE: -5, SETID: -5, DESTROY: 4, CREATECONSUMER: 5, DELCONSUMER: 5, HELP: 2 };
 
@@ -41,7 +33,7 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
   if (typeof subcommand !== 'string') return invalid(subcommand);
   if (subcommand === 'HELP') return read(() => helpReply('xgroup'));
   const [key, name, last] = [keyAt(keys, 0), argumentAt(command, 3), argumentAt(command, 4)];
-  if (Math.max(name.length, last.length) > KEY_BYTES_MAX) return invalid(NAME_TOO_LONG);
+  if (Math.max(name.length, last.length) > GROUP_NAME_BYTES_MAX) return invalid(NAME_TOO_LONG);
   if (subcommand === 'CREATE' || subcommand === 'SETID') return parsePosition(command, key, name, subcommand);
   const run = (writer: KeyspaceWriter): Reply => {
     const { value: stream, entry, deadlineMs } = editable(writer, key, StreamValue);
@@ -52,7 +44,7 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
     const consumer = groups.consumer(group, last);
     let reply = integerReply(1);
     if (subcommand === 'DESTROY') {
-      if (!writer.spendElements(groups.sizeOf(group))) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(groups.sizeOf(group))) return ELEMENTS_EXCEEDED;
       groups.destroy(group);
     } else if (subcommand === 'CREATECONSUMER') {
       if (consumer) return integerReply(0);
@@ -60,7 +52,7 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
     } else {
       if (!consumer) return integerReply(0);
       reply = integerReply(groups.pendingCountOf(consumer));
-      if (!writer.spendElements(groups.pendingCountOf(consumer))) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(groups.pendingCountOf(consumer))) return ELEMENTS_EXCEEDED;
       groups.deleteConsumer(group, consumer);
     }
     if (subcommand === 'DESTROY') writer.put(key, stream, deadlineMs);
@@ -168,10 +160,10 @@ function pendingSummary(view: KeyspaceView, { groups }: StreamValue, group: Grou
   if (count === 0) return arrayReply([integerReply(0), NULL, NULL, NULL_ARRAY]);
   const consumers: Reply[] = [];
   for (const consumer of groups.consumers(group)) {
-    if (!view.spendElements(1)) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
     const owned = groups.pendingCountOf(consumer);
     if (owned === 0) continue;
-    if (!view.spendReplyBytes(consumer.name.length, 3)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(consumer.name.length, 3)) return REPLY_TOO_LONG;
     consumers.push(arrayReply([bulkReply(consumer.name), bulkReply(String(owned))]));
   }
   const [first, last] = groups.pendingEnds(group);
@@ -184,11 +176,11 @@ function pendingReply(view: KeyspaceView, { groups }: StreamValue, group: Group,
   if (consumer === undefined || range.count <= 0) return arrayReply(items);
   for (const { id, consumer: owner, deliveredMs, deliveries } of groups.pendingFrom(group, range.start, consumer)) {
     if (isAfter(id, range.end)) break;
-    if (!view.spendElements(1)) return ELEMENTS_EXCEEDED;
+    if (!view.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
     const idleMs = view.nowMs - deliveredMs;
     if (range.idleMs > 0 && idleMs < range.idleMs) continue;
     const name = groups.consumerName(owner);
-    if (!view.spendReplyBytes(name.length, 5)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(name.length, 5)) return REPLY_TOO_LONG;
     items.push(arrayReply([idReply(id), bulkReply(name), integerReply(Math.max(0, idleMs)), integerReply(narrow(deliveries))]));
     if (items.length === range.count) break;
   }

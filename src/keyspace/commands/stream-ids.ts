@@ -49,16 +49,16 @@ export function idReply(id: StreamId): Reply {
 export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Reply | null {
   const items: Reply[] = [];
   for (const field of fields) {
-    if (!view.spendReplyBytes(field.length)) return null;
+    if (!view.budget.spendReplyBytes(field.length)) return null;
     items.push(bulkReply(field));
   }
   // The id and two arrays.
-  return view.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), arrayReply(items)]) : null;
+  return view.budget.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), arrayReply(items)]) : null;
 }
 
 /** Like `entryReply`, for a pending entry of which only the id is left. */
 export function deletedEntryReply(view: KeyspaceView, id: StreamId): Reply | null {
-  return view.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), NULL_ARRAY]) : null;
+  return view.budget.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), NULL_ARRAY]) : null;
 }
 
 /** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */

@@ -94,7 +94,7 @@ function streamReply(view: KeyspaceView, stream: StreamValue): Reply {
 
 function progressFields(view: KeyspaceView, progress: GroupProgress, group: Group): Readonly<Record<string, Reply>> {
   const { entriesRead } = group;
-  const lag = view.isInScript ? progress.lagByCounters(group) : progress.lag(group);
+  const lag = view.budget.isInScript ? progress.lagByCounters(group) : progress.lag(group);
   return {
     'last-delivered-id': idReply(group.lastId),
     'entries-read': entriesRead === UNKNOWN_COUNT ? NULL : integerReply(narrow(entriesRead)),
@@ -107,7 +107,7 @@ function groupsReply(view: KeyspaceView, stream: StreamValue): Reply {
   const progress = new GroupProgress(stream);
   const items: Reply[] = [];
   for (const group of groups.all()) {
-    if (!view.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     const counts = {
       name: bulkReply(group.name),
       consumers: integerReply(groups.consumerCount(group)),
@@ -122,7 +122,7 @@ function consumersReply(view: KeyspaceView, { groups }: StreamValue, group: Grou
   const items: Reply[] = [];
   for (const consumer of groups.consumers(group)) {
     const { name, seenMs, activeMs } = consumer;
-    if (!view.spendReplyBytes(name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     items.push(
       mapReply({
         name: bulkReply(name),
@@ -142,10 +142,10 @@ function fullReply(view: KeyspaceView, stream: StreamValue, count: number): Repl
   if (entries.type === 'error') return entries;
   const items: Reply[] = [];
   for (const group of groups.all()) {
-    if (!view.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(group.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
     const consumers: Reply[] = [];
     for (const consumer of groups.consumers(group)) {
-      if (!view.spendReplyBytes(consumer.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
+      if (!view.budget.spendReplyBytes(consumer.name.length, DESCRIPTION_ELEMENTS)) return REPLY_TOO_LONG;
       const pending = pendingReplies(view, stream, group, consumer, count);
       if (!pending) return REPLY_TOO_LONG;
       consumers.push(
@@ -184,7 +184,7 @@ function pendingReplies(
   const replies: Reply[] = [];
   for (const { id, consumer: owner, deliveredMs, deliveries } of take(groups.pendingFrom(group, FIRST_ID, consumer), count)) {
     const name = consumer ? [] : [groups.consumerName(owner)];
-    if (!view.spendReplyBytes(id.length + (name[0]?.length ?? 0), PENDING_ELEMENTS)) return null;
+    if (!view.budget.spendReplyBytes(id.length + (name[0]?.length ?? 0), PENDING_ELEMENTS)) return null;
     replies.push(
       arrayReply([
         idReply(id),

@@ -6,18 +6,10 @@ import { NO_KEYS } from '../command-row.ts';
 import type { MovableKeys, Row } from '../command-row.ts';
 import { BLOCKED, blocking, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../command.ts';
-import {
-  ELEMENTS_EXCEEDED,
-  NAME_TOO_LONG,
-  NOT_AN_INTEGER,
-  noSuchGroup,
-  REPLY_TOO_LONG,
-  SYNTAX_ERROR,
-  GENERATED_BYTES_EXCEEDED,
-} from '../errors.ts';
+import { NOT_AN_INTEGER, noSuchGroup, REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.ts';
 import { entryBytes } from '../entry.ts';
 import type { Key } from '../key.ts';
-import { FREE_BYTES, KEY_BYTES_MAX } from '../limits.ts';
+import { GROUP_NAME_BYTES_MAX } from '../limits.ts';
 import { idText, LAST_ID, nextId, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import type { Consumer, Group } from '../values/consumer-groups.ts';
@@ -27,6 +19,7 @@ import type { StreamEntry } from '../values/stream.ts';
 import { keyId } from '../waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { deletedEntryReply, entriesReply, entryReply, INVALID_ID } from './stream-ids.ts';
+import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../format-2/limits.ts';
 
 const unbalanced = (name: string, sign: string): Reply =>
   errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
@@ -106,7 +99,7 @@ function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOpti
   if (at >= STREAMS_AT_MAX || at + 1 === command.length) return SYNTAX_ERROR;
   if ((command.length - at) % 2 === 0) return isGroup ? unbalanced('xreadgroup', '>') : unbalanced('xread', '$');
   if (isGroup && !group) return NO_GROUP;
-  if (Math.max(group?.length ?? 0, consumer.length) > KEY_BYTES_MAX) return NAME_TOO_LONG;
+  if (Math.max(group?.length ?? 0, consumer.length) > GROUP_NAME_BYTES_MAX) return NAME_TOO_LONG;
   return { count, timeoutMs, group, consumer, isAcknowledged, idsAt: at + 1 + (command.length - at - 1) / 2 };
 }
 
@@ -196,7 +189,7 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
   const streamWork =
     STREAM_WORK.elements + Math.floor((groupName.length + options.consumer.length) / STREAM_WORK.nameBytesPerElement);
   const run = (writer: KeyspaceWriter): Reply => {
-    if (keys.length > 1 && !writer.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
+    if (keys.length > 1 && !writer.budget.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
     const deliveries: Delivery[] = [];
     const growth = { bytes: 0 };
     const readKeys = new Set<string>();
@@ -262,14 +255,14 @@ function readNew(
   const after = entriesAfter(stream, group.lastId);
   const wanted = Math.min(after.count, count);
   if (wanted === 0) return null;
-  if (!writer.spendElements(wanted)) return ELEMENTS_EXCEEDED;
+  if (!writer.budget.spendElements(wanted)) return ELEMENTS_EXCEEDED;
   const bytes =
     (isAcknowledged ? 0 : wanted * PENDING_BYTES) + (stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer));
   growth.bytes += bytes;
   // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
-  const isTolerated = isAcknowledged && growth.bytes <= FREE_BYTES && writer.hasRoom(growth.bytes - FREE_BYTES);
-  if (bytes > 0 && !isTolerated && !(writer.hasRoom(growth.bytes) && writer.spendGeneratedBytes(bytes)))
-    return GENERATED_BYTES_EXCEEDED;
+  const isTolerated = isAcknowledged && growth.bytes <= FREE_BYTES && writer.budget.hasRoom(growth.bytes - FREE_BYTES);
+  if (bytes > 0 && !isTolerated && !(writer.budget.hasRoom(growth.bytes) && writer.budget.spendGeneratedBytes(bytes)))
+    return writer.budget.noRoomForResult;
   const items: Reply[] = [];
   const fresh: StreamId[] = [];
   for (const entry of take(after.entries, wanted)) {
@@ -295,7 +288,7 @@ function readHistory(
   const items: Reply[] = [];
   const repeated: StreamId[] = [];
   for (const pending of consumer && next ? take(stream.groups.pendingFrom(group, next, consumer), count) : []) {
-    if (!writer.spendElements(1)) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
     const entry = stream.entry(pending.id);
     const item = entry ? entryReply(writer, entry) : deletedEntryReply(writer, pending.id);
     if (!item) return REPLY_TOO_LONG;
@@ -343,7 +336,7 @@ function consumerBytes(name: Buffer): number {
 
 /** While the memory is full, consumers with ever new names must not add to it (rule S17). */
 export function hasRoomForConsumer(writer: KeyspaceWriter, { groups }: StreamValue, group: Group, name: Buffer): boolean {
-  return writer.hasRoom(consumerBytes(name)) || groups.consumer(group, name) !== undefined;
+  return writer.budget.hasRoom(consumerBytes(name)) || groups.consumer(group, name) !== undefined;
 }
 
 /** The consumer, which is created if it doesn't exist. */

@@ -6,14 +6,7 @@ import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ, WRITE } from '../comma
 import type { Row } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../command.ts';
-import {
-  ELEMENTS_EXCEEDED,
-  NO_SUCH_KEY,
-  NOT_AN_INTEGER,
-  SYNTAX_ERROR,
-  VALUE_TOO_LONG,
-  wrongNumberOfArguments,
-} from '../errors.ts';
+import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, ARGUMENT_TOO_LONG, wrongNumberOfArguments } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { VALUE_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, idOf, isAfter, LAST_ID, millisecondsOf, nextId, parseId } from '../stream-id.ts';
@@ -23,6 +16,7 @@ import { NODE_ENTRIES_MAX, place, wholeNodes } from '../values/stream-nodes.ts';
 import type { Placement, TrimmedNodes } from '../values/stream-nodes.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
+import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const TWO_STRATEGIES = errorReply('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
 const NEGATIVE_LENGTH = errorReply('ERR The MAXLEN argument must be >= 0.');
@@ -104,8 +98,10 @@ function planTrim(
   const excess = Buffer.isBuffer(keep) ? stream.countBefore(keep) + (isAddedBefore ? 1 : 0) : Math.max(0, size - keep);
   if (excess === 0 || (isApproximate && excess < firstNodeEntries)) return { count: 0, firstNodeEntries };
   if (isApproximate)
-    return wholeNodes(stream, limit === 0 ? excess : Math.min(excess, limit), added, (count) => writer.spendElements(count));
-  if (!writer.spendElements(Math.min(excess, stream.count - excess))) return null;
+    return wholeNodes(stream, limit === 0 ? excess : Math.min(excess, limit), added, (count) =>
+      writer.budget.spendElements(count),
+    );
+  if (!writer.budget.spendElements(Math.min(excess, stream.count - excess))) return null;
   return { count: excess, firstNodeEntries: Math.max(0, firstNodeEntries - excess) };
 }
 
@@ -140,8 +136,8 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
   if (typeof newId !== 'function') return invalid(newId);
   const encoded = encodeFields(fields);
   // The entry that starts a node is one byte longer.
-  if (encoded.length >= VALUE_BYTES_MAX) return invalid(VALUE_TOO_LONG);
-  return growingWrite((writer) => {
+  if (encoded.length >= VALUE_BYTES_MAX) return invalid(ARGUMENT_TOO_LONG);
+  const action = growingWrite((writer) => {
     const { value: stream, entry, deadlineMs } = editable(writer, key, StreamValue);
     if (!entry && !createsKey) return NULL;
     const { lastId, lastNode } = stream.summary;
@@ -158,6 +154,7 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
     if (trimmed.count > 0) writer.notify('t', 'xtrim', key);
     return idReply(id);
   });
+  return { ...action, addedBytes: encoded.length };
 }
 
 function parseXtrim(command: CommandArguments, keys: readonly Key[]): Action {

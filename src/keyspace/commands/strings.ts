@@ -13,7 +13,6 @@ import {
   REPLY_TOO_LONG,
   STRING_TOO_LONG,
   SYNTAX_ERROR,
-  GENERATED_BYTES_EXCEEDED,
   WRONG_TYPE,
   wrongNumberOfArguments,
 } from '../errors.ts';
@@ -27,7 +26,7 @@ import type { Expiry } from './deadline.ts';
 /** Returns REPLY_TOO_LONG if the value doesn't fit into the reply. A write must then change nothing. */
 export function valueReply(view: KeyspaceView, entry: Entry | undefined, memory: ReplyMemory | null = null): Reply {
   if (!entry) return NULL;
-  return view.spendReplyBytes(entry.length) ? bulkReply(view.bytesOf(entry.stringIn(memory))) : REPLY_TOO_LONG;
+  return view.budget.spendReplyBytes(entry.length) ? bulkReply(view.bytesOf(entry.stringIn(memory))) : REPLY_TOO_LONG;
 }
 
 function parseGet(_command: CommandArguments, keys: readonly Key[]): Action {
@@ -171,9 +170,9 @@ function parseAppend(command: CommandArguments, keys: readonly Key[]): Action {
   return growingWrite((writer) => {
     const current = writer.find(key);
     const length = (current?.length ?? 0) + bytes.length;
-    if (length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
+    if (length > writer.budget.valueBytesMax) return STRING_TOO_LONG;
     const value = current?.string ?? EMPTY_VALUE;
-    if (!writer.spendGeneratedBytes(writer.bytesCopiedByChange(value))) return GENERATED_BYTES_EXCEEDED;
+    if (!writer.budget.spendGeneratedBytes(writer.bytesCopiedByChange(value))) return writer.budget.noRoomForResult;
     writer.put(key, writeIntoValue(value, value.length, bytes, writer.owner), current?.deadlineMs ?? null);
     writer.notify('$', 'append', key);
     return integerReply(length);
@@ -193,7 +192,7 @@ function parseSetrange(command: CommandArguments, keys: readonly Key[]): Action 
     const current = writer.find(key);
     const before = current?.string ?? EMPTY_VALUE;
     const zeros = Math.max(0, offset - before.length);
-    if (!writer.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(before))) return GENERATED_BYTES_EXCEEDED;
+    if (!writer.budget.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(before))) return writer.budget.noRoomForResult;
     const value = writeIntoValue(before, offset, bytes, writer.owner);
     writer.put(key, value, current?.deadlineMs ?? null);
     writer.notify('$', 'setrange', key);
@@ -213,7 +212,7 @@ function parseGetrange(command: CommandArguments, keys: readonly Key[]): Action 
     const to = Math.min(positionIn(value.length, clampToSafe(end)), value.length - 1);
     // Two negative offsets in the wrong order may both become 0. As in Redis, the result is still empty.
     if (from > to || (start < 0 && end < 0 && start > end)) return bulkReply(new Uint8Array());
-    if (!view.spendReplyBytes(to + 1 - from)) return REPLY_TOO_LONG;
+    if (!view.budget.spendReplyBytes(to + 1 - from)) return REPLY_TOO_LONG;
     return bulkReply(view.partOf(value, from, to + 1));
   });
 }

@@ -6,22 +6,22 @@ import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.
 import { rangeAround } from '../../shared/slots.ts';
 import type { SlotRange } from '../../shared/slots.ts';
 import { Collection } from '../collection.ts';
-import { collectionOf, TYPES } from '../collections.ts';
-import type { ValueType } from '../collections.ts';
+import { collectionOf, storedValue, TYPES } from '../collections.ts';
 import { DATABASES } from '../database.ts';
 import { ElementTree } from '../element-tree.ts';
 import { entryAt } from '../entry.ts';
 import type { Entry } from '../entry.ts';
 import { Key, positionOfSlot, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../limits.ts';
+import { VALUE_BYTES_MAX } from '../limits.ts';
 import { NotifiedEvents } from '../notifications.ts';
-import { Packed } from '../packed.ts';
 import type { Page } from '../page.ts';
 import type { RecordTree } from '../record-tree.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
-import { valueBytes, valueOf } from '../value.ts';
+import { valueBytes } from '../value.ts';
 import type { Value } from '../value.ts';
+import type { Element } from '../element-tree.ts';
+import { KEY_BYTES_MAX } from '../format-2/limits.ts';
 
 /** Applying a chunk of this size takes a few milliseconds. A single value may be longer. */
 export const CHUNK_BYTES = 128 * 1024;
@@ -35,8 +35,6 @@ const COLLECTION = 2;
 const ELEMENTS = 3;
 const SCRIPT = 4;
 const EVENTS = 5;
-
-const NO_BYTES = Buffer.alloc(0);
 
 /** @param before what the target has already; an empty keyspace at first. Neither clone may change. */
 export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<Buffer, void, undefined> {
@@ -126,6 +124,7 @@ function* keyChanges(database: number, { key, type, value, deadlineMs }: Entry):
  */
 export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly SlotRange[], isNew: boolean): void {
   const reader = new ByteReader(chunk);
+  const keyBytesMax = keyspace.budget.isFormat2 ? KEY_BYTES_MAX : VALUE_BYTES_MAX;
   while (reader.remaining > 0) {
     const kind = reader.uint8();
     if (kind === EVENTS) {
@@ -137,7 +136,7 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
     } else {
       const database = reader.uint8();
       const key = new Key(reader.bytes(), database);
-      if (database >= DATABASES || key.bytes.length > KEY_BYTES_MAX || !rangeAround(slots, slotAt(key.position)))
+      if (database >= DATABASES || key.bytes.length > keyBytesMax || !rangeAround(slots, slotAt(key.position)))
         throw new MalformedBytesError('a key is not part of the move');
       if (kind === REMOVED) keyspace.remove(key);
       else if (kind === ELEMENTS) addElements(keyspace, key, reader);
@@ -149,7 +148,8 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
 function putKey(keyspace: Keyspace, key: Key, kind: number, reader: ByteReader): void {
   const [type, hasDeadline, deadlineMs, bytes] = [TYPES[reader.uint8()], reader.boolean(), reader.uint53(), reader.bytes()];
   let value: Value | undefined;
-  if (kind === VALUE) value = type && bytes.length <= VALUE_BYTES_MAX ? packedValue(type, bytes, keyspace.owner) : undefined;
+  if (kind === VALUE)
+    value = type && bytes.length <= keyspace.budget.valueBytesMax ? storedValue(type, bytes, keyspace.owner) : undefined;
   else if (kind === COLLECTION && type && type !== 'string') {
     const trees = Array.from({ length: reader.uint32() }, () => new ElementTree());
     value = collectionOf(type, { packed: null, trees, header: Buffer.from(bytes) });
@@ -158,20 +158,16 @@ function putKey(keyspace: Keyspace, key: Key, kind: number, reader: ByteReader):
   keyspace.put(key, value, hasDeadline ? deadlineMs : null);
 }
 
-function packedValue(type: ValueType, bytes: Buffer, owner: object): Value | undefined {
-  if (type === 'string') return valueOf(bytes, owner);
-  if (!Packed.isValid(bytes)) return undefined;
-  return collectionOf(type, { packed: new Packed(Buffer.from(bytes)), trees: [], header: NO_BYTES });
-}
-
 /** The key may have expired since its first part arrived. If the source extends its deadline, it sends the whole key again. */
 function addElements(keyspace: Keyspace, key: Key, reader: ByteReader): void {
   const entry = keyspace.find(key);
-  const collection = entry?.value instanceof Collection ? entry.value.clone() : null;
+  const collection = entry?.value instanceof Collection ? keyspace.changeable(entry.value) : null;
   const index = reader.uint32();
   const tree = collection?.trees[index];
-  while (reader.boolean()) {
-    const [order, name, value] = [reader.uint53(), reader.bytes(), reader.bytes()];
+  // The collection must not change unless all of them can be read.
+  const elements: Element[] = [];
+  while (reader.boolean()) elements.push({ order: reader.uint53(), key: reader.bytes(), value: reader.bytes() });
+  for (const { order, key: name, value } of elements) {
     if (collection?.type === 'list') tree?.insertAt(tree.size, value);
     else tree?.set(order, name, value);
   }

@@ -12,7 +12,6 @@ import type { Keyspace } from '../keyspace.ts';
 import { applyChanges } from './changes.ts';
 import { ShardState } from './shard-state.ts';
 import type { Directory, Incoming, Outgoing } from './shard-state.ts';
-import { SlotWrites } from './slot-writes.ts';
 
 type Move = Pick<Incoming, 'source' | 'slots' | 'epoch'>;
 
@@ -79,7 +78,7 @@ function storeDirectory(keyspace: Keyspace, { number, directory, claims }: Shard
   if (shard.number !== number) return errorReply(`the data belongs to shard ${shard.number}, not to shard ${number}`);
   if (!keyspace.shard && number > 0 && keyspace.size > 0)
     return errorReply(`shard ${number} is new, but it already has keys; start its members with empty data folders`);
-  if (!keyspace.shard) keyspace.slotWrites = new SlotWrites();
+
   keyspace.shard = learn(shard, claims).with({ directory });
   return OK;
 }
@@ -134,7 +133,7 @@ function begin(keyspace: Keyspace, shard: ShardState, { source, slots, epoch, to
 function addChunk(keyspace: Keyspace, shard: ShardState, incoming: Incoming, payload: Buffer): Reply {
   // If the chunk fails, the attempt is over.
   keyspace.shard = shard.with({ incoming: null });
-  if (!keyspace.hasRoom(payload.length)) return errorReply(TARGET_FULL);
+  if (!keyspace.budget.hasRoom(payload.length)) return errorReply(TARGET_FULL);
   try {
     applyChanges(keyspace, payload, incoming.slots, shard.owned.length === 0);
   } catch (error) {
@@ -149,11 +148,12 @@ function takeOver(keyspace: Keyspace, { slots }: Incoming, timeMs: number, paylo
   // Clients have seen the time of the source, and it must not run backwards for them (rule S13).
   keyspace.advanceTime(timeMs);
   // If the slots were here before, a key that is still watched since then may have changed elsewhere (rule S14).
-  for (const { tombstones } of keyspace.databases) tombstones.raiseFloor(keyspace.revision);
+  keyspace.touchMissing();
   const reader = new ByteReader(payload);
-  const { counts } = keyspace.slotWrites;
-  for (const { first, last } of slots)
-    for (let slot = first; slot <= last; slot += 1) counts[slot] = reader.remaining >= 4 ? reader.uint32() : 0;
+  for (const { first, last } of slots) {
+    const counts = Array.from({ length: last - first + 1 }, () => (reader.remaining >= 4 ? reader.uint32() : 0));
+    keyspace.setSlotWrites(first, counts);
+  }
 }
 
 function claimsOf({ slots, epoch }: Pick<Move, 'slots' | 'epoch'>, shard: number): readonly SlotClaim[] {

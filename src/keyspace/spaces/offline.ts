@@ -9,7 +9,7 @@ import type { StateMachine } from '../state-machine.ts';
 /** No log stores these operations, so they need no encoding, and have no limit. */
 export function applyOffline(state: StateMachine, index: number, operations: readonly Operation[]): void {
   if (operations.length > 0)
-    state.apply(index, Buffer.of(0), false, [], { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
+    state.applyOffline(index, { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
 }
 
 /** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */

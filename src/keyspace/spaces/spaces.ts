@@ -11,6 +11,8 @@ import type { SpaceOperation } from '../operation.ts';
 import type { ShardState } from '../shard/shard-state.ts';
 import type { StateHash } from '../state-hash.ts';
 import { SPACE_MACHINES } from './machines.ts';
+import type { Budget } from '../budget.ts';
+import type { ChangeRecorder } from '../changes/recorder.ts';
 
 /** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
@@ -20,7 +22,8 @@ interface ApplyContext {
   readonly nowMs: number;
   readonly hash: StateHash;
   readonly shard: ShardState | null;
-  hasRoom(bytes: number): boolean;
+  readonly hashesChanges: boolean;
+  readonly budget: Budget;
   announce(announcement: Announcement): void;
 }
 
@@ -35,7 +38,11 @@ export class Spaces {
   bytes = 0;
   /** Counts the changed rows. Not part of the state. */
   #changes = 0;
-  /** Null during a restore, which doesn't count as a change. */
+  /** Set while the leader records its changes. */
+  changes: ChangeRecorder | null = null;
+  /** Called for each row that is added. */
+  onNewRow: ((space: SpaceName, table: string, key: Buffer) => void) | null = null;
+  /** Set while an operation of format 2 runs. */
   #hash: StateHash | null = null;
   readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
 
@@ -43,7 +50,8 @@ export class Spaces {
   clone(): Spaces {
     const copy = new Spaces();
     copy.bytes = this.bytes;
-    for (const { space, name, tree } of this.stored()) copy.#tablesOf(space).set(name, new SpaceTable(copy, name, tree.clone()));
+    for (const { space, name, tree } of this.stored())
+      copy.#tablesOf(space).set(name, new SpaceTable(copy, space, name, tree.clone()));
     return copy;
   }
 
@@ -56,7 +64,7 @@ export class Spaces {
   table(space: SpaceName, name: string): Table {
     const tables = this.#tablesOf(space);
     let table = tables.get(name);
-    if (!table) tables.set(name, (table = new SpaceTable(this, name, new ElementTree())));
+    if (!table) tables.set(name, (table = new SpaceTable(this, space, name, new ElementTree())));
     return table;
   }
 
@@ -89,13 +97,14 @@ export class Spaces {
       },
       table: (name) => this.table(space, name),
       timeMs: state.nowMs,
-      hasRoom: (bytes) => state.hasRoom(bytes),
+      hasRoom: (bytes) => state.budget.hasRoom(bytes),
       isShardOpen: (shard) => state.shard?.openShards.includes(shard) === true,
       isAnswered,
     };
-    this.#hash = state.hash;
+    this.#hash = state.hashesChanges ? state.hash : null;
     const changesBefore = this.#changes;
     const reply = bulkReply(SPACE_MACHINES[space].apply(writer, payload));
+    this.#hash = null;
     if (this.#changes > changesBefore) state.announce({ type: 'space', space });
     return reply;
   }
@@ -124,9 +133,13 @@ function bytesOf(tables: ReadonlyMap<string, SpaceTable>): number {
 class SpaceTable implements Table {
   readonly tree: ElementTree;
   readonly #spaces: Spaces;
+  readonly #space: SpaceName;
+  readonly #name: string;
   readonly #checksum: number;
 
-  constructor(spaces: Spaces, name: string, tree: ElementTree) {
+  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree) {
+    this.#space = space;
+    this.#name = name;
     this.#spaces = spaces;
     this.#checksum = crc32(name);
     this.tree = tree;
@@ -166,13 +179,15 @@ class SpaceTable implements Table {
   set(key: Buffer, value: Buffer, isShared = false): void {
     assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
     const before = this.tree.bytes;
-    this.tree.set(ORDER, key, value, isShared);
+    if (this.tree.set(ORDER, key, value, isShared)) this.#spaces.onNewRow?.(this.#space, this.#name, key);
+    this.#spaces.changes?.row(this.#space, this.#name, key, value);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
   }
 
   delete(key: Buffer): boolean {
     const before = this.tree.bytes;
     if (!this.tree.delete(ORDER, key)) return false;
+    this.#spaces.changes?.row(this.#space, this.#name, key, null);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, null);
     return true;
   }

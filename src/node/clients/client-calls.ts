@@ -19,7 +19,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { Admission } from '../writes/admission.ts';
-import { keysBytes, operationBytes, partsBytes } from '../writes/batching.ts';
+import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
 import type {
   CommandFacts,
   ShardService,
@@ -32,13 +32,14 @@ import type {
 import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
 import type { ReadCall } from '../reads/read-part.ts';
 import type { WriteGaps } from './write-gaps.ts';
+import type { Leader } from '../writes/leader.ts';
 
 export type ClientRequest = Write | ReadAfterWrite | SpaceOperation | ReadCall;
 
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
+  'leaderFor' | 'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
@@ -101,6 +102,16 @@ export class ClientCalls implements ShardService {
   constructor(target: RequestTarget, holding: HeldCallsTimer) {
     this.#target = target;
     this.#holding = holding;
+  }
+
+  leaderFor(command: Command): Leader | null {
+    return this.#inFlight === 0 && this.#held.length === 0 ? this.#target.leaderFor(command) : null;
+  }
+
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
+    this.#wrote({ number: (this.#calls += 1) }, term);
+    if (isAcknowledged) this.#target.writeGaps.acknowledged(arrivedAtMs);
+    else this.#target.writeGaps.failed(arrivedAtMs);
   }
 
   write(operation: Write | ReadAfterWrite | SpaceOperation, done: OutcomeCallback): void {
@@ -224,7 +235,7 @@ export class ClientCalls implements ShardService {
     });
   }
 
-  #wrote({ number }: Call, term: number): void {
+  #wrote({ number }: Pick<Call, 'number'>, term: number): void {
     this.#newestWrite = Math.max(this.#newestWrite, number);
     if (this.#isReported) this.#writeTerm = null;
     this.#isReported = false;

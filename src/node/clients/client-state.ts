@@ -14,7 +14,6 @@ import { RecentRate } from './recent-rate.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { SlowLog } from './slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
-import { WideWrites } from './wide-writes.ts';
 
 /** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
 const CHANNEL_LISTING_CALLERS_MAX = 8;
@@ -97,13 +96,14 @@ export class ClientRegistry {
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
-  readonly wideWrites: WideWrites;
   #users: ReadonlyMap<string, User> = new Map();
   #lastId: number;
   connectionsOpened = 0;
   commandsBegun = 0;
   /** Size of the commands that wait for EXEC, over all connections. */
   queuedBytes = 0;
+  /** Long commands that haven't arrived completely. */
+  arrivingBytes = 0;
   connectionsRefused = 0;
   protocolErrors = 0;
   slowReadersDisconnected = 0;
@@ -116,7 +116,6 @@ export class ClientRegistry {
     this.#lastId = idOffset;
     this.#clock = clock;
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
-    this.wideWrites = new WideWrites(clock);
     this.#startedAtMs = clock.monotonicMs();
     const rate = (): RecentRate => new RecentRate(this.#startedAtMs);
     this.rates = { commands: rate(), received: rate(), sent: rate() };

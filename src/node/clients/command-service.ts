@@ -13,6 +13,7 @@ import type { Key } from '../../keyspace/key.ts';
 import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
 import type { Operation, TransactionOperation } from '../../keyspace/operation.ts';
 import type { Reply } from '../../shared/reply.ts';
+import type { Leader } from '../writes/leader.ts';
 
 /** The session repeats the read later, so clients never get this code: see `CommandService.read`. */
 export const CROWDED = 'CROWDED';
@@ -78,8 +79,8 @@ export interface NodeFacts {
 export type Write = Command | TransactionOperation | Extract<Operation, { readonly type: 'notify-events' }>;
 
 /**
- * A read that was pipelined behind writes without an outcome yet. It is sent to the leader with them, which answers it from the
- * state between the writes before and after it (rule S14). It is not part of the log.
+ * A read that was pipelined behind writes without an outcome yet. It is sent to the leader with them, which runs it in
+ * order with them (rule S14).
  */
 export interface ReadAfterWrite {
   readonly type: 'read-after-write';
@@ -99,6 +100,10 @@ export interface CommandService extends ShardService {
  * They never complete synchronously.
  */
 export interface ShardService {
+  /** The leader, if that is this member and the command may run there at once (direct-calls.ts). */
+  leaderFor(command: Command): Leader | null;
+  /** Writes that ran there have an outcome. @param arrivedAtMs on the monotonic clock */
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void;
   /** Executes a write command that `prepareCommand` has checked, a transaction, or a read that follows them. */
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void;
   /**

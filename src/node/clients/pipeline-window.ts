@@ -49,6 +49,10 @@ export class PipelineWindow {
     this.#isCrowded = isCrowded;
   }
 
+  get isEmpty(): boolean {
+    return this.#outstanding === 0;
+  }
+
   /** True if a read that starts now joins open writes. */
   get hasWrites(): boolean {
     return this.#writes > 0;

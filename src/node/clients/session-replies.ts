@@ -1,8 +1,9 @@
 /** Replies of the session itself. Texts that exist in Redis 7 are copied exactly. */
-import { ARGUMENT_BYTES_OVERHEAD, TRANSACTION_BYTES_MAX } from '../../keyspace/limits.ts';
+import { ARGUMENT_BYTES_OVERHEAD } from '../../keyspace/limits.ts';
 import { errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
+import { COMMAND_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 
 /** Client libraries authenticate with one of their first commands. A flood of others must not slow down the leader (rule S19). */
 export const UNAUTHENTICATED_COMMANDS_MAX = 32;
@@ -18,7 +19,7 @@ export const WATCH_INSIDE_MULTI = errorReply('ERR WATCH inside MULTI is not allo
 export const EXEC_WITHOUT_MULTI = errorReply('ERR EXEC without MULTI');
 export const DISCARD_WITHOUT_MULTI = errorReply('ERR DISCARD without MULTI');
 export const TRANSACTION_FULL = errorReply(
-  `ERR a transaction can have at most ${QUEUED_COMMANDS_MAX} commands and ${TRANSACTION_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
+  `ERR a transaction can have at most ${QUEUED_COMMANDS_MAX} commands and ${COMMAND_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
 );
 export const QUEUES_FULL = errorReply('ERR too much data in the queued transactions of all clients; retry later');
 export const WATCH_FULL = errorReply(`ERR a connection can watch at most ${WATCHED_KEYS_MAX} keys with a total size of 1 MiB`);

@@ -4,7 +4,6 @@
  * transaction aborts.
  */
 import type { Command } from '../../keyspace/command.ts';
-import { commandBytes } from '../../keyspace/command-table.ts';
 import { Key } from '../../keyspace/key.ts';
 import type { WatchedKey } from '../../keyspace/operation.ts';
 import { assert } from '../../shared/assert.ts';
@@ -28,6 +27,7 @@ import {
   WRONG_EXEC,
 } from './session-replies.ts';
 import { Transaction, WatchSet } from './transaction.ts';
+import { commandBytes } from '../../keyspace/command.ts';
 
 /** The session's functions for replies and calls in the order of the connection's commands. */
 export interface OrderedCalls {
@@ -90,7 +90,7 @@ export class SessionTransactions {
       this.#calls.answer(NESTED_MULTI);
       return;
     }
-    this.#transaction = new Transaction(this.#client.database);
+    this.#transaction = new Transaction(this.#client.database, (this.#service.commandFacts()?.featureLevel ?? 1) === 1);
     this.#client.queuedCommands = 0;
     this.#calls.answer(OK);
   }

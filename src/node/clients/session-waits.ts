@@ -71,9 +71,9 @@ export class SessionWaits {
     return this.#writesBegun;
   }
 
-  endWrite(write: number, outcome: Outcome): void {
-    if (outcome.type === 'replied') this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write);
-    else if (outcome.type === 'unknown') this.#newestUnknown = Math.max(this.#newestUnknown, write);
+  endWrite(write: number, outcome: Outcome['type']): void {
+    if (outcome === 'replied') this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write);
+    else if (outcome === 'unknown') this.#newestUnknown = Math.max(this.#newestUnknown, write);
   }
 
   /** As in Redis, WAIT never blocks inside a transaction. */

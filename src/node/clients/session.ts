@@ -2,11 +2,9 @@
  * The protocol of one client connection, without sockets or clocks: bytes in, bytes out. Commands take effect and are answered in
  * order (rule S14). PipelineWindow decides which ones may start before earlier ones have finished.
  */
-import { fitsArity, mayWait } from '../../keyspace/command.ts';
+import { commandBytes, fitsArity, mayWait } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { commandNameOf } from '../../keyspace/command-name.ts';
-import { commandBytes } from '../../keyspace/command-table.ts';
-import { VALUE_TOO_LONG } from '../../keyspace/errors.ts';
 import { assert, assertNever } from '../../shared/assert.ts';
 import { OK, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -38,6 +36,9 @@ import { SessionTransactions } from './session-transactions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
 import { SessionWaits } from './session-waits.ts';
 import { copiedBytesMax, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
+import { DirectCalls } from './direct-calls.ts';
+import type { ReplyPlace } from './direct-calls.ts';
+import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
 
 type Words = Buffer[];
 type Held = { readonly phase: Phase; readonly bytes: number; readonly copiedBytes: number; readonly begin: () => void };
@@ -51,6 +52,7 @@ export class ClientSession {
   readonly #replies = new ReplyQueue();
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
+  readonly #direct: DirectCalls;
   readonly #transactions: SessionTransactions;
   readonly #channels: SessionChannels;
   readonly #waits: SessionWaits;
@@ -58,7 +60,7 @@ export class ClientSession {
   readonly #access: SessionAccess;
   /** A parsed command that must wait for open ones. */
   #held: Held | null = null;
-  /** A command waits for room for its reply or for other wide writes, or a transaction is about to change the session. */
+  /** A command waits for room for its reply, or a transaction is about to change the session. */
   #isPaused = false;
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
@@ -85,6 +87,14 @@ export class ClientSession {
       end: () => (this.#ending = true),
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
+    this.#direct = new DirectCalls(environment.service, environment.limits, {
+      reserve: () => this.#reserve(),
+      fill: (place, reply, bytes) => this.#fill(place, reply, bytes, false),
+      fail: (place, outcome) => this.#fill(place, outcomeReply(outcome), 0, outcome.type === 'refused'),
+      resend: (place, command) => this.#resend(place, command),
+      wrote: (isKnown) => this.#waits.endWrite(this.#waits.beginWrite(), isKnown ? 'replied' : 'unknown'),
+      resume: () => this.resume(),
+    });
     this.#transactions = new SessionTransactions(client, environment, calls);
     this.#channels = new SessionChannels(client, environment, calls, (reply) => this.#push(reply));
     this.#waits = new SessionWaits(client, environment.service, calls);
@@ -95,6 +105,7 @@ export class ClientSession {
       disconnect: () => this.#cutOff('access-revoked'),
     });
     this.#parser.authenticated = client.authenticated;
+    this.#parser.room = new InputRoom(environment);
     client.heldBytes = () => this.#parser.heldBytes;
     client.unreadBytes = () => (this.#disconnected ? 0 : this.#unreadBytes);
     client.disconnectSlowReader = () => this.#cutOff('slow-reader');
@@ -110,7 +121,7 @@ export class ClientSession {
   }
 
   get #isStopped(): boolean {
-    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull;
+    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull || this.#direct.isFull;
   }
 
   /** True if all replies were taken and no more will follow: the connection can be closed. */
@@ -162,6 +173,7 @@ export class ClientSession {
     this.#disconnected = true;
     this.#ending = true;
     this.#held = null;
+    this.#parser.close();
     this.#transactions.leave();
     this.#channels.close();
     this.#waits.cancel();
@@ -180,28 +192,28 @@ export class ClientSession {
   }
 
   get #unreadBytes(): number {
-    return this.#replies.encodedBytes + this.#carrier.unreadBytes();
+    return this.#replies.encodedBytes + this.#direct.replyBytes + this.#carrier.unreadBytes();
   }
 
   #advance(): void {
     while (!this.#ending && !this.#isStopped) {
       if (this.#held !== null) {
         const { phase, bytes, copiedBytes, begin } = this.#held;
-        if (!this.#window.admits(phase, bytes)) return;
+        if (!this.#admits(phase, bytes)) return;
         this.#held = null;
         this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
         continue;
       }
-      const parsed = this.#parser.next();
-      if (!parsed.ok) {
+      const words = this.#parser.nextCommand();
+      if (words === null && this.#parser.refusal !== null) {
         this.#environment.registry.protocolErrors += 1;
-        this.#endWith(errorReply(`ERR ${parsed.reason}`));
-      } else if (parsed.value === null) {
+        this.#endWith(errorReply(`ERR ${this.#parser.refusal}`));
+      } else if (words === null) {
         this.#ending = this.#inputFinished;
         return;
       } else if (this.#access.exceedsUnauthenticatedLimit()) this.#endWith(TOO_MANY_UNAUTHENTICATED);
-      else if (this.#parser.isIncomplete) this.#reject(VALUE_TOO_LONG);
-      else if (parsed.value.length > 0) this.#execute(parsed.value); // As in Redis, an empty command has no reply.
+      else if (this.#parser.isIncomplete) this.#reject(NO_ROOM_FOR_COMMAND, null);
+      else if (words.length > 0) this.#execute(words); // As in Redis, an empty command has no reply.
     }
   }
 
@@ -210,9 +222,13 @@ export class ClientSession {
     this.#ending = true;
   }
 
+  #admits(phase: Phase, bytes: number): boolean {
+    return this.#direct.isEmpty && this.#window.admits(phase, bytes);
+  }
+
   /** Calls `begin` now, or once the open commands allow it. Until then, no further command is parsed. */
   #inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void {
-    if (this.#window.admits(phase, bytes)) this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
+    if (this.#admits(phase, bytes)) this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
     else this.#held = { phase, bytes, copiedBytes, begin };
   }
 
@@ -325,22 +341,30 @@ export class ClientSession {
   }
 
   #submitInOrder(prepared: Command, bytes: number): void {
-    const phase = mayWait(prepared) ? 'alone' : phaseOf(prepared);
+    const { unread } = this.#environment.registry;
+    const isBlocking = mayWait(prepared);
     // A blocked command could keep its reservation forever.
-    const copiedBytes = mayWait(prepared) ? 0 : copiedBytesMax(readKeyCount(prepared));
-    const { unread, wideWrites } = this.#environment.registry;
-    const wideWords = wideWrites.tryStart(prepared) ? 0 : prepared.arguments.length;
-    const mustWait = wideWords > 0 || unread.mustWait(copiedBytes);
+    const copiedBytes = isBlocking ? 0 : copiedBytesMax(readKeyCount(prepared));
+    const mustWait = unread.mustWait(copiedBytes);
     this.#reporter.prepared(prepared, mustWait);
+    const mayRun = !isBlocking && !mustWait && this.#window.isEmpty && !unread.isCrowded;
+    if (mayRun && this.#direct.tryRun(prepared, bytes, this.client.lastCommandAtMs)) return;
+    const phase = isBlocking ? 'alone' : phaseOf(prepared);
     // Most commands start at once, which needs no closures.
-    if (!mustWait && this.#window.admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
-    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait), wideWords);
+    if (!mustWait && this.#admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
+    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
   }
 
-  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command, wideWords: number): void {
-    const submit = (): void => this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
-    if (wideWords > 0) this.#environment.registry.wideWrites.wait(wideWords, this.#pauseBefore(submit));
-    else submit();
+  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
+    this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
+  }
+
+  /** For a command that ran here, but was undone. The next leader runs the reads among them too, which keeps their order. */
+  #resend(place: ReplyPlace, command: Command): void {
+    if (this.#disconnected) return;
+    const isWrite = command.action.type === 'write';
+    const done = this.#begin('write', commandBytes(command.arguments), 0, outcomeReply, isWrite, place);
+    this.#environment.service.write(isWrite ? command : { type: 'read-after-write', command }, done);
   }
 
   #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
@@ -360,31 +384,36 @@ export class ClientSession {
     copiedBytes: number,
     reply: (outcome: Outcome) => Reply,
     isWrite = phase === 'write',
+    place = this.#reserve(),
   ): (outcome: Outcome) => void {
-    const slot = this.#replies.reserve(this.#protocol);
     const { registry } = this.#environment;
-    const report = this.#reporter.later();
+
     this.#window.begun(phase, bytes);
     registry.unread.reserve(copiedBytes);
     const write = isWrite ? this.#waits.beginWrite() : 0;
     return (outcome) => {
       const replyLength = this.#window.finished(phase, bytes, outcome);
       registry.unread.release(copiedBytes);
-      if (write > 0) this.#waits.endWrite(write, outcome);
-      const answered = reply(outcome);
-      report(answered, outcome.type === 'refused');
+      if (write > 0) this.#waits.endWrite(write, outcome.type);
+      this.#fill(place, reply(outcome), replyLength, outcome.type === 'refused');
       if (this.#disconnected) return;
-      // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
-      if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) {
-        this.#cutOff('slow-reader');
-        return;
-      }
-      if (replyLength >= LONG_REPLY_BYTES && !registry.unread.makeRoom(this.client, replyLength)) return;
-      this.#replies.fill(slot, answered);
       // The client reconnects, and the Kubernetes Service sends it to a member that is ready.
       if (outcome.type === 'refused' && outcome.code === 'LOADING' && !this.#environment.service.isReady()) this.drain();
       this.resume();
     };
+  }
+
+  #reserve(): ReplyPlace {
+    return { slot: this.#replies.reserve(this.#protocol), report: this.#reporter.later() };
+  }
+
+  #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
+    const { limits, registry } = this.#environment;
+    report(reply, isRefused);
+    if (this.#disconnected) return;
+    // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
+    if (this.#unreadBytes - this.#direct.replyBytes > limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
+    else if (bytes < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, bytes)) this.#replies.fill(slot, reply);
   }
 
   #signal(): void {

@@ -2,13 +2,13 @@
 import { helpReply } from '../../keyspace/command-docs.ts';
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../keyspace/command.ts';
-import { commandBytes } from '../../keyspace/command-table.ts';
 import { present } from '../../shared/assert.ts';
 import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger } from './local-command.ts';
 import type { Container, Handler } from './local-command.ts';
 import { withoutSecrets } from './shown-command.ts';
+import { commandBytes } from '../../keyspace/command.ts';
 
 /** As in Redis. */
 const SHOWN_WORDS_MAX = 32;

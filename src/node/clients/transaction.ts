@@ -1,6 +1,5 @@
 /** The commands queued between MULTI and EXEC, and the watched keys (rule S14). */
-import { commandBytes } from '../../keyspace/command-table.ts';
-import { TRANSACTION_BYTES_MAX } from '../../keyspace/limits.ts';
+import { COMMAND_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 import type { Command, CommandArguments } from '../../keyspace/command.ts';
 import { Key } from '../../keyspace/key.ts';
 import type { WatchedKey } from '../../keyspace/operation.ts';
@@ -12,8 +11,9 @@ import { packCommand } from './packed-command.ts';
 import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
 import { sentArguments } from '../../keyspace/restricted-scripts.ts';
+import { commandBytes } from '../../keyspace/command.ts';
 
-/** Further commands are rejected, and EXEC then aborts. */
+/** At feature level 1, further commands are rejected, and EXEC then aborts. */
 export const QUEUED_COMMANDS_MAX = 65_536;
 export const WATCHED_KEYS_MAX = 65_536;
 export const WATCHED_BYTES_MAX = 1024 * 1024;
@@ -36,6 +36,7 @@ function nameOf([name]: CommandArguments): string {
 export class Transaction {
   /** The number of the database for the next queued command. A queued SELECT changes it. */
   database: number;
+  readonly #isFormat2: boolean;
   #queued: Queued[] = [];
   #length = 0;
   #bytes = 0;
@@ -44,7 +45,9 @@ export class Transaction {
   #aborted = false;
   #hasLocal = false;
 
-  constructor(database = 0) {
+  /** @param isFormat2 the transaction has to fit into an entry of format 2 */
+  constructor(database = 0, isFormat2 = false) {
+    this.#isFormat2 = isFormat2;
     this.database = database;
   }
 
@@ -140,7 +143,7 @@ export class Transaction {
   }
 
   #queue(queued: Queued, bytes: number): boolean {
-    if (this.#length >= QUEUED_COMMANDS_MAX || this.#bytes + bytes > TRANSACTION_BYTES_MAX) return false;
+    if (this.#isFormat2 && (this.#length >= QUEUED_COMMANDS_MAX || this.#bytes + bytes > COMMAND_BYTES_MAX)) return false;
     this.#length += 1;
     if (this.#aborted) return true;
     this.#bytes += bytes;

@@ -22,12 +22,15 @@ import { arrayReply, integerReply } from '../../shared/reply.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../wire/peer/frame.ts';
 import { outcomeOfRead } from '../clients/command-service.ts';
-import type { OutcomeCallback } from '../clients/command-service.ts';
+import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
 import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
+import { SCRIPT_TIMED_OUT } from '../../keyspace/budget.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { Leader, LeaderParts } from '../writes/leader.ts';
 
 export type ReadCall = (
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
@@ -60,7 +63,7 @@ interface Question {
 /** The reads that arrived in one turn. */
 interface ReadGroup {
   reads: Read[];
-  readonly arrivedAtMs: number;
+  arrivedAtMs: number;
   /** The leader needn't be asked. */
   readonly isLocal: boolean;
   question: Question | null;
@@ -83,13 +86,15 @@ export type Tick = () => void;
  */
 export const ASKERS_MAX = 1024;
 
-/** Maximum number of scan steps per turn, which take a few milliseconds. The read that exceeds it is the last one of the turn. */
-const WALK_STEPS_PER_TURN = 256 * 1024;
+/** The work of one turn, in elements, which takes a few milliseconds. The read that exceeds it is the last one of the turn. */
+const WORK_PER_TURN = 8 * 1024;
 
 export class ReadHandler implements ReplicaComponent {
   /** Members that have ever asked this one for a read that may wait for a stream. Such a read can wait forever. */
   readonly streamReaders = new Set<MemberId>();
   readonly #replica: Replica;
+  readonly #leader: Leader;
+  readonly #watchdog: Watchdog;
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
   readonly #tick: Tick;
@@ -104,7 +109,9 @@ export class ReadHandler implements ReplicaComponent {
   /** The confirmation of the last read that timed out. */
   #missed: Confirmation | null = null;
 
-  constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, tick: Tick) {
+  constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog }: LeaderParts, tick: Tick) {
+    this.#leader = leader;
+    this.#watchdog = watchdog;
     this.#replica = replica;
     this.#numbers = numbers;
     this.#clock = clock;
@@ -155,6 +162,9 @@ export class ReadHandler implements ReplicaComponent {
     const patienceMs = this.#replica.status.leader ? READ_TIMEOUT_MS : HOLD_MS;
     const isLate = (group: ReadGroup): boolean => nowMs - group.arrivedAtMs >= patienceMs;
     if (this.#tickedAtMs !== null) this.#replica.wake();
+    // A slow command is no failure, so reads wait for its end.
+    const isSlow = this.#leader.isInScript || this.#watchdog.isBusy(this.#replica.status.leader?.id);
+    if (isSlow) for (const group of this.#queue) group.arrivedAtMs = nowMs;
     if (this.#isExhausted || !this.#queue.some(isLate)) return;
     const late = this.#queue.filter(isLate);
     this.#queue = this.#queue.filter((group) => !isLate(group));
@@ -230,14 +240,14 @@ export class ReadHandler implements ReplicaComponent {
   /** Answers the reads at the head of the queue whose index is confirmed and applied. */
   settle(_status: CoreStatus, appliedIndex: number): void {
     const { state } = this.#replica;
-    const stepsMax = state.scanSteps + WALK_STEPS_PER_TURN;
+    const workMax = state.work + WORK_PER_TURN;
     this.#isExhausted = false;
     for (;;) {
       const head = this.#queue[0];
-      if (!head?.confirmation || head.confirmation.index > appliedIndex) return;
-      const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), stepsMax);
+      if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.isInScript) return;
+      const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), workMax);
       head.reads = left;
-      this.#isExhausted = state.scanSteps >= stepsMax;
+      this.#isExhausted = state.work >= workMax;
       if (left.length > 0 && !this.#isExhausted) {
         this.#advanceLogTime();
         return;
@@ -324,22 +334,47 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   /** Answers in order. Returns the remaining reads: the first one needs a later log time, or the turn has used up its steps. */
-  #answer(reads: readonly Read[], nowMs: number, stepsMax: number): Read[] {
+  #answer(reads: readonly Read[], nowMs: number, workMax: number): Read[] {
     const { state } = this.#replica;
     let position = -1;
     for (const { call, done } of reads) {
       position += 1;
-      if (state.scanSteps >= stepsMax) return reads.slice(position);
+      if (state.work >= workMax) return reads.slice(position);
       if (call.type === 'last-touches') {
         if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);
-        done({ type: 'replied', reply: arrayReply(call.keys.map((key) => integerReply(state.modRevision(key)))) });
+        const outcome = {
+          type: 'replied',
+          reply: arrayReply(call.keys.map((key) => integerReply(state.modRevision(key)))),
+        } as const;
+        if (call.keys.length === 0) done(outcome);
+        else this.#release(outcome, done);
       } else if (state.mustTickFirst(call.command, nowMs)) return reads.slice(position);
-      else {
-        const replyBytesMax = call.replyBytesMax?.() ?? REPLY_BYTES_MAX;
-        done(outcomeOfRead(state.read(call.command, nowMs, replyBytesMax), replyBytesMax));
-      }
+      else this.#read(call.command, nowMs, call.replyBytesMax?.() ?? REPLY_BYTES_MAX, done);
     }
     return [];
+  }
+
+  #read(command: Command, nowMs: number, replyBytesMax: number, done: OutcomeCallback): void {
+    const { state } = this.#replica;
+    const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
+    const reply = isQuick ? state.read(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
+    if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
+    else {
+      const paused = state.startRead(command, nowMs);
+      this.#release({ type: 'replied', reply }, (outcome) => {
+        if (outcome.type === 'replied') this.#watchdog.runSlowly(paused, (result) => done({ type: 'replied', reply: result }));
+        else done(outcome);
+      });
+    }
+  }
+
+  /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
+  #release(outcome: Outcome, done: OutcomeCallback): void {
+    if (this.#replica.state.drafts.isEmpty) done(outcome);
+    else
+      this.#leader.whenCommitted((failure) =>
+        done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome),
+      );
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * XREAD with BLOCK. The first read is linearizable. If it finds nothing, this member repeats it from its own state whenever an
- * applied entry has changed one of the streams. The first read is answered in the same turn in which it begins to wait, so no
- * entry is missed in between.
+ * applied entry has changed one of the streams. On the leader, that state may not be committed yet, so each reply waits for it
+ * (rule S27).
  */
 import type { Entry } from '../../consensus/core.ts';
 import type { Command } from '../../keyspace/command.ts';
@@ -18,6 +18,8 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { ReadCall, ReadHandler } from './read-part.ts';
+import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
+import type { Leader } from '../writes/leader.ts';
 
 interface WaitingRead {
   isWaiting: boolean;
@@ -27,11 +29,15 @@ interface WaitingRead {
   /** Ends the wait before it has begun. The first read still returns what it finds. */
   ending: Reply | null;
   cancelTimeout: () => void;
+  /** It has a reply that waits for a commit. */
+  isAnswered: boolean;
 }
 
 export class WaitingReads implements ReplicaComponent {
   readonly #replica: Replica;
+  readonly #leader: Leader;
   readonly #reads: ReadHandler;
+  #mustRepeat = false;
   readonly #clock: Clock;
   readonly #open = new Set<WaitingRead>();
   /** Waiting reads by the keys of their streams. */
@@ -40,18 +46,33 @@ export class WaitingReads implements ReplicaComponent {
   /** For commands that have begun to wait: the same with `$` replaced. */
   readonly #repeated = new WeakMap<Command, Command>();
 
-  constructor(replica: Replica, reads: ReadHandler, clock: Clock) {
+  constructor(replica: Replica, leader: Leader, reads: ReadHandler, clock: Clock) {
+    this.#leader = leader;
+    // After the turn's entries are applied, and not in the middle of a command.
+    leader.onStateChanged = () => (this.#mustRepeat = true);
     this.#replica = replica;
     this.#reads = reads;
     this.#clock = clock;
   }
 
   begin({ command, replyBytesMax }: ReadCall & { readonly type: 'read' }, done: OutcomeCallback): StopWaiting {
-    const read: WaitingRead = { command, done, isWaiting: false, ending: null, cancelTimeout: () => undefined };
+    const read: WaitingRead = {
+      command,
+      done,
+      isWaiting: false,
+      isAnswered: false,
+      ending: null,
+      cancelTimeout: () => undefined,
+    };
     this.#open.add(read);
-    this.#reads.read({ type: 'read', command, replyBytesMax }, (outcome) => {
+    let repeated = command;
+    const beforeRun = (): number => {
+      repeated = this.#replica.state.repeated(command);
+      return replyBytesMax?.() ?? REPLY_BYTES_MAX;
+    };
+    this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
       if (!this.#open.has(read)) return;
-      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read);
+      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
       else this.#finish(read, outcome);
     });
     return (reply) => {
@@ -84,6 +105,10 @@ export class WaitingReads implements ReplicaComponent {
     if (changed.size > 0) this.#repeat(new Set([...changed].flatMap((id) => [...(this.#byKey.get(id) ?? [])])));
   }
 
+  settle(): void {
+    if (this.#mustRepeat && !this.#leader.isInScript) this.#repeatAll();
+  }
+
   /** A snapshot replaced entries that may have changed the streams. */
   installed(): void {
     this.#repeatAll();
@@ -95,13 +120,14 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   #repeatAll(): void {
+    this.#mustRepeat = this.#leader.isInScript;
     const { state } = this.#replica;
     const hasStream = ({ command, isWaiting }: WaitingRead): boolean =>
       isWaiting && (state.refuses(command) || command.keys.some((key) => state.isStream(key)));
     this.#repeat([...this.#open].filter(hasStream));
   }
 
-  #wait(read: WaitingRead): void {
+  #wait(read: WaitingRead, repeated: Command): void {
     const ending = read.ending ?? (this.#byKey.hasRoomFor(read.command) ? null : TOO_MANY_WAIT);
     if (ending) {
       this.#reply(read, ending);
@@ -109,7 +135,7 @@ export class WaitingReads implements ReplicaComponent {
     }
     const { timeoutMs } = readWaitOf(read.command);
     read.isWaiting = true;
-    const repeated = this.#replica.state.repeated(read.command);
+
     this.#repeated.set(read.command, repeated);
     read.command = repeated;
     this.#byKey.add(read);
@@ -119,9 +145,16 @@ export class WaitingReads implements ReplicaComponent {
 
   #repeat(reads: Iterable<WaitingRead>): void {
     const { state } = this.#replica;
-    for (const read of [...reads]) {
-      const reply = state.read(read.command, state.timeMs);
-      if (reply !== NULL_ARRAY) this.#reply(read, reply);
+    if (this.#leader.isInScript) this.#mustRepeat = true;
+    for (const read of this.#leader.isInScript ? [] : [...reads]) {
+      const reply = read.isAnswered ? NULL_ARRAY : state.read(read.command, state.timeMs);
+      if (reply === NULL_ARRAY) continue;
+      read.isAnswered = true;
+      this.#leader.whenCommitted((failure) => {
+        read.isAnswered = false;
+        if (failure) this.#mustRepeat = true;
+        else this.#reply(read, reply);
+      });
     }
   }
 

@@ -10,7 +10,7 @@ import { NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback, ShardService } from '../clients/command-service.ts';
 import { DELAY_MS_MAX, HOLD_CHECK_MS, HOLD_MS } from '../limits.ts';
-import { operationBytes } from '../writes/batching.ts';
+import { operationBytes } from '../writes/operations.ts';
 import { Gate } from './gate.ts';
 import { MOVING_HOLD_MS } from './limits.ts';
 import type { LinkClient } from './link-client.ts';
@@ -44,7 +44,7 @@ interface Call {
 export class Dispatcher {
   readonly #node: LocalNode;
   readonly #rules: DispatchRules;
-  readonly #gate: Gate;
+  readonly gate: Gate;
   readonly #streams = new Map<number, { readonly link: LinkClient; readonly stream: Stream }>();
   /** In order of `number`. */
   #held: Call[] = [];
@@ -65,7 +65,7 @@ export class Dispatcher {
   constructor(node: LocalNode, service: ShardService, rules: DispatchRules = {}) {
     this.#node = node;
     this.#rules = rules;
-    this.#gate = new Gate(node, service);
+    this.gate = new Gate(node, service);
   }
 
   /** Calls back once, never synchronously. */
@@ -89,7 +89,7 @@ export class Dispatcher {
   close(): void {
     this.#isClosed = true;
     for (const call of this.#held.splice(0)) this.#refuse(call, 'the client is gone');
-    this.#gate.close();
+    this.gate.close();
     for (const { stream } of this.#streams.values()) stream.close();
   }
 
@@ -98,14 +98,14 @@ export class Dispatcher {
     const { request } = call;
     // Until it has a directory, the state of a further shard would accept any key.
     if (!shards && this.#node.shard > 0) return false;
-    if (!shards?.isSharded) return this.#sendOn(call, shards?.number ?? 0, this.#gate);
+    if (!shards?.isSharded) return this.#sendOn(call, shards?.number ?? 0, this.gate);
     const slot = slotOfRequest(request);
     if (slot === SEVERAL_SLOTS) return this.#answer(call, CROSS_SLOT);
     const redirection = slot === NO_SLOT ? null : (this.#rules.redirect?.(request, slot, shards) ?? null);
     if (redirection !== null) return redirection !== 'wait' && this.#answer(call, redirection);
     const shard = call.shard ?? shards.ownerOf(slot);
     if (shard === shards.number && shards.committed === null) return false;
-    if (shard === shards.number) return this.#sendOn(call, shard, this.#gate);
+    if (shard === shards.number) return this.#sendOn(call, shard, this.gate);
     const remote = shards.remote(shard);
     const link = remote.link();
     if (remote.hasOutage && (slot !== NO_SLOT || request.type === 'covering')) {
@@ -131,7 +131,7 @@ export class Dispatcher {
     const reply = this.#rules.sending?.(call.request, shard, stream);
     if (reply) return this.#answer(call, reply);
     // The member's own shard counts the request itself.
-    if (stream === this.#gate) this.#uncount(call);
+    if (stream === this.gate) this.#uncount(call);
     this.#open += 1;
     this.#lastStream = stream;
     const sentAtMs = call.heldAtMs === null ? 0 : this.#node.clock.monotonicMs();

@@ -4,7 +4,7 @@
  */
 import type { Command } from '../../keyspace/command.ts';
 import type { Key } from '../../keyspace/key.ts';
-import { NO_SLOT } from '../../keyspace/shard/refusals.ts';
+import { NO_SLOT, slotOfKeys } from '../../keyspace/shard/refusals.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../channels/channel-call.ts';
@@ -27,6 +27,7 @@ import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
 import { topologyOf } from './topology.ts';
 import type { ClusterClient, Topology } from './topology.ts';
+import type { Leader } from '../writes/leader.ts';
 
 const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains a command that runs on all shards');
 
@@ -48,6 +49,21 @@ export class RoutedCalls implements CommandService, DispatchRules {
     this.#local = node.connectLocally();
     this.#dispatcher = new Dispatcher(node, this.#local, this);
     this.cluster = isClusterClient ? { readsFromFollowers: false, describe: (done) => this.#describe(done) } : null;
+  }
+
+  leaderFor(command: Command): Leader | null {
+    const leader = this.#local.leaderFor(command);
+    const shards = this.#node.shards();
+    if (!leader || !shards || (command.keys.length === 0 && concernsAllShards(command))) return null;
+    if (!shards.isSharded) return leader;
+    // A plain client's next command would probably be for another shard, and have to wait for this one.
+    const slot = this.cluster ? slotOfKeys(command.keys) : NO_SLOT;
+    return slot >= 0 && shards.admits(slot, command.action.type === 'write') ? leader : null;
+  }
+
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
+    this.#local.wroteDirectly(term, arrivedAtMs, isAcknowledged);
+    this.#wrote(this.#node.shard, this.#dispatcher.gate);
   }
 
   write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {

@@ -53,8 +53,8 @@ export class Admission {
     this.#bytes += bytes;
   }
 
-  leave(bytes: number): void {
-    this.#calls -= 1;
+  leave(bytes: number, calls = 1): void {
+    this.#calls -= calls;
     this.#bytes -= bytes;
   }
 }

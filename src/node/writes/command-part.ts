@@ -1,88 +1,84 @@
 /**
- * Handles clients' writes in each turn of the loop. The leader turns everything that arrived since the last turn into log entries
- * of at most entryBytesMax (rule S18); other members forward it once (rule S14). Reads are answered by the member that received
- * them: see read-part.ts.
+ * The operations that wait for a turn: those that other members have forwarded, and those of this member that couldn't run on their
+ * arrival. The leader runs them (leader.ts), and other members forward them once (rule S14).
  *
- * Writes wait here only for space: in the log (uncommittedBytesMax) or at the leader (each follower has a share of its
- * requestBytesMax). If the term changes, writes that were not sent are rejected. Their connection still has them and knows their
- * order (client-calls.ts).
+ * They wait longer only for space, in the log or at the leader (each follower has a share of its requestBytesMax), and for a slow script.
+ * If the term changes, those that were not sent are rejected. Their connection still has them and knows their order (client-calls.ts).
  */
-import type { Answer, CoreStatus, Entry, LogBase, Member } from '../../consensus/core.ts';
-import { encodeBatch, originsIn } from '../../keyspace/batch-codec.ts';
-import type { Origin } from '../../keyspace/batch-codec.ts';
+import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
 import type { Operation } from '../../keyspace/operation.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { MemberId } from '../../shared/ids.ts';
-import type { Reply } from '../../shared/reply.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
-import { DataLimit } from './data-limit.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { ForwardTable } from './forward-table.ts';
-import { AnswerAssembler, decodeForwardRequests, encodeForwardRequests } from './forwarding.ts';
+import { AnswerAssembler, receiveForwardRequests, forwardRequestFrame } from './forwarding.ts';
 import type { ForwardedRequest } from './forwarding.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
-import { FORWARDED_WAIT_MS, GATHER_MS_MAX } from '../limits.ts';
+import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
 import type { Admission } from './admission.ts';
-import { addsData, operationBytes, splitIntoBatches } from './batching.ts';
-import type { OrderedOperation, WaitingOperation } from './batching.ts';
+import { addsData, operationBytes } from './operations.ts';
+import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
-import type { NodePorts, PeerAddress } from '../ports.ts';
-import { Proposals } from './proposals.ts';
+import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
-import type { AwaitedEntry, ReplicaComponent } from '../replica-component.ts';
-import type { RequestNumbers } from './request-numbers.ts';
-import { WriteThrottler } from './write-pace.ts';
-
-interface LocalWrite {
-  readonly operation: OrderedOperation;
-  readonly done: OutcomeCallback;
-}
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { Command } from '../../keyspace/command.ts';
+import { FEATURE_LEVEL_MAX } from '../../shared/build.ts';
+import type { Leader, LeaderParts } from './leader.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
 
 export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
-  readonly #numbers: RequestNumbers;
+  readonly #leader: Leader;
   readonly #clock: Clock;
   readonly #limits: NodeLimits;
-  readonly #dataLimit: DataLimit;
-  readonly #proposals: Proposals;
   readonly #forwards: ForwardTable;
   readonly #admission: Admission;
+  readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
-  #arrived: LocalWrite[] = [];
+  #arrived: WaitingOperation[] = [];
   /** The term that `#writes` are meant for. */
   #term = 0;
   #writes: WaitingOperation[] = [];
   readonly #answers: AnswerOutbox;
   readonly #assemblers = new Map<MemberId, AnswerAssembler>();
   #diskFull = false;
-  /** The last proposal that the core rejected because too much is uncommitted (uncommittedBytesMax). */
-  #rejectedAsBusy: number | null = null;
   #tickInFlight = false;
-  readonly #throttle: WriteThrottler;
-  #proposedAtMs = Number.NEGATIVE_INFINITY;
-  /** A timer ends the gathering. */
-  #willWake = false;
+  /** Nothing that waits here has to go first, and no write needs a check. */
+  #mayOvertake = false;
 
-  constructor(replica: Replica, numbers: RequestNumbers, { clock, memory }: NodePorts, limits: NodeLimits, admission: Admission) {
+  /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
+  constructor(leader: Leader, { replica, numbers, ports, limits, admission }: LeaderParts, firstFeatureLevel: number) {
     this.#replica = replica;
-    this.#proposals = new Proposals(replica.protocol);
+    this.#leader = leader;
     this.#admission = admission;
-    this.#throttle = new WriteThrottler(admission);
-    this.#numbers = numbers;
-    this.#clock = clock;
+    this.#clock = ports.clock;
     this.#limits = limits;
-    this.#dataLimit = new DataLimit(limits.dataBytesMax, memory);
-    this.#forwards = new ForwardTable(numbers);
+    this.#firstFeatureLevel = firstFeatureLevel;
+    this.#forwards = new ForwardTable(numbers, limits.scriptMsMax);
     this.#answers = new AnswerOutbox((to, frame) => replica.network.send(to, 'bulk', frame));
+  }
+
+  /** The leader, if a command that has just arrived may run without waiting for a turn. */
+  leaderFor({ definition }: Command): Leader | null {
+    if (!this.#mayOvertake || !this.#leader.isReady) return null;
+    // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).
+    return definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
+  }
+
+  /** The next turn may end the wait of a blocked command, and no write may give it an element before. */
+  keepOrder(): void {
+    this.#mayOvertake = false;
+    this.#replica.wake();
   }
 
   get fullness(): Fullness {
     const { dataBytes } = this.#replica.state;
-    if (dataBytes >= this.#dataLimit.bytesAt(dataBytes)) return 'memory';
+    if (dataBytes >= this.#leader.dataLimit.bytesAt(dataBytes)) return 'memory';
     return this.#diskFull ? 'disk' : 'no';
   }
 
@@ -92,10 +88,12 @@ export class CommandHandler implements ReplicaComponent {
 
   setDiskFull(full: boolean): void {
     this.#diskFull = full;
+    if (full) this.keepOrder();
   }
 
   write(operation: OrderedOperation, done: OutcomeCallback): void {
     this.#arrived.push({ operation, done });
+    if (operation.type === 'stop-waiting') this.keepOrder();
     this.#replica.wake();
   }
 
@@ -114,14 +112,13 @@ export class CommandHandler implements ReplicaComponent {
     this.#writes = [{ operation: { type: 'forget-waiters', member, currentProcess: 0 }, done }];
     for (const write of writes) {
       if (write.operation.type !== 'blocking' || write.operation.waiter.member !== member) this.#writes.push(write);
-      else write.done?.({ type: 'refused', code: 'LOADING', message: 'the leader lost its connection to this member' });
+      else write.done({ type: 'refused', code: 'LOADING', message: 'the leader lost its connection to this member' });
     }
   }
 
   /** @throws MalformedBytesError */
   onForwardRequest(from: PeerAddress, bytes: Uint8Array): void {
-    // A copy, because the receive buffer is overwritten after this call.
-    const { term, requests } = decodeForwardRequests(Buffer.from(bytes));
+    const { term, requests } = receiveForwardRequests(bytes);
     const status = this.#replica.status;
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
     for (const { request, operation } of requests) {
@@ -157,96 +154,83 @@ export class CommandHandler implements ReplicaComponent {
 
   /** Called on every tick. */
   expire(nowMs: number): void {
-    this.#throttle.tick(this.#replica.status);
-    this.#dataLimit.measure(this.#replica.state.dataBytes);
-    this.#proposals.expire(nowMs);
     this.#forwards.expire(nowMs);
     this.#refuseLate(nowMs);
     if (this.#answers.retry(nowMs)) this.#replica.wake();
     this.#expireKeys();
   }
 
-  roleChanged({ role, leader, term }: CoreStatus, nowMs: number): void {
+  roleChanged({ leader, term }: CoreStatus, nowMs: number): void {
     if (leader) this.#forwards.followed(term, nowMs, this.#replica.protocol.isGapless);
-    if (role !== 'leader') this.#proposals.orphan(nowMs);
   }
 
-  /** Nothing that was proposed or forwarded under the old protocol can take effect any more. */
+  /** Nothing that was forwarded under the old protocol can take effect any more. */
   onProtocolSwitched(): void {
-    this.#proposals.onProtocolSwitched(this.#replica.protocol);
     this.#forwards.passed(Number.POSITIVE_INFINITY);
   }
 
   abandon(message: string): void {
-    this.#proposals.abandon(message);
     this.#forwards.abandon(message);
     this.#refuseUnsent(message);
   }
 
   propose(status: CoreStatus): void {
+    this.#mayOvertake = false;
+    this.#leader.observe(status);
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
     this.#term = status.term;
-    if (status.role === 'leader') {
-      // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
-      if (status.transferTarget !== null || this.#replica.isSwitchingProtocol) return;
-      if (!this.hasUnsentWrites || this.#throttle.isSpent || this.#isGathering()) return;
-      for (const write of this.#arrived) this.#writes.push(write);
-      this.#arrived = [];
-      this.#proposeWrites();
-    } else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
+    if (status.role === 'leader') this.#runWaiting(status);
+    else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
     else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');
   }
 
-  /**
-   * While the disk writes, commands gather for the next entry. With many clients, this saves all members much of their work. A slow disk
-   * doesn't hold them up for long, because the other members can commit without it.
-   */
-  #isGathering(): boolean {
-    if (!this.#replica.isWriting) return false;
-    const leftMs = this.#proposedAtMs + GATHER_MS_MAX - this.#clock.monotonicMs();
-    if (leftMs <= 0) return false;
-    if (!this.#willWake) {
-      this.#willWake = true;
-      this.#clock.schedule(leftMs, () => {
-        this.#willWake = false;
-        this.#replica.wake();
-      });
+  #runWaiting(status: CoreStatus): void {
+    const leader = this.#leader;
+    if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster(status);
+    if (!leader.isReady) return;
+    const writes = [...this.#writes, ...this.#arrived];
+    [this.#writes, this.#arrived] = [[], []];
+    const ahead = this.#replica.timeAhead();
+    const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
+    for (const [position, { operation, done, origin }] of writes.entries()) {
+      const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
+      if (isLate || !this.#leader.isReady) {
+        this.#writes = [...writes.slice(position), ...this.#writes];
+        if (isLate) this.#replica.wake();
+        return;
+      }
+      // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
+      const reply = ahead && earlyDeadlineError(operation, ahead);
+      if (reply) done({ type: 'replied', reply });
+      else if (this.#diskFull && addsData(operation))
+        done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
+      else leader.execute(operation, done, origin);
     }
-    return true;
+    this.#mayOvertake = !ahead && !this.#diskFull && this.#arrived.length === 0;
   }
 
-  answered(answer: Answer): void {
-    if (answer.type === 'proposed') {
-      this.#proposals.accepted(answer.request, answer.index, answer.term);
-    } else if (answer.type === 'refused') {
-      if (answer.reason === 'busy') this.#rejectedAsBusy = answer.request;
-      else this.#refused(answer);
-    }
+  /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
+  #beginCluster({ configuration }: CoreStatus): void {
+    const { network, state } = this.#replica;
+    const supported = configuration.members.map(({ id }) => network.supportedLevels(id)?.max ?? FEATURE_LEVEL_MAX);
+    const level = Math.min(this.#firstFeatureLevel, ...supported);
+    if (level > 1 && state.drafts.isEmpty) this.#leader.execute({ type: 'raise-feature-level', level }, () => undefined);
   }
 
-  awaits(entry: Entry): AwaitedEntry | null {
-    return this.#proposals.awaits(entry.index, entry.term) ?? (this.#forwardedIn(entry).length > 0 ? { reads: [] } : null);
+  awaits(): boolean {
+    return this.#forwards.bytes > 0;
   }
 
-  applied(entry: Entry, replies: readonly Reply[] | null): void {
-    this.#proposals.applied(entry.index, entry.term, replies);
+  applied(entry: Entry): void {
     if (this.#forwards.bytes === 0) return;
-    for (const { request, position } of this.#forwardedIn(entry)) {
-      const reply = replies?.[position];
-      if (reply) this.#forwards.applied(request, reply);
-    }
-    if (this.#replica.protocol.isGapless) this.#forwards.passed(entry.term);
+    const { state, status, protocol } = this.#replica;
+    for (const { member, request, reply } of entry.kind === 'command' ? state.outcomes : [])
+      if (member === status.id && this.#forwards.isOpen(request)) this.#forwards.applied(request, reply());
+    if (protocol.isGapless) this.#forwards.passed(entry.term);
   }
 
-  installed(base: LogBase): void {
-    this.#proposals.covered(base.index);
+  installed(): void {
     this.#forwards.covered();
-  }
-
-  /** The operations of this entry that this member forwarded, if the leader hasn't answered them yet. */
-  #forwardedIn({ kind, payload }: Entry): readonly Origin[] {
-    if (kind !== 'command' || this.#forwards.bytes === 0) return [];
-    return originsIn(payload, this.#replica.status.id, (request) => this.#forwards.isOpen(request));
   }
 
   settle(): void {
@@ -262,7 +246,7 @@ export class CommandHandler implements ReplicaComponent {
     let isReachable = true;
     const flush = (): void => {
       if (requests.length === 0) return;
-      const frame = { type: 'forward-request', bytes: encodeForwardRequests(term, requests) } as const;
+      const frame = forwardRequestFrame(term, requests);
       // If a frame could not be sent, later ones must not be sent either, to keep the order.
       isReachable &&= this.#replica.network.send(leader, 'bulk', frame);
       if (!isReachable) for (const { request } of requests) this.#forwards.notSent(request);
@@ -285,7 +269,7 @@ export class CommandHandler implements ReplicaComponent {
     const unsent = [...this.#writes, ...this.#arrived];
     this.#writes = [];
     this.#arrived = [];
-    for (const { done } of unsent) done?.({ type: 'refused', code: 'LOADING', message });
+    for (const { done } of unsent) done({ type: 'refused', code: 'LOADING', message });
   }
 
   /**
@@ -298,80 +282,22 @@ export class CommandHandler implements ReplicaComponent {
     if (late.length === 0) return;
     this.#writes = this.#writes.filter((write) => !isLate(write));
     for (const { done } of late)
-      done?.({ type: 'refused', code: 'LOADING', message: 'timed out waiting for space in the log of the leader' });
+      done({
+        type: 'refused',
+        code: 'LOADING',
+        message: this.#leader.isInScript
+          ? 'the leader is running a slow script'
+          : 'timed out waiting for space in the log of the leader',
+      });
   }
 
-  #proposeWrites(): void {
-    if (this.#writes.length === 0) return;
-    const timeMs = this.#replica.stampMs();
-    const batches = splitIntoBatches(this.#takeAdmitted(), this.#limits.entryBytesMax);
-    for (const [position, batch] of batches.entries()) {
-      if (!this.#throttle.isSpent && this.#proposeBatch(batch, timeMs)) continue;
-      // This batch and all later ones wait, to keep the order.
-      this.#writes = [...batches.slice(position).flat(), ...this.#writes];
-      return;
-    }
-  }
-
-  /** Returns false, without proposing anything, if too much is uncommitted. */
-  #proposeBatch(batch: readonly WaitingOperation[], timeMs: number): boolean {
-    // Reads are not logged. If there are only reads, an empty entry is appended, because only an entry newer than a read can
-    // confirm it (rule S14).
-    const operations: Operation[] = [];
-    const origins: Origin[] = [];
-    for (const { operation, origin } of batch) {
-      if (operation.type === 'read-after-write') continue;
-      if (origin) origins.push({ ...origin, position: operations.length });
-      operations.push(operation);
-    }
-    const content = { timeMs, dataBytesMax: this.#dataLimit.bytesAt(this.#replica.state.dataBytes), operations };
-    const payload = encodeBatch(content, origins);
-    const request = this.#numbers.next();
-    this.#proposals.request(request, {
-      batch: content,
-      waiters: batch.map(({ done }) => done),
-      reads: batch.map(({ operation }) => (operation.type === 'read-after-write' ? operation.command : null)),
-    });
-    this.#replica.step({ type: 'propose', request, payload });
-    if (this.#rejectedAsBusy === request) {
-      this.#proposals.refused(request);
-      return false;
-    }
-    this.#throttle.proposed(payload.length);
-    this.#proposedAtMs = this.#clock.monotonicMs();
-    return true;
-  }
-
-  /** While the disk is full, only writes that need no more space are accepted (rule S17). No key may expire early (rule S13). */
-  #takeAdmitted(): readonly WaitingOperation[] {
-    const writes = this.#writes;
-    this.#writes = [];
-    const ahead = this.#replica.timeAhead();
-    if (!this.#diskFull && !ahead) return writes;
-    const refused: Outcome = { type: 'refused', code: 'OOM', message: "the leader's disk is full" };
-    return writes.filter(({ operation, done }) => {
-      const reply = ahead && earlyDeadlineError(operation, ahead);
-      if (!reply && !(this.#diskFull && addsData(operation))) return true;
-      done?.(reply ? { type: 'replied', reply } : refused);
-      return false;
-    });
-  }
-
-  #refused(answer: Answer & { readonly type: 'refused' }): void {
-    const outcome: Outcome = {
-      type: 'refused',
-      code: 'LOADING',
-      message: `the leader did not accept the write: ${answer.reason}`,
-    };
-    for (const done of this.#proposals.refused(answer.request)?.waiters ?? []) done?.(outcome);
-  }
-
-  /** Removes expired keys even if nobody reads them, to free their memory. */
+  /** Removes expired keys even if nobody reads them, and the parts of an entry that was never finished, to free their memory. */
   #expireKeys(): void {
     const { status, state } = this.#replica;
     if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped) return;
     const deadlineMs = state.nextDeadlineMs();
-    if (deadlineMs === null || deadlineMs > this.#replica.timeMs()) return;
+    const hasLeftovers = state.hasParts && state.drafts.isEmpty;
+    if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;
     this.#tickInFlight = true;
     const done = (): void => {
       this.#tickInFlight = false;

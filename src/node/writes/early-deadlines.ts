@@ -5,7 +5,7 @@
 import { absoluteDeadlineOf } from '../../keyspace/commands/deadline.ts';
 import { errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import type { OrderedOperation } from './batching.ts';
+import type { OrderedOperation } from './operations.ts';
 import type { TimeAhead } from './log-time.ts';
 
 /** Returns null if the operation may be proposed. */

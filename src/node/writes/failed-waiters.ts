@@ -31,7 +31,7 @@ export class FailedWaiters implements ReplicaComponent {
   onUnreachable(member: string): void {
     if (this.#failed.has(member)) return;
     this.#failed.set(member, null);
-    this.#replica.wake();
+    this.#commands.keepOrder();
   }
 
   onReachable(member: MemberId): void {

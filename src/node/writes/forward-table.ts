@@ -5,8 +5,8 @@
 import type { MemberId } from '../../shared/ids.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { RequestMap } from '../../shared/request-map.ts';
-import { operationBytes } from './batching.ts';
-import type { OrderedOperation } from './batching.ts';
+import { operationBytes } from './operations.ts';
+import type { OrderedOperation } from './operations.ts';
 import type { Outcome, OutcomeCallback } from '../clients/command-service.ts';
 import type { ForwardedRequest } from './forwarding.ts';
 import { FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../limits.ts';
@@ -25,9 +25,11 @@ interface Forwarded {
 export class ForwardTable {
   readonly #open = new RequestMap<number, Forwarded>();
   readonly #numbers: RequestNumbers;
+  readonly #scriptMsMax: number;
   #bytes = 0;
 
-  constructor(numbers: RequestNumbers) {
+  constructor(numbers: RequestNumbers, scriptMsMax = 0) {
+    this.#scriptMsMax = scriptMsMax;
     this.#numbers = numbers;
   }
 
@@ -38,7 +40,9 @@ export class ForwardTable {
 
   begin(operation: OrderedOperation, leader: MemberId, term: number, nowMs: number, done: OutcomeCallback): ForwardedRequest {
     const request = this.#numbers.next();
-    const deadlineMs = nowMs + FORWARD_TIMEOUT_MS;
+    const command = operation.type === 'read-after-write' ? operation.command : operation;
+    const isScript = command.type === 'command' && command.definition.isScript;
+    const deadlineMs = nowMs + FORWARD_TIMEOUT_MS + (isScript ? this.#scriptMsMax : 0);
     const bytes = operationBytes(operation);
     this.#bytes += bytes;
     this.#open.set(request, { leader, term, deadlineMs, isCovered: false, bytes, done });

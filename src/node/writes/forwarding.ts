@@ -9,11 +9,11 @@ import { ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } 
 import type { BytePart, ByteWriter } from '../../shared/bytes.ts';
 import { LONG_FRAME_BYTES_MAX } from '../../wire/peer/frame.ts';
 import type { ForwardAnswerFrame } from '../../wire/peer/frame.ts';
-import { readReply, writeReply } from '../../wire/reply-codec.ts';
+import { readReply, writeReply } from '../../shared/reply-codec.ts';
 import { keepReceived } from '../../wire/peer/length-prefix.ts';
 import type { OutgoingFrame } from '../../wire/peer/peer-network.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
-import type { OrderedOperation } from './batching.ts';
+import type { OrderedOperation } from './operations.ts';
 import type { Outcome } from '../clients/command-service.ts';
 
 export interface ForwardedRequest {

@@ -11,6 +11,8 @@ import { Tombstones } from '../../keyspace/tombstones.ts';
 import { valueBytes, valueOf } from '../../keyspace/value.ts';
 import type { Value } from '../../keyspace/value.ts';
 import { MalformedBytesError } from '../../shared/bytes.ts';
+import type { Entry } from '../../keyspace/entry.ts';
+import { Format2Budget } from '../../keyspace/format-2/budget.ts';
 
 const EXPIRIES_PER_ENTRY = 200;
 const EXPIRIES_PER_TICK = 10_000;
@@ -25,7 +27,19 @@ export interface Batch {
   readonly steps: readonly Step[];
 }
 
+/** Format 1 limited neither the replies of writes nor their digits. */
+class Format1Budget extends Format2Budget {
+  override spendReplyBytes(): boolean {
+    return true;
+  }
+
+  override spendFloatDigits(): boolean {
+    return true;
+  }
+}
+
 export class Format1Keyspace extends Keyspace {
+  override budget = new Format1Budget(this);
   /** The touches of watched keys that exist; null for those that don't. */
   readonly #touches: Map<string, number | null>;
   /** The touches of deleted keys. */
@@ -45,7 +59,9 @@ export class Format1Keyspace extends Keyspace {
 
   /** Returns the writes that succeeded. @throws MalformedBytesError */
   replay(index: number, { timeMs, hasTick, steps }: Batch): Command[] {
-    this.beginEntry(index, timeMs, Infinity);
+    this.beginCommands(index);
+    this.advanceTime(timeMs);
+    this.budget.beginEntry(Infinity);
     this.removeExpired(hasTick ? EXPIRIES_PER_TICK : EXPIRIES_PER_ENTRY);
     return steps.flatMap(({ watches, commands }) => {
       this.removeExpiredAmong(watches.map(({ key }) => key));
@@ -56,6 +72,7 @@ export class Format1Keyspace extends Keyspace {
 
   #write({ action, keys, definition, arguments: words }: Command): boolean {
     this.beginOperation();
+    this.budget.beginOperation();
     this.removeExpiredAmong(keys);
     if (action.type === 'write' && action.run(this).type !== 'error') return true;
     const [key] = keys;
@@ -81,25 +98,16 @@ export class Format1Keyspace extends Keyspace {
     this.#touch(key, this.index);
   }
 
-  override remove(key: Key): boolean {
-    if (this.find(key) || this.containsExpired(key, this.nowMs)) this.#deleted.add(positionOf(key), this.index);
+  override discard(key: Key, kind?: number): Entry | undefined {
+    if (this.held(key)) this.#deleted.add(positionOf(key), this.index);
     this.#touch(key, null);
-    return super.remove(key);
+    return super.discard(key, kind);
   }
 
   override removeAll(database: number): void {
     super.removeAll(database);
     this.#deleted.raiseFloor(this.index);
     for (const name of this.#touches.keys()) this.#touches.set(name, null);
-  }
-
-  /** Replies were not limited for writes. */
-  override spendReplyBytes(): boolean {
-    return true;
-  }
-
-  override spendFloatDigits(): boolean {
-    return true;
   }
 }
 

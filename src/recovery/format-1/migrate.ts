@@ -65,7 +65,7 @@ async function convert(parts: MigrationParts, identity: Identity, { wal, snapsho
   const { keyspace, header, entries, facts } = await readOriginal(parts.disk);
   if (header) {
     const files = await openSnapshotFiles({ disk: parts.disk, folder: snapshots });
-    await files.write(header, keyspaceChunks(withoutHistory(keyspace), FEATURE_LEVEL, true));
+    await files.write(header, keyspaceChunks(withoutHistory(keyspace), true));
   }
   await writeFirstLog(
     { ...parts, folder: wal, identity, featureLevel: FEATURE_LEVEL },
@@ -127,12 +127,12 @@ async function digestOfFolders(
   const snapshot = await files.newest();
   const reader = new KeyspaceReader();
   if (snapshot) for await (const chunk of files.chunks(snapshot)) reader.push(chunk);
-  const keyspace = snapshot ? reader.finish().keyspace : new Keyspace();
+  const keyspace = snapshot ? reader.finish() : new Keyspace();
   const base = snapshot?.header.base ?? initialBase(membership);
   const levels = { min: FEATURE_LEVEL, max: FEATURE_LEVEL };
   const log = await recoverLog({ disk, folder: folders.wal, owner: { ...membership, memberId }, base, levels });
   if (!log.ok) throw new MalformedBytesError(`${log.reason.file}: ${log.reason.message}`);
-  const state = new StateMachine(FEATURE_LEVEL, keyspace);
+  const state = new StateMachine(keyspace);
   for (const { index, kind, payload } of log.value?.replay.entries ?? []) if (kind === 'command') state.apply(index, payload);
   return digestOf(keyspace);
 }

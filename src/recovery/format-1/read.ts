@@ -5,7 +5,7 @@
 import { Command, fitsArity } from '../../keyspace/command.ts';
 import { commandTable } from '../../keyspace/command-table.ts';
 import { Key } from '../../keyspace/key.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../keyspace/limits.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 import { Tombstones } from '../../keyspace/tombstones.ts';
 import type { Tombstone } from '../../keyspace/tombstones.ts';
 import { ByteReader, MalformedBytesError } from '../../shared/bytes.ts';
@@ -47,7 +47,10 @@ export async function readState(chunks: AsyncIterator<Buffer>, watched: readonly
   const [floor, youngCount, oldCount, keys] = [header.uint53(), header.uint32(), header.uint32(), header.uint53()];
   const tombstones = Tombstones.restore(floor, await takeTombstones(youngCount), await takeTombstones(oldCount));
   const keyspace = new Format1Keyspace(watched, tombstones);
-  if (index > 0) keyspace.beginEntry(index, timeMs, Infinity);
+  if (index > 0) {
+    keyspace.beginCommands(index);
+    keyspace.advanceTime(timeMs);
+  }
   for (let left = keys; left > 0; left -= 1) {
     const item = await take(KEY_HEADER_BYTES);
     const [deadlineMs, touch, keyBytes, valueBytes] = [item.uint53(), item.uint53(), item.uint32(), item.uint32()];

@@ -33,6 +33,8 @@ export interface RunLimits {
 
 /** Is asked about a script that runs once, after every few milliseconds of its work. The engine itself has no clock. */
 export interface Supervisor {
+  /** For a script with a limit of steps: called once if it takes more than a few milliseconds. */
+  onSlow?(): void;
   /** False stops the script. */
   shouldContinue?(): boolean;
   /** Only for a pausable run. After true, the script pauses at the next place where it can. */
@@ -177,6 +179,7 @@ function onStepsAlarm(): void {
   if (run.steps < 0) throw new ScriptStopped('steps');
   run.stepsAlarm = 0;
   setMemory(run.memory);
+  run.supervisor?.onSlow?.();
 }
 
 /** Steps don't tell how long a command has taken. @throws ScriptStopped */

@@ -88,6 +88,10 @@ export class PeerConnection {
     this.#dial();
   }
 
+  get hasWaitingBytes(): boolean {
+    return this.#state === 'open' && this.#link?.isWriting === true;
+  }
+
   /** True if the peer's address refused the last connection. */
   get isRefused(): boolean {
     return this.#isRefused;

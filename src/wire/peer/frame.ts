@@ -160,7 +160,9 @@ export type PeerFrame =
   | MembershipQuery
   | MembershipAnswer
   | ChannelCallsFrame
-  | ChannelAnswerFrame;
+  | ChannelAnswerFrame
+  /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
+  | { readonly type: 'busy'; readonly forMs: number };
 
 const typeCodes = {
   protocol: 1,
@@ -178,6 +180,7 @@ const typeCodes = {
   'replicas-answer': 13,
   'channel-calls': 14,
   'channel-answer': 15,
+  busy: 16,
 } as const satisfies Record<PeerFrame['type'], number>;
 
 const receiptStates = ['receiving', 'missing', 'installed', 'refused'] as const;
@@ -246,6 +249,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       writer.uint53(frame.transfer).uint53(frame.receivedBytes).uint8(receiptStates.indexOf(frame.state));
       return;
     case 'membership-query':
+      return;
+    case 'busy':
+      writer.uint32(frame.forMs);
       return;
     case 'membership-answer':
       writer
@@ -333,6 +339,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       if (!state) throw new MalformedBytesError('unknown state of a snapshot receipt');
       return { type: 'snapshot-receipt', transfer, receivedBytes, state };
     }
+    case typeCodes.busy:
+      return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['membership-query']:
       return { type: 'membership-query' };
     case typeCodes['membership-answer']: {

@@ -15,6 +15,8 @@ export interface PeerLink {
   readonly isDestroyed: boolean;
   /** Written bytes that are still buffered in this process. */
   readonly waitingBytes: number;
+  /** An earlier write isn't complete, so `flush` wouldn't send the next one at once. */
+  readonly isWriting?: boolean;
   /** Bytes that have left this process. */
   readonly sentBytes: number;
   /** Address of the other end, for logs. */

@@ -69,6 +69,11 @@ export class MemberNetwork implements PeerNetwork {
     for (const lane of LANES) for (const connection of this.#outbound[lane].values()) connection.flush();
   }
 
+  isFlushed(): boolean {
+    for (const connection of this.#outbound.control.values()) if (connection.hasWaitingBytes) return false;
+    return true;
+  }
+
   #connection(to: PeerAddress, lane: Lane): PeerConnection {
     const known = this.#outbound[lane].get(to.id);
     if (known) return known;

@@ -26,6 +26,8 @@ export interface PeerNetwork {
   send(to: PeerAddress, lane: Lane, frame: OutgoingFrame): boolean;
   /** Sends the frames of this turn now, instead of at its end. */
   flush(): void;
+  /** False if a frame on the lane `control` would have to wait for a later turn of the event loop, as it often does with TLS. */
+  isFlushed?(): boolean;
   /** Feature levels that a connected member supports (rule S16); null if unknown. */
   supportedLevels(id: MemberId): { readonly min: number; readonly max: number } | null;
   /** Connects to these members before there is a frame to send, and closes the connections to all others. */

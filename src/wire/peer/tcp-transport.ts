@@ -55,6 +55,10 @@ class TcpLink implements PeerLink {
     return this.#socket.writableLength + this.#queuedBytes;
   }
 
+  get isWriting(): boolean {
+    return this.#tls !== undefined && this.#socket.writableLength > 0;
+  }
+
   get sentBytes(): number {
     return this.#socket.bytesWritten - this.#socket.writableLength;
   }

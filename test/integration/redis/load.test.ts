@@ -2,7 +2,7 @@ import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RespConnection } from '../../../src/cli/redis/connection.ts';
 import { loadKeys } from '../../../src/cli/redis/load.ts';
-import type { KeyContent } from '../../../src/keyspace/state-facts.ts';
+import type { KeyContent } from '../../../src/keyspace/state-machine.ts';
 import { connectAndAuthenticate, tcpServer } from '../../../src/cli/redis/server.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { startClientServer } from './local-client-server.ts';

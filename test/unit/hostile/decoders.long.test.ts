@@ -30,7 +30,7 @@ import {
   encodeProof,
 } from '../../../src/wire/peer/handshake.ts';
 import type { PeerIdentity } from '../../../src/wire/peer/handshake.ts';
-import { readReply, writeReply } from '../../../src/wire/reply-codec.ts';
+import { readReply, writeReply } from '../../../src/shared/reply-codec.ts';
 import { splitInline } from '../../../src/shared/inline.ts';
 import { RespParser } from '../../../src/wire/resp/parser.ts';
 import {

@@ -43,8 +43,8 @@ describe('encoding batches', () => {
     ];
     const bytes = encodeBatch(batch, origins);
     expect(decodeBatch(bytes)).toEqual(batch);
-    expect(originsIn(bytes, member, (request) => request !== 5)).toEqual(origins.slice(2));
-    expect(originsIn(encodeBatch(batch), member, () => true)).toEqual([]);
+    expect(originsIn(bytes)).toEqual(origins);
+    expect(originsIn(encodeBatch(batch))).toEqual([]);
   });
 
   test('the format version comes first, and the error for an unknown one names it', () => {

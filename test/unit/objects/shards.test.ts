@@ -9,7 +9,7 @@ import { ShardUpkeep } from '../../../src/node/objects/shard-upkeep.ts';
 import { INTENT_MS } from '../../../src/objects/blobs.ts';
 import { blobsAfter, ownersOf } from '../../../src/objects/contents.ts';
 import { blobsInShard, dropsOf, locationOfBlob, usedShards } from '../../../src/objects/locations.ts';
-import { blobStoredBy } from '../../../src/objects/machine.ts';
+import { storedBlob } from '../../../src/objects/machine.ts';
 import type { ObjectOperation, OperationReply } from '../../../src/objects/operations.ts';
 import { objectOf, objectRow, rowsOf } from '../../../src/objects/records.ts';
 import type { SpaceView } from '../../../src/shared/space.ts';
@@ -128,7 +128,7 @@ test('a blob that has moved to shard 0 is archived, named and deleted like its o
   const move = { type: 'move', id: X, from: X, content: written(Y) } as const;
   first.apply({ type: 'reserve', id: Y, size });
   first.apply(move);
-  expect([blobStoredBy(first.view, Buffer.from(JSON.stringify(move))), ...blobsAfter(first.view, '')]).toEqual([
+  expect([storedBlob(first.view, Y), ...blobsAfter(first.view, '')]).toEqual([
     { id: Y, size },
     { id: Y, size },
   ]);

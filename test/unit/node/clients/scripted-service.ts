@@ -110,6 +110,14 @@ export class ScriptedService implements CommandService {
     this.submitted.push(`stop waiting: ${reply}`);
   }
 
+  leaderFor(): null {
+    return null;
+  }
+
+  wroteDirectly(): void {
+    throw new Error('nothing runs directly here');
+  }
+
   isOverloaded(): boolean {
     return this.crowded;
   }

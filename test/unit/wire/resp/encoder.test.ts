@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../../../src/shared/bytes.ts';
 import { NULL, NULL_ARRAY, OK, arrayReply, bulkReply, errorReply, integerReply } from '../../../../src/shared/reply.ts';
 import type { Reply } from '../../../../src/shared/reply.ts';
-import { REPLY_DEPTH_MAX, readReply, writeReply } from '../../../../src/wire/reply-codec.ts';
+import { REPLY_DEPTH_MAX, readReply, writeReply } from '../../../../src/shared/reply-codec.ts';
 import { ReplyEncoder, encodeReply, replyBytes } from '../../../../src/wire/resp/encoder.ts';
 
 const map: Reply = { type: 'map', entries: [[bulkReply('a'), integerReply(1)]] };

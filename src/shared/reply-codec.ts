@@ -2,11 +2,11 @@
  * Encodes replies that members send each other: a follower forwards a command and receives the reply in this format, whatever
  * protocol version its client uses. One byte for the type is followed by the content. Unknown types are rejected.
  */
-import { assertNever } from '../shared/assert.ts';
-import { MalformedBytesError } from '../shared/bytes.ts';
-import type { ByteReader, ByteWriter } from '../shared/bytes.ts';
-import { itemsOf, NULL, NULL_ARRAY, OK } from '../shared/reply.ts';
-import type { Reply } from '../shared/reply.ts';
+import { assertNever } from './assert.ts';
+import { MalformedBytesError } from './bytes.ts';
+import type { ByteReader, ByteWriter } from './bytes.ts';
+import { itemsOf, NULL, NULL_ARRAY, OK } from './reply.ts';
+import type { Reply } from './reply.ts';
 
 /** Maximum nesting depth. Scripts can return 100 levels (src/scripting/replies.ts), and EXEC adds one. */
 export const REPLY_DEPTH_MAX = 110;

@@ -4,33 +4,47 @@
  * A single command fails without any effect, so those of an entry can share a limit. A script or transaction would stop halfway. So each
  * has limits of its own, and doesn't start at all if the entry has done too much.
  */
-import { ScriptSeries } from '../scripting/cost.ts';
-import type { ScriptCost } from '../scripting/cost.ts';
-import type { Reply } from '../shared/reply.ts';
-import { ENTRY_EXHAUSTED, REPLY_TOO_LONG, SCRIPT_REPLY_TOO_LONG, SCRIPT_STEPS_EXCEEDED } from './errors.ts';
+import { ScriptSeries } from '../../scripting/cost.ts';
+import type { ScriptCost } from '../../scripting/cost.ts';
+import type { ScriptHost } from '../../scripting/engine.ts';
+import { OK } from '../../shared/reply.ts';
+import type { Reply } from '../../shared/reply.ts';
+import type { Budget, Program } from '../budget.ts';
+import { REPLY_TOO_LONG } from '../errors.ts';
+import type { Keyspace } from '../keyspace.ts';
 import {
-  ANNOUNCED_BYTES_PER_ENTRY_MAX,
   ARGUMENT_BYTES_OVERHEAD,
   DATA_BYTES_PER_REPLY_ELEMENT,
+  HEADROOM_SHARE,
+  REPLY_BYTES_MAX,
+  REPLY_ELEMENTS_MIN,
+} from '../limits.ts';
+import { ReplyBudget } from '../reply-budget.ts';
+import {
+  ANNOUNCED_BYTES_EXCEEDED,
+  ANNOUNCED_BYTES_PER_ENTRY_MAX,
   ELEMENTS_PER_ENTRY_MAX,
+  ENTRY_EXHAUSTED,
   FLOAT_DIGITS_PER_ENTRY_MAX,
   FREE_BYTES,
   FREE_ELEMENTS,
   FREE_FLOAT_DIGITS,
+  GENERATED_BYTES_EXCEEDED,
   GENERATED_BYTES_PER_ENTRY_MAX,
-  HEADROOM_SHARE,
-  REPLY_BYTES_MAX,
-  REPLY_ELEMENTS_MIN,
+  SCRIPT_CALL_ELEMENTS_MAX,
+  SCRIPT_LIMITS,
+  SCRIPT_REPLY_TOO_LONG,
+  SCRIPT_STEPS_EXCEEDED,
   SCRIPT_STEPS_TOTAL_MAX,
+  VALUE_BYTES_MAX,
   WASTED_REPLIES_MAX,
 } from './limits.ts';
-import { ReplyBudget } from './reply-budget.ts';
 
 /** For building an element of the reply to a script's command. Only the entry is charged. */
 const STEPS_PER_CALL_ELEMENT = 16;
 
-/** Effort is a rough estimate of time, in microseconds. An element counts as one. */
-const EFFORT = { slowEntry: 20_000, command: 4, scriptStep: 1 / 200, byte: 1 / 2000 };
+/** A script that has turned out to be slow may take this long. */
+const SLOW_SCRIPT_MS = 1000;
 
 /** What an entry or an operation has used so far. */
 class Work {
@@ -53,8 +67,12 @@ class Work {
   }
 }
 
-/** The base class of the keyspace. KeyspaceWriter describes the methods. */
-export abstract class EntryBudget {
+export class Format2Budget implements Budget {
+  readonly isFormat2 = true;
+  readonly valueBytesMax = VALUE_BYTES_MAX;
+  readonly noRoomForResult = GENERATED_BYTES_EXCEEDED;
+  readonly noRoomForMessage = ANNOUNCED_BYTES_EXCEEDED;
+  readonly #keyspace: Keyspace;
   #dataBytesMax = Infinity;
   #replyElementsMax = REPLY_ELEMENTS_MIN;
   readonly #entry = new Work();
@@ -71,50 +89,48 @@ export abstract class EntryBudget {
   /** For the replies that a script gets. */
   readonly #callReply = new ReplyBudget();
   #scriptSeries: ScriptSeries | null = null;
-  #effort = 0;
-  /** Called once while an entry is applied, as soon as it turns out to be slow. */
-  onSlowEntry: (() => void) | undefined;
+  /** For the reply of the scan that is running, which doesn't count towards the limits of the commands after it. */
+  #scanReply: ReplyBudget | null = null;
   isInScript = false;
   /** A command or script of the current operation has failed because of a limit. */
   hasExceededLimit = false;
-  /** The current operation has changed a key. Nothing is undone, so it gets extra room to finish. */
-  protected hasChanged = false;
 
-  abstract readonly dataBytes: number;
-
-  limitReplies(dataBytesMax: number): void {
-    this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
   }
 
-  protected resetForEntry(dataBytesMax: number): void {
+  beginEntry(dataBytesMax: number): void {
     this.#dataBytesMax = dataBytesMax;
-    this.limitReplies(dataBytesMax);
+    this.#replyElementsMax = Math.max(REPLY_ELEMENTS_MIN, dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
     this.#entry.clear();
-    this.#effort = 0;
+
     this.#scriptSeries = null;
     // Keys expire before the first operation. A member that restored a snapshot doesn't know the last one of the previous entry.
-    this.resetForOperation();
+    this.beginOperation();
   }
 
-  protected resetForOperation(): void {
+  beginOperation(): void {
     this.#operation.clear();
     this.#isCompound = false;
     this.#mustReplyBriefly = this.#hasTooManyReplies;
     this.#wastedReplies = 0;
     this.#hasHeadroom = false;
-    this.hasChanged = false;
+
     this.hasExceededLimit = false;
     this.#reply.reset(this.#replyElementsMax);
     this.#callReply.reset(this.#replyElementsMax);
   }
 
-  protected resetForCall(): void {
-    this.#callReply.renew(this.#replyElementsMax);
+  beginCall(): void {
+    this.#callReply.renew(this.#replyElementsMax, SCRIPT_CALL_ELEMENTS_MAX);
   }
 
-  /** For a reply outside of the log. A member holds only one of these at a time, so it may be longer. */
-  get readElementsMax(): number {
-    return 2 * this.#replyElementsMax;
+  withScanReply(scan: () => Reply): Reply {
+    this.#scanReply = new ReplyBudget();
+    this.#scanReply.reset(2 * this.#replyElementsMax);
+    const reply = scan();
+    this.#scanReply = null;
+    return reply;
   }
 
   get collectedItemsMax(): number {
@@ -154,17 +170,26 @@ export abstract class EntryBudget {
     return this.beginCompound();
   }
 
-  beginScript(): Reply | null {
+  beginLoading(): Reply | null {
     return this.#operation.scriptSteps >= SCRIPT_STEPS_TOTAL_MAX ? SCRIPT_STEPS_EXCEEDED : this.beginCompound();
   }
 
-  onSlowScript(): void {
-    this.#addEffort(EFFORT.slowEntry);
+  endLoading(cost: ScriptCost): void {
+    this.#endScript(OK, cost);
   }
 
-  endScript(reply: Reply, cost: ScriptCost): Reply {
+  runScript(program: Program, host: ScriptHost, draw: () => number): Reply {
+    const refusal = this.beginLoading();
+    if (refusal) return refusal;
+
+    host.onSlow = () => this.#keyspace.pace.supervisor.onWork(SLOW_SCRIPT_MS);
+    const result = program.run(host, { ...SCRIPT_LIMITS, seed: draw() });
+    return this.#endScript(result.reply, result);
+  }
+
+  #endScript(reply: Reply, cost: ScriptCost): Reply {
     const steps = (this.#scriptSeries ??= new ScriptSeries()).stepsOf(cost);
-    this.#addEffort(steps * EFFORT.scriptStep);
+
     if (cost.isStopped) this.hasExceededLimit = true;
     this.#operation.scriptSteps += steps;
     this.#entry.scriptSteps += steps;
@@ -202,7 +227,8 @@ export abstract class EntryBudget {
   }
 
   spendReplyBytes(bytes: number, elements = 1): boolean {
-    this.#addEffort(elements + bytes * EFFORT.byte);
+    this.#keyspace.pace.count(elements);
+    if (this.#scanReply) return this.#scanReply.spend(bytes, elements);
     if (this.isInScript) {
       this.#entry.scriptSteps += elements * STEPS_PER_CALL_ELEMENT;
       return this.#callReply.spend(bytes, elements);
@@ -218,12 +244,15 @@ export abstract class EntryBudget {
   }
 
   hasRoom(bytes: number): boolean {
-    return this.dataBytes + bytes <= this.#dataBytesMax * (this.hasChanged || this.#hasHeadroom ? 1 + 2 * HEADROOM_SHARE : 1);
+    return (
+      this.#keyspace.dataBytes + bytes <=
+      this.#dataBytesMax * (this.#keyspace.hasChanged || this.#hasHeadroom ? 1 + 2 * HEADROOM_SHARE : 1)
+    );
   }
 
   /** False if a script must not begin to write, because other scripts have used the room that it might need to finish. */
   get mayScriptWrite(): boolean {
-    return this.hasChanged || this.dataBytes <= this.#dataBytesMax * (1 + HEADROOM_SHARE);
+    return this.#keyspace.hasChanged || this.#keyspace.dataBytes <= this.#dataBytesMax * (1 + HEADROOM_SHARE);
   }
 
   spendGeneratedBytes(bytes: number): boolean {
@@ -256,18 +285,7 @@ export abstract class EntryBudget {
   countElements(count: number): void {
     this.#operation.elements += count;
     this.#entry.elements += count;
-    this.#addEffort(count);
-  }
-
-  /** Call this before a command runs. */
-  countCommand(words: number): void {
-    this.#addEffort(EFFORT.command + words);
-  }
-
-  #addEffort(effort: number): void {
-    const before = this.#effort;
-    this.#effort += effort;
-    if (before < EFFORT.slowEntry && this.#effort >= EFFORT.slowEntry) this.onSlowEntry?.();
+    this.#keyspace.pace.count(count);
   }
 
   spendFloatDigits(digits: number): boolean {

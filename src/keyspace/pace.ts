@@ -1,0 +1,43 @@
+/** The keyspace has no clock. It counts its work, and lets the member look at the time now and then (rule S18). */
+
+/** What the member does while a command runs. None of these may use the keyspace. */
+export interface Supervisor {
+  /** Called during slow work. @param expectedMs for what is about to be done without another call */
+  onWork(expectedMs: number): void;
+  /** Asked every few milliseconds while a script runs. If not, the script is stopped and undone. */
+  mayScriptContinue(): boolean;
+  /** The same for a script that can pause. */
+  shouldScriptPause(): boolean;
+  /** How many clients of all members would get a message. */
+  subscribersOf(channel: Buffer, isSharded: boolean): number;
+}
+
+/** For a keyspace outside of a member. */
+const UNSUPERVISED: Supervisor = {
+  onWork: () => undefined,
+  mayScriptContinue: () => true,
+  shouldScriptPause: () => false,
+  subscribersOf: () => 0,
+};
+
+/** Work is counted in elements, each of which takes about this long. */
+const ELEMENT_MS = 0.002;
+const ELEMENTS_BETWEEN_CALLS = 4096;
+export const BYTES_PER_ELEMENT = 1024;
+/** The most that the code of a library takes while it is loaded. */
+export const LIBRARY_ELEMENTS = 500_000;
+
+export class Pace {
+  supervisor = UNSUPERVISED;
+  /** All that was counted. */
+  total = 0;
+  #elements = 0;
+
+  /** Counts work that is about to be done, or was just done. */
+  count(elements: number): void {
+    this.total += elements;
+    if ((this.#elements += elements) < ELEMENTS_BETWEEN_CALLS) return;
+    this.#elements = 0;
+    this.supervisor.onWork(elements * ELEMENT_MS);
+  }
+}
