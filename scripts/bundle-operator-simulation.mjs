@@ -27,8 +27,8 @@ export async function bundleOperatorSimulation(folder = `${root}.sim/operator`) 
       define: { __QUORATE_VERSION__: JSON.stringify(version), __QUORATE_FEATURE_LEVEL__: String(level) },
     });
   await Promise.all([
-    node(`${folder}/first.mjs`, '0.1.0', 1),
-    node(`${folder}/second.mjs`, '0.2.0', 2),
+    node(`${folder}/first.mjs`, '0.1.0', 2),
+    node(`${folder}/second.mjs`, '0.2.0', 3),
     bundleOperatorRun(`${folder}/run.mjs`),
     build({ ...common, entryPoints: ['test/operator-simulation/run-many.ts'], outfile: `${folder}/run-many.mjs` }),
   ]);

@@ -49,8 +49,8 @@ export async function bundleSimulation(folder = `${root}.sim/bundle`, edits = []
       define: { __QUORATE_VERSION__: JSON.stringify(version), __QUORATE_FEATURE_LEVEL__: String(level) },
     });
   const [first, second, run] = await Promise.all([
-    production(`${folder}/first.mjs`, '0.1.0', 1),
-    production(`${folder}/second.mjs`, '0.2.0', 2),
+    production(`${folder}/first.mjs`, '0.1.0', 2),
+    production(`${folder}/second.mjs`, '0.2.0', 3),
     build({ ...common, entryPoints: ['test/simulation/run.ts'], outfile: `${folder}/run.mjs` }),
     build({ ...common, entryPoints: ['test/simulation/run-many.ts'], outfile: `${folder}/run-many.mjs` }),
   ]);

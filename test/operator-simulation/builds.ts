@@ -4,9 +4,9 @@ import type * as build from './node-build.ts';
 export type NodeBuild = typeof build;
 
 export interface NodeBuilds {
-  /** Feature level 1: images 0.1.0 and 0.1.1. */
+  /** Feature level 2: images 0.1.0 and 0.1.1. */
   readonly first: NodeBuild;
-  /** Feature level 2: image 0.2.0. */
+  /** Feature level 3: image 0.2.0. */
   readonly second: NodeBuild;
 }
 

@@ -143,6 +143,7 @@ export class Truth {
     const watcher = new Watcher({
       machines: [],
       nowMs: () => this.#kubernetes.nowMs(),
+      count: () => undefined,
       // The store's own simulator checks whether disks keep what members promised.
       isDamaged: () => true,
       reaches: (from, to) => this.#members.network.runs(to) && !this.#members.network.blocks(from.name, to),

@@ -9,11 +9,12 @@
  * The committed log, replayed from the beginning, says which value a key had at each index.
  */
 import type { Entry } from '../../src/consensus/core.ts';
-import { decodeBatch } from '../../src/keyspace/batch-codec.ts';
-import type { Operation } from '../../src/keyspace/operation.ts';
+import { Collection } from '../../src/keyspace/collection.ts';
+import type { Key } from '../../src/keyspace/key.ts';
+import { Keyspace } from '../../src/keyspace/keyspace.ts';
 import { StateMachine } from '../../src/keyspace/state-machine.ts';
-import { commandOf } from '../support/commands.ts';
-import { answerOf } from '../support/history/history.ts';
+import { valueBytes } from '../../src/keyspace/value.ts';
+import type { Value } from '../../src/keyspace/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 
@@ -35,8 +36,41 @@ interface Version {
   readonly value: string | null;
 }
 
+const MISSING: Version = { index: 0, value: null };
+
+/** A string that was stored, or a key that was removed. */
+interface Effect {
+  readonly key: string;
+  readonly before: string | null;
+  readonly value: string | null;
+}
+
+/** Notes what entries do to strings, whether they hold commands or changes. */
+class ObservedKeyspace extends Keyspace {
+  effects: Effect[] = [];
+
+  override store(key: Key, value: Value, deadlineMs: number | null): boolean {
+    if (!(value instanceof Collection)) this.#note(key, valueBytes(value).toString('latin1'));
+    return super.store(key, value, deadlineMs);
+  }
+
+  override discard(key: Key, kind?: number): ReturnType<Keyspace['discard']> {
+    this.#note(key, null);
+    return super.discard(key, kind);
+  }
+
+  #note(key: Key, value: string | null): void {
+    const held = this.held(key);
+    const before = held?.type === 'string' ? valueBytes(held.string).toString('latin1') : null;
+    this.effects.push({ key: key.bytes.toString('latin1'), before, value });
+  }
+}
+
 export class AsynchronousChecker {
   readonly #entries = new Map<string, Entry>();
+  /** The entry before each one. */
+  readonly #previous = new Map<string, string>();
+  readonly #effects = new Map<string, readonly Effect[]>();
   readonly #acknowledged = new Map<string, Acknowledged>();
   readonly #elections: { readonly term: number; readonly atMs: number }[] = [];
   readonly #losesNothing: boolean;
@@ -46,9 +80,10 @@ export class AsynchronousChecker {
     this.#losesNothing = losesNothing;
   }
 
-  applied(entry: Entry, byLeader: boolean, nowMs: number): void {
+  applied(entry: Entry, previousTerm: number | null, byLeader: boolean, nowMs: number): void {
     const key = keyOf(entry);
     this.#entries.set(key, entry);
+    if (previousTerm !== null) this.#previous.set(key, `${entry.index - 1}@${previousTerm}`);
     if (byLeader && !this.#acknowledged.has(key)) this.#acknowledged.set(key, { entry, atMs: nowMs, lostAtMs: null });
   }
 
@@ -80,7 +115,53 @@ export class AsynchronousChecker {
       if (lostAtMs === null && each.lostAtMs === null) return `${name} was lost, although every later leader had it`;
     }
     const committed = this.#committed(termOfCommitted);
+    this.#replay(committed);
+    for (const { entry } of lost.toReversed())
+      if (!this.#effects.has(keyOf(entry))) this.#replay(this.#logUpTo(entry, committed));
     return this.#checkWrites(operations, committed, lost) ?? this.#checkReads(operations, committed, lost);
+  }
+
+  /** The log that ended with a lost entry. */
+  #logUpTo(last: Entry, committed: readonly Entry[]): readonly Entry[] {
+    const lost: Entry[] = [];
+    let entry: Entry | undefined = last;
+    while (entry && committed[entry.index - 1]?.term !== entry.term) {
+      lost.unshift(entry);
+      entry = this.#entries.get(this.#previous.get(keyOf(entry)) ?? '');
+    }
+    return [...committed.slice(0, last.index - lost.length), ...lost];
+  }
+
+  #replay(log: readonly Entry[]): void {
+    const keyspace = new ObservedKeyspace();
+    const state = new StateMachine(keyspace);
+    for (const entry of log) {
+      this.#effects.set(keyOf(entry), (keyspace.effects = []));
+      if (entry.kind === 'command') state.apply(entry.index, entry.payload);
+    }
+  }
+
+  #effectsOf(entry: Entry): readonly Effect[] {
+    return this.#effects.get(keyOf(entry)) ?? [];
+  }
+
+  /** The values that SET has stored. A new deadline keeps the value, and INCR adds one. */
+  #valuesOf(entry: Entry): readonly string[] {
+    return this.#effectsOf(entry).flatMap(({ before, value }) =>
+      value === null || value === before || value === String(Number(before) + 1) ? [] : [value],
+    );
+  }
+
+  #versionsOf(committed: readonly Entry[]): ReadonlyMap<string, readonly Version[]> {
+    const versions = new Map<string, Version[]>();
+    for (const entry of committed) {
+      for (const { key, value } of this.#effectsOf(entry)) {
+        const known = versions.get(key) ?? [MISSING];
+        known.push({ index: entry.index, value });
+        versions.set(key, known);
+      }
+    }
+    return versions;
   }
 
   #committed(termOfCommitted: (index: number) => number | null): readonly Entry[] {
@@ -100,7 +181,7 @@ export class AsynchronousChecker {
     lost: readonly Acknowledged[],
   ): string | null {
     const written = new Set<string>();
-    for (const value of committed.flatMap(valuesOf)) {
+    for (const value of committed.flatMap((entry) => this.#valuesOf(entry))) {
       if (written.has(value)) return `the write of ${value} took effect twice`;
       written.add(value);
     }
@@ -111,7 +192,7 @@ export class AsynchronousChecker {
     );
     const invented = [...written].find((value) => !sent.has(value));
     if (invented !== undefined) return `nobody sent the write of ${invented}`;
-    for (const { entry } of lost) for (const value of valuesOf(entry)) written.add(value);
+    for (const { entry } of lost) for (const value of this.#valuesOf(entry)) written.add(value);
     const missing = operations.find(
       ({ call, outcome }) =>
         call.type === 'command' &&
@@ -130,19 +211,20 @@ export class AsynchronousChecker {
     const reads = operations.filter(
       ({ call, outcome }) => call.type === 'command' && call.words[0] === 'GET' && outcome.type === 'ok',
     );
-    const keys = new Set(reads.flatMap(({ call }) => (call.type === 'command' ? [call.words[1] ?? ''] : [])));
-    const versions = versionsOf(committed, keys);
+    const versions = this.#versionsOf(committed);
     const times = committed.map((entry) => this.#acknowledged.get(keyOf(entry))?.atMs ?? Number.POSITIVE_INFINITY);
     for (const read of reads) {
       const key = read.call.type === 'command' ? (read.call.words[1] ?? '') : '';
       const answer = read.outcome.type === 'ok' ? read.outcome.answer : null;
       const value = answer?.type === 'bulk' ? answer.text : null;
       const oldest = times.findLastIndex((atMs) => atMs < read.invokedAtMs - STALE_MS) + 1;
-      const own = versions.get(key) ?? [];
+      const own = versions.get(key) ?? [MISSING];
       const isRight = own.some((version, at) => version.value === value && (own[at + 1]?.index ?? Infinity) > oldest);
       const isExcused = lost.some(
         ({ entry, atMs, lostAtMs }) =>
-          atMs <= read.returnedAtMs && (lostAtMs ?? 0) + STALE_MS + LEASE_MS >= read.invokedAtMs && touches(entry, key),
+          atMs <= read.returnedAtMs &&
+          (lostAtMs ?? 0) + STALE_MS + LEASE_MS >= read.invokedAtMs &&
+          this.#effectsOf(entry).some((effect) => effect.key === key),
       );
       if (!isRight && !isExcused)
         return `a read is more than ${STALE_MS} ms old:\n  ${describeOperation(read)}\n  the log had up to entry ${oldest}: ${JSON.stringify(own.slice(-8))}`;
@@ -155,42 +237,6 @@ function keyOf({ index, term }: Entry): string {
   return `${index}@${term}`;
 }
 
-function versionsOf(committed: readonly Entry[], keys: ReadonlySet<string>): ReadonlyMap<string, readonly Version[]> {
-  const state = new StateMachine();
-  const commands = [...keys].map((key) => [key, commandOf('GET', key)] as const);
-  const versions = new Map<string, Version[]>([...keys].map((key) => [key, [{ index: 0, value: null }]]));
-  for (const entry of committed) {
-    if (entry.kind !== 'command') continue;
-    // Reads all keys after each operation, because an entry can contain several operations.
-    const reads = decodeBatch(entry.payload).operations.flatMap(() => [null, ...commands.map(([, command]) => command)]);
-    for (const [position, reply] of state.apply(entry.index, entry.payload, true, reads).entries()) {
-      const key = reads[position]?.arguments[1]?.toString('latin1');
-      const known = key === undefined ? undefined : versions.get(key);
-      if (!known) continue;
-      const answer = answerOf(reply);
-      const value = answer.type === 'bulk' ? answer.text : null;
-      if (known.at(-1)?.value !== value) known.push({ index: entry.index, value });
-    }
-  }
-  return versions;
-}
-
-function commandsOf(operation: Operation): readonly (readonly string[])[] {
-  const commands = operation.type === 'command' ? [operation] : operation.type === 'transaction' ? operation.commands : [];
-  return commands.map((command) => command.arguments.map((part) => Buffer.from(part).toString('latin1')));
-}
-
-function touches(entry: Entry, key: string): boolean {
-  // Any key can expire when an entry advances the time.
-  return decodeBatch(entry.payload).operations.some(
-    (operation) => operation.type === 'tick' || commandsOf(operation).some((words) => words.includes(key)),
-  );
-}
-
 function valueOf(words: readonly string[]): readonly string[] {
   return words[0]?.toUpperCase() === 'SET' ? [words[2] ?? ''] : [];
-}
-
-function valuesOf({ kind, payload }: Entry): readonly string[] {
-  return kind === 'command' ? decodeBatch(payload).operations.flatMap(commandsOf).flatMap(valueOf) : [];
 }

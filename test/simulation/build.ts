@@ -22,5 +22,5 @@ export { Backend as EtcdBackend } from '../../src/node/etcd/backend.ts';
 export { keyMethods } from '../../src/node/etcd/data-methods.ts';
 export { WatchService } from '../../src/node/etcd/watch-method.ts';
 export { PROTOCOLS } from '../../src/protocols/protocols.ts';
-export { decodeBatch } from '../../src/keyspace/batch-codec.ts';
+export { keyspaceChunks } from '../../src/keyspace/snapshot.ts';
 export { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../../src/shared/build.ts';

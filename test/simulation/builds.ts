@@ -4,7 +4,7 @@ import type * as build from './build.ts';
 export type Build = typeof build;
 
 export interface Builds {
-  /** The first build of a cluster, with feature level 1. */
+  /** The first build of a cluster, which supports feature level 2. */
   readonly first: Build;
   /** The next build, which also supports the next feature level. */
   readonly second: Build;

@@ -90,7 +90,7 @@ export class Operator {
     await this.#tellRemovedMembersTheLeader(serving.replica.status.id, leader.name, committedConfiguration);
     const change = await this.#nextChange(leader, serving, committedConfiguration);
     if (change) await this.#change(leader, change, committedConfiguration.index);
-    else if (this.raisesLevel) await this.#raiseLevel(leader, serving);
+    else await this.#raiseLevel(leader, serving);
   }
 
   async #confirmedLeader(): Promise<Machine | null> {
@@ -260,9 +260,11 @@ export class Operator {
 
   async #raiseLevel(leader: Machine, serving: Serving): Promise<void> {
     const level = serving.replica.state.featureLevel;
-    if (level >= this.#world.builds.second.FEATURE_LEVEL_MAX) return;
+    const { builds, plan, nowMs } = this.#world;
+    const unforced = nowMs >= (plan.levelOneShare ?? Infinity) * plan.faultsMs ? builds.first.FEATURE_LEVEL_MAX : 1;
+    if (level >= (this.raisesLevel ? builds.second.FEATURE_LEVEL_MAX : unforced)) return;
     const result = await this.#ask(leader, (node) => node.raiseFeatureLevel(level + 1));
-    if (result?.ok === true) this.#world.counters.count('verb: raise feature level');
+    if (result?.ok === true) this.#world.counters.count(`verb: raise feature level to ${level + 1}`);
   }
 
   /** Null until the plan switches protocols for the first time. */

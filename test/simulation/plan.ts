@@ -38,6 +38,13 @@ export interface Plan {
   readonly protocol?: ProtocolName;
   /** When the cluster switches to other protocols. Missing in most plans. */
   readonly switches?: readonly ProtocolSwitchTime[];
+  /**
+   * The cluster is created at feature level 1, where the log holds commands, and is raised to level 2 after this share of `faultsMs`. With
+   * 0, it is created at level 2. Missing in plans that were stored before level 2 existed; they stay at level 1.
+   */
+  readonly levelOneShare?: number;
+  /** Longer entries of changes are split into parts. */
+  readonly entryBytesMax?: number;
   readonly members: number;
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
   readonly losesNothing?: boolean;
@@ -96,6 +103,9 @@ const SHARES: readonly ProtocolName[] = [
 /** By the remainder of the seed. The length shares no factor with the other cycles, so that all combinations occur. */
 const LEASE_SHARES: readonly number[] = [0, 1, 0, 0.5, 0, 0, 1, 0, 1, 0, 0.5];
 
+/** The long values of clients have 500 to 3,500 bytes. */
+const ENTRY_BYTES: readonly number[] = [4096, 512, 1024];
+
 /** With `make sim PROTOCOL=…`, all seeds use that protocol, or, with `PROTOCOL=Switching`, all switch protocols. */
 function protocolOf(seed: number): ProtocolName {
   const { PROTOCOL: asked = '' } = process.env;
@@ -135,6 +145,8 @@ export function drawPlan(seed: number): Plan {
     seed,
     protocol: protocolOf(seed),
     ...drawSwitches(seed, faultsMs),
+    levelOneShare: seed % 4 === 1 ? 0.2 + 0.6 * new SeededRandom(seed ^ 0x1e7e1).fraction() : 0,
+    entryBytesMax: present(ENTRY_BYTES[(seed % 13) % ENTRY_BYTES.length], 'every seed has a size'),
     members,
     losesNothing: seed % 2 === 0,
     leaseShare: present(LEASE_SHARES[seed % LEASE_SHARES.length], 'every seed has a share'),

@@ -1,6 +1,6 @@
 /**
  * Checks every member after each turn of its loop, and all disks, and throws if a rule is violated. It shares no code with the
- * members except for reading file formats.
+ * members except for reading file formats and replaying the log.
  */
 import type { Configuration, CoreStatus, Entry, LogBase } from '../../src/consensus/core.ts';
 import { isQuorum } from '../../src/consensus/quorum.ts';
@@ -21,6 +21,7 @@ import { BootstrapChecker } from './bootstrap-checker.ts';
 import { PromiseChecker } from './promise-checker.ts';
 import { checkRest } from './final-state-checker.ts';
 import { LeadershipChecker } from './leadership-checker.ts';
+import { ReplayChecker } from './replay-checker.ts';
 import { readNewestSnapshot } from './snapshot-checker.ts';
 
 type Serving = NonNullable<StorageNode['serving']>;
@@ -28,6 +29,7 @@ type Serving = NonNullable<StorageNode['serving']>;
 export interface WatcherWorld {
   readonly machines: readonly Machine[];
   nowMs(): number;
+  count(what: string): void;
   /** True if a fault damaged the disk: its data may be gone, so nobody may rely on it. */
   isDamaged(machine: Machine): boolean;
   /** True if messages pass in both directions and the second machine runs. */
@@ -80,11 +82,15 @@ export class Watcher {
   /** Log time by position in the log (rule S13). */
   readonly #times = new Map<string, number>();
   readonly #stateHashes = new Map<string, { readonly hash: string; readonly machine: string }>();
+  readonly #replay: ReplayChecker;
+  /** The applied indexes at which a machine had drafts, like `m-0@17`. */
+  readonly #drafted = new Set<string>();
   /** Null if the protocol is not asynchronous. */
   readonly asynchronous: AsynchronousChecker | null;
 
   constructor(world: WatcherWorld) {
     this.#world = world;
+    this.#replay = new ReplayChecker((what) => world.count(what));
     this.asynchronous = world.isAsynchronous === true ? new AsynchronousChecker(world.losesNothing === true) : null;
   }
 
@@ -146,8 +152,16 @@ export class Watcher {
     this.#checkBase(machine, serving, status);
     this.#checkLevel(machine, serving);
     const before = { status, since: replica.protocolSince };
+    let hadDrafts = false;
     replica.register({
-      propose: () => undefined,
+      // No entry was applied since the last turn, so drafts that are gone were undone.
+      propose: ({ role }) => {
+        const { isEmpty } = replica.state.drafts;
+        hold(isEmpty || role === 'leader', `S27: ${machine.name} has uncommitted changes, although it does not lead`);
+        if (!hadDrafts || !isEmpty) return;
+        this.#world.count('drafts undone');
+        this.#sample(`the state of ${machine.name} after an undo`, serving);
+      },
       answered: () => undefined,
       applied: (entry) => this.#applied(machine, serving, running.seen, entry),
       installed: (base) => {
@@ -161,6 +175,8 @@ export class Watcher {
         }
         this.#turn(machine, serving, running.seen, [before.status, now]);
         before.status = now;
+        hadDrafts = !replica.state.drafts.isEmpty;
+        if (hadDrafts) this.#drafted.add(`${machine.name}@${replica.appliedIndex}`);
       },
     });
   }
@@ -262,12 +278,25 @@ export class Watcher {
     hold(promises.keeps(id, running.seen.core), `S12: ${machine.name} serves an old copy of its disk`);
   }
 
-  /** Checks that a new snapshot is completely on disk, with the configuration of its index. */
+  /** Checks that a new snapshot is completely on disk, with the configuration and the content of its index. */
   async snapshotTaken(machine: Machine): Promise<void> {
     const { disk, build } = machine;
     if (!disk || this.#world.isDamaged(machine)) return;
-    const base = await readNewestSnapshot(build, durableFilesIn(disk, '/snapshots'));
-    if (base) this.#configurations.checkBase(machine.name, base);
+    const snapshot = await readNewestSnapshot(build, durableFilesIn(disk, '/snapshots'));
+    if (!snapshot) return;
+    const { base, chunks } = snapshot;
+    this.#configurations.checkBase(machine.name, base);
+    this.#replay.sample(`a snapshot of ${machine.name}`, base.index, base.term, chunks);
+    if (this.#drafted.has(`${machine.name}@${base.index}`)) this.#world.count('snapshots of leaders with drafts');
+  }
+
+  #sample(what: string, { replica }: Serving): void {
+    this.#replay.sample(what, replica.appliedIndex, replica.termAt(replica.appliedIndex), replica.state.chunks());
+  }
+
+  /** Called at the end. Compares the final states, all snapshots, and the states after undos with the committed log. */
+  checkContents(): void {
+    this.#replay.check((index) => this.termOfCommitted(index), this.asynchronous !== null);
   }
 
   /** Called a few times per second. Checks whether leaders should have stepped down. */
@@ -305,6 +334,7 @@ export class Watcher {
     const members = configuration.members.map(({ id, name }) => {
       const machine = this.#world.machines.find((each) => each.name === name);
       const serving = machine?.memberId === id ? machine.node?.serving : null;
+      if (serving) this.#sample(`the final state of ${name}`, serving);
       return {
         id,
         name,
@@ -391,8 +421,11 @@ export class Watcher {
   #applied(machine: Machine, serving: Serving, seen: Observed, entry: Entry): void {
     this.#periodOf(serving).checker.emitted(seen, entry);
     // A member that applies entries of earlier protocols again gives them another term.
-    if (entry.index > serving.replica.protocolSince)
-      this.asynchronous?.applied(entry, serving.replica.status.role === 'leader', this.#world.nowMs());
+    if (entry.index > serving.replica.protocolSince) {
+      const { replica } = serving;
+      this.#replay.applied(entry);
+      this.asynchronous?.applied(entry, replica.termAt(entry.index - 1), replica.status.role === 'leader', this.#world.nowMs());
+    }
     if (entry.kind !== 'command') return;
     const { state } = serving.replica;
     this.#checkTime(serving, entry, state.timeMs);

@@ -96,7 +96,7 @@ export interface RunOptions {
 export class World implements MachineWorld {
   readonly plan: Plan;
   readonly builds: Builds;
-  readonly limits = LIMITS;
+  readonly limits: NodeConfig['limits'];
   readonly protocol: ProtocolName;
   readonly losesNothing: boolean;
   readonly leaseShare: number;
@@ -121,6 +121,7 @@ export class World implements MachineWorld {
 
   constructor(builds: Builds, plan: Plan, options: RunOptions) {
     this.plan = plan;
+    this.limits = { ...LIMITS, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
     this.leaseShare = plan.leaseShare ?? 0;
@@ -136,6 +137,7 @@ export class World implements MachineWorld {
     this.watcher = new Watcher({
       machines: this.machines,
       nowMs: () => this.scheduler.nowMs,
+      count: (what) => this.counters.count(what),
       isDamaged: (machine) => this.faults.isDamaged(machine),
       reaches: (from, to) => this.network.runs(to) && !this.network.blocks(from.name, to) && !this.network.blocks(to, from.name),
       logTimeAheadMs: plan.logTimeAheadMs,
@@ -425,7 +427,8 @@ export class World implements MachineWorld {
       id: present(machine.memberId, 'a node shows its id'),
       name: machine.name,
     }));
-    const request = { clusterId: CLUSTER_ID, generation: FIRST_GENERATION, epoch: 1, members };
+    const featureLevel = this.plan.levelOneShare === 0 ? 2 : 1;
+    const request = { clusterId: CLUSTER_ID, generation: FIRST_GENERATION, epoch: 1, members, featureLevel };
     for (const machine of this.machines) {
       this.bootstrap.add(machine);
       void this.#bootstrapOne(machine, request).catch((error: unknown) => this.failed(machine, error));
@@ -504,6 +507,7 @@ export class World implements MachineWorld {
   #checkHistory(): void {
     this.history.abandonOpen();
     this.watcher.checkLogs();
+    this.watcher.checkContents();
     const { asynchronous } = this.watcher;
     this.counters.count('acknowledged entries lost', this.#lostEntries);
     if (asynchronous)

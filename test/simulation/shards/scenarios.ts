@@ -1,10 +1,12 @@
 /** What happens in a run, and what must be true at its end. */
+import { SlotWrites } from '../../../src/keyspace/shard/slot-writes.ts';
 import { keysIn } from '../../../src/keyspace/shard/steps.ts';
 import type { ShardStep } from '../../../src/keyspace/shard/steps.ts';
 import { present } from '../../../src/shared/assert.ts';
 import { countSlots, otherSlots, SLOTS, slotsText, slotsWithout } from '../../../src/shared/slots.ts';
 import { hold } from '../../support/core-checker.ts';
 import { checkRest } from '../final-state-checker.ts';
+import { digestOf } from '../replay-checker.ts';
 import type { Machine } from '../machine.ts';
 import type { Moment, ShardedCluster } from './cluster.ts';
 import { RandomFaults } from './faults.ts';
@@ -197,16 +199,19 @@ function isLevel(cluster: ShardedCluster, shard: number): boolean {
 }
 
 function checkShard(cluster: ShardedCluster, shard: number): void {
-  const members = cluster.membersOf(shard).map(({ name, node }) => {
+  const members = cluster.membersOf(shard).map(({ name, node, build }) => {
     const { status, appliedIndex, state } = present(node?.serving, 'every member serves').replica;
     hold(state.shard?.incoming === null && state.shard.outgoing === null, `${name} still takes part in a move`);
+    const content = state.frozenKeys();
+    // These counts only guide rebalancing, and are not undone.
+    content.slotWrites = new SlotWrites();
     return {
       id: status.id,
       name,
       halt: null,
       status,
       appliedIndex,
-      stateHash: state.stateHash,
+      stateHash: state.stateHash + digestOf(build.keyspaceChunks(content, true)),
       openCalls: node?.admission.calls ?? 0,
     };
   });
