@@ -57,7 +57,12 @@ export class Orphans {
 
   /** @param isGapless if so, an entry also rules out later ones of an earlier term */
   applied({ index, term }: Entry, state: StateMachine, isGapless: boolean): void {
+    // An entry of changes has no effect without the one before it, so the loss of one decides all later ones.
+    const replaced = this.#open.filter(
+      ({ round }) => round.index === index && round.term !== term && round.entry?.index === null,
+    );
     this.#decide((round) => {
+      if (round.index > index && replaced.some((lost) => lost.round.term === round.term)) return LOST;
       if (round.index !== index) return isGapless && round.index > index && round.term < term ? LOST : undefined;
       if (round.term !== term || !round.entry) return LOST;
       if (state.hasHash(round.entry.hash)) return null;

@@ -1,0 +1,256 @@
+/** A leader runs commands before they are committed. Nobody may notice that, whatever happens to it (rule S27). */
+import { describe, expect, test } from '@jest/globals';
+import { ClientRegistry } from '../../../src/node/clients/client-state.ts';
+import { ClientSession } from '../../../src/node/clients/session.ts';
+import { present } from '../../../src/shared/assert.ts';
+import { digestOf } from '../../simulation/replay-checker.ts';
+import { NodeGroup } from '../../support/node-group.ts';
+import type { GroupMember, SentFrame } from '../../support/node-group.ts';
+import { encodeCommand } from '../../support/resp-client.ts';
+
+const MIB = 1024 * 1024;
+const LIMITS = {
+  clientsMax: 10,
+  clientUnreadBytesMax: 8 * MIB,
+  commandsInFlightMax: 64,
+  pipelineBytesMax: 8 * MIB,
+  requestBytesMax: 16 * MIB,
+};
+
+class Client {
+  #output = '';
+  readonly #group: NodeGroup;
+  readonly #session: ClientSession;
+
+  constructor(group: NodeGroup, member: GroupMember) {
+    const registry = new ClientRegistry(group.time);
+    const flush = (): void => {
+      this.#output += this.#session.takeOutput().toString();
+      this.#session.resume();
+    };
+    this.#group = group;
+    this.#session = new ClientSession(
+      registry.open('client', member.name, true),
+      { service: group.connect(member), registry, passwords: () => null, limits: LIMITS },
+      { ready: () => queueMicrotask(flush), unreadBytes: () => 0, disconnect: () => undefined },
+    );
+  }
+
+  /** Sends a pipeline, and waits until a leader has proposed it. */
+  async send(...commands: readonly string[]): Promise<this> {
+    this.#session.receive(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
+    await this.#group.time.advance(10);
+    return this;
+  }
+
+  /** The lines that have arrived since the last call, without the lengths of strings and arrays. */
+  take(): string[] {
+    const lines = this.#output.split('\r\n').filter((line) => !/^([$*]\d+)?$/.test(line));
+    this.#output = '';
+    return lines;
+  }
+}
+
+function leaderOf(group: NodeGroup): GroupMember {
+  return present(group.leader(), 'there is a leader');
+}
+
+function stateOf(group: NodeGroup, member: GroupMember) {
+  return group.servingOf(member).replica.state;
+}
+
+function contentOf(group: NodeGroup, member: GroupMember): string {
+  const state = stateOf(group, member);
+  return `${state.stateHash} ${digestOf(state.chunks())}`;
+}
+
+function carries({ frame }: SentFrame, text: string): boolean {
+  return frame.type === 'protocol' && Buffer.from(frame.bytes).includes(text);
+}
+
+async function successorOf(group: NodeGroup, former: GroupMember): Promise<GroupMember> {
+  await group.until('another member leads', () => ![null, former].includes(group.leader()));
+  return leaderOf(group);
+}
+
+async function takeSnapshot(group: NodeGroup, member: GroupMember): Promise<void> {
+  const taken = group.servingOf(member).takeSnapshot();
+  await group.until('it has a snapshot', () => member.logged.includes('snapshot-taken'));
+  await taken;
+}
+
+/** Repairs the network, and checks that all members end with the same bytes. */
+async function heal(group: NodeGroup): Promise<void> {
+  group.heal();
+  group.passes = () => true;
+  await group.time.advance(2000);
+  expect(group.members.flatMap(({ fatal }) => fatal)).toEqual([]);
+  expect(new Set(group.running().map((member) => contentOf(group, member))).size).toBe(1);
+}
+
+describe.each([
+  ['Raft', 1],
+  ['Raft', 2],
+  ['MultiPaxos', 2],
+  ['ThreePhaseCommit', 2],
+] as const)('%s at feature level %i', (protocol, level) => {
+  const create = (): Promise<NodeGroup> => NodeGroup.create(3, {}, undefined, protocol, level);
+
+  test('nobody sees the uncommitted writes of a leader, and its successor runs each of them once', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    const connect = (...commands: string[]): Promise<Client> => new Client(group, leader).send(...commands);
+    const waiting = [
+      await connect('CONFIG SET notify-keyspace-events E$', 'SUBSCRIBE __keyevent@0__:incrby'),
+      await connect('XREAD BLOCK 0 STREAMS stream 0'),
+      await connect('BLPOP jobs 0'),
+    ];
+    for (const client of waiting) client.take();
+    const before = contentOf(group, leader);
+    group.passes = ({ from, to }) => from !== leader.name && to !== leader.name;
+    const writer = await connect('INCR n', 'GET n', 'INCR n', 'XADD stream 1-1 a b');
+    await writer.send('RPUSH jobs job');
+    const reader = await connect('GET n');
+    const watcher = await connect('WATCH n');
+    expect(stateOf(group, leader).drafts.isEmpty).toBe(false);
+    expect(contentOf(group, leader)).toBe(before);
+
+    expect(await group.run(await successorOf(group, leader), 'SET', 'n', '100')).toBe('OK');
+    expect([writer, reader, watcher, ...waiting].flatMap((client) => client.take())).toEqual([]);
+    await heal(group);
+    expect(writer.take()).toEqual([':101', '101', ':102', '1-1', ':1']);
+    expect(reader.take()).toEqual([expect.stringMatching(/^10[012]$/)]);
+    const event = ['message', '__keyevent@0__:incrby', 'n'];
+    expect(waiting.map((client) => client.take())).toEqual([
+      [...event, ...event],
+      ['stream', '1-1', 'a', 'b'],
+      ['jobs', 'job'],
+    ]);
+  });
+
+  test('a deposed leader resends a whole pipeline, even if the new log stays shorter than its own', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    group.passes = ({ from, to }) => from !== leader.name && to !== leader.name;
+    const client = new Client(group, leader);
+    for (let count = 0; count < 4; count += 1) await client.send('INCR n');
+    await successorOf(group, leader);
+    await heal(group);
+    expect(client.take()).toEqual([':1', ':2', ':3', ':4']);
+  });
+
+  test('a deposed leader does not repeat the writes that its successor commits', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    const [local, remote] = [new Client(group, leader), new Client(group, present(group.followers()[0], 'a follower'))];
+    group.passes = ({ to, frame }) => to !== leader.name || frame.type !== 'protocol';
+    await local.send('INCR n', 'GET n');
+    await remote.send('INCR n');
+    expect([...local.take(), ...remote.take()]).toEqual([]);
+    group.isolate(leader);
+    await successorOf(group, leader);
+    await heal(group);
+    expect([local.take(), remote.take()]).toEqual([[':1', expect.stringMatching(/^[12]$/)], [':2']]);
+    expect(await group.run(leader, 'GET', 'n')).toBe('2');
+  });
+
+  test('a leader that steps down undoes every kind of change', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    const many = Array.from({ length: 600 }, (_, number) => `${number} m${number}`).join(' ');
+    const client = new Client(group, leader);
+    await client.send(`HSET hash ${many}`, `ZADD sorted ${many}`, `RPUSH list ${many}`, 'SADD set a b', 'XADD stream 1-1 a b');
+    await client.send(`SET long ${'x'.repeat(100_000)}`, 'SET brief v EX 1000', 'XGROUP CREATE stream group 0');
+    await new Client(group, leader).send('BLPOP jobs 0');
+    const before = contentOf(group, leader);
+    group.passes = ({ from }) => from !== leader.name;
+    for (const commands of [
+      ['HSET hash 1 new', 'HDEL hash 2', 'ZINCRBY sorted 5 m1', 'ZREMRANGEBYRANK sorted 0 300', 'LTRIM list 10 20', 'SPOP set'],
+      ['APPEND long y', 'SETRANGE long 5 z', 'RENAME long moved', 'APPEND moved y', 'COPY hash copy', 'HSET copy 3 new'],
+      ['PERSIST brief', 'EXPIRE hash 50', 'XREADGROUP GROUP group c STREAMS stream >', 'RPUSH jobs job', 'SCRIPT LOAD return(1)'],
+      ['SWAPDB 0 1', 'SET hash v', 'FLUSHALL', 'SET list v', 'CONFIG SET notify-keyspace-events KA'],
+    ]) {
+      for (const command of commands) await new Client(group, leader).send(command);
+      expect(contentOf(group, leader)).toBe(before);
+    }
+    expect(stateOf(group, leader).keys).toBe(1);
+    await group.until('it steps down', () => group.servingOf(leader).replica.status.role !== 'leader');
+    expect(stateOf(group, leader).keys).toBe(7);
+    expect(contentOf(group, leader)).toBe(before);
+    await heal(group);
+  });
+
+  test('the snapshot of a leader lacks its uncommitted writes', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    await group.run(leader, 'SET', 'a', 'committed');
+    group.passes = ({ from }) => from !== leader.name;
+    await new Client(group, leader).send('SET a uncommitted');
+    await takeSnapshot(group, leader);
+    expect(stateOf(group, leader).drafts.isEmpty).toBe(false);
+    await group.kill(leader);
+    await successorOf(group, leader);
+    await group.start(leader);
+    await heal(group);
+    expect(await group.run(leader, 'GET', 'a')).toBe('committed');
+  });
+});
+
+test('Multi-Paxos: an entry has no effect if the one before it was dropped', async () => {
+  const group = await NodeGroup.create(3, {}, undefined, 'MultiPaxos');
+  const leader = leaderOf(group);
+  const { replica } = group.servingOf(leader);
+  group.passes = (sent) => !carries(sent, 'first');
+  const client = await new Client(group, leader).send('SET a first');
+  await client.send('INCR n', 'COPY a b');
+  const { lastIndex, term } = replica.status;
+  group.isolate(leader);
+  const successor = await successorOf(group, leader);
+  expect(await group.run(successor, 'EXISTS', 'a', 'b', 'n')).toBe('0');
+  expect([lastIndex - 1, lastIndex].map((index) => group.servingOf(successor).replica.termAt(index))).toEqual([0, term]);
+  await heal(group);
+  expect(client.take()).toEqual(['+OK', ':1', ':1']);
+  expect(await group.run(leader, 'MGET', 'a', 'b', 'n')).toBe('first first 1');
+});
+
+describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s with an entry in several parts', (protocol) => {
+  const script = "return(redis.call('APPEND',KEYS[1],string.rep('x',600000)..string.upper('the-end')))";
+
+  /** The followers have applied the first parts of a write, and don't get the last one. */
+  async function halfway() {
+    const group = await NodeGroup.create(3, { entryBytesMax: 256 * 1024 }, undefined, protocol);
+    const [leader, follower] = [leaderOf(group), present(group.followers()[0], 'a follower')];
+    group.passes = (sent) => sent.from !== leader.name || !carries(sent, 'THE-END');
+    const client = await new Client(group, follower).send(`EVAL ${script} 1 long`);
+    await group.until('the first parts are applied', () => group.followers().every((each) => stateOf(group, each).hasParts), 500);
+    expect([stateOf(group, follower).keys, client.take()]).toEqual([0, []]);
+    return { group, leader, follower, client };
+  }
+
+  test('if the leader fails between the parts, they have no effect, and the command runs once on its successor', async () => {
+    const { group, leader, client } = await halfway();
+    await group.kill(leader);
+    await successorOf(group, leader);
+    await group.start(leader);
+    await heal(group);
+    if (protocol === 'MultiPaxos') {
+      // A log with gaps can't rule out a forwarded command, so the client has to decide.
+      expect(client.take()).toEqual([expect.stringMatching(/^-UNKNOWNOUTCOME/)]);
+      await client.send(`EVAL ${script} 1 long`);
+      await heal(group);
+    }
+    expect(client.take()).toEqual([':600007']);
+    expect(await group.run(leader, 'STRLEN', 'long')).toBe('600007');
+    expect(stateOf(group, leader).hasParts).toBe(false);
+  });
+
+  test('a member that restarts from a snapshot between the parts applies the whole entry', async () => {
+    const { group, follower } = await halfway();
+    await takeSnapshot(group, follower);
+    expect(stateOf(group, follower).hasParts).toBe(true);
+    await group.kill(follower);
+    await group.start(follower);
+    await heal(group);
+    expect(await group.run(follower, 'STRLEN', 'long')).toBe('600007');
+  });
+});
