@@ -36,6 +36,10 @@ const failover = 'src/consensus/primary-replica/failover.ts';
 const streaming = 'src/consensus/primary-replica/streaming.ts';
 const logWriter = 'src/wal/log-writer.ts';
 const keyspace = 'src/keyspace/keyspace.ts';
+const stateMachine = 'src/keyspace/state-machine.ts';
+const changes = 'src/keyspace/changes/entry.ts';
+const leader = 'src/node/writes/leader.ts';
+const rounds = 'src/node/writes/rounds.ts';
 
 /**
  * This guard never sends a message before its term is on disk. To plant a vote that is sent too early, the guard must be removed
@@ -87,7 +91,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M07', reads, 'return state.commitIndex >= leadership.noopIndex;', 'return leadership.noopIndex > 0;'),
   one('M08', reads, 'if (!isConfirmed) return;', 'if (!isConfirmed && readRound.round < 0) return;'),
   one('M09', reads, 'state.readRound += 1;', 'state.readRound = 1;'),
-  one('M10', 'src/node/reads/read-part.ts', 'head.confirmation.index > appliedIndex) return;', 'appliedIndex < 0) return;'),
+  one('M10', 'src/node/reads/read-part.ts', ' || head.confirmation.index > appliedIndex', ''),
   one('M11', membership, "if (!hasCommittedInTerm(state, leadership)) return refuse('no-commit-in-term');", ''),
   one('M12', membership, "if (configuration.index > commitIndex) return refuse('change-in-flight');", ''),
   one('M13', log, 'while (this.#configurations.length > 1 && this.configuration.index >= index) this.#configurations.pop();', ''),
@@ -163,12 +167,7 @@ export const MUTANTS: readonly Mutant[] = [
     "isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
     "this.#replica.network.send(leader, 'bulk', frame);\n      isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
   ),
-  one(
-    'M31',
-    'src/node/writes/proposals.ts',
-    "for (const done of proposed.waiters) done?.({ type: 'unknown', message });",
-    "for (const done of proposed.waiters) done?.({ type: 'refused', code: 'LOADING', message });",
-  ),
+  one('M31', rounds, "ORPHAN_WAIT_MS ? { type: 'unknown', message }", 'ORPHAN_WAIT_MS ? LOST'),
   one('M32', membership, "if (!peer || !isCaughtUp(state, peer)) return refuse('not-caught-up');", ''),
   one('M33', logWriter, 'file.writeDurably(this.#end', 'file.write(this.#end'),
   one(
@@ -249,12 +248,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
   },
-  one(
-    'M48',
-    'src/keyspace/state-facts.ts',
-    'if (next === null || next > nowMs) return false;',
-    'if (next === null || next > 0) return false;',
-  ),
+  one('M48', stateMachine, 'nextDeadlineMs > nowMs ||', 'nextDeadlineMs > 0 ||'),
   one(
     'M49',
     'src/node/clients/session.ts',
@@ -286,12 +280,7 @@ export const MUTANTS: readonly Mutant[] = [
     "if (featureLevel < levels.min || featureLevel > levels.max) return { type: 'unknown-format', featureLevel };",
     '',
   ),
-  one(
-    'M55',
-    'src/keyspace/state-machine.ts',
-    'if (action.grows && !this.#hasRoomFor(command)) return OUT_OF_MEMORY;',
-    'if (action.grows && !this.#hasRoomFor(command) && this.timeMs < 0) return OUT_OF_MEMORY;',
-  ),
+  one('M55', 'src/keyspace/executor.ts', 'if (!this.hasRoomFor(command, action.grows)) return OUT_OF_MEMORY;', ''),
   one(
     'M56',
     'src/consensus/common/transfer.ts',
@@ -339,25 +328,12 @@ export const MUTANTS: readonly Mutant[] = [
     '(leadership.peers.get(id)?.ackedRound ?? 0) >= readRound.round;',
     '(leadership.peers.get(id)?.answeredAt ?? -Infinity) > state.now - state.options.electionTicks;',
   ),
-  {
-    id: 'M63',
-    edits: [
-      {
-        file: 'src/node/writes/command-part.ts',
-        find: 'const request = this.#numbers.next();\n    this.#proposals.request(request, {',
-        replace:
-          'if (operations.length === 0 && this.#proposals.join(batch)) return true;\n' +
-          '    const request = this.#numbers.next();\n    this.#proposals.request(request, {',
-      },
-      {
-        file: 'src/node/writes/proposals.ts',
-        find: '  /** The core has rejected the proposal. Returns its batch. */',
-        replace:
-          '  join(batch) {\n    const last = [...this.#open.values()].at(-1);\n    last?.waiters.push(...batch.map(({ done }) => done));\n' +
-          '    last?.reads.push(...batch.map(({ operation }) => operation.command));\n    return last !== undefined;\n  }\n',
-      },
-    ],
-  },
+  one(
+    'M63',
+    leader,
+    'if (!this.#current) this.#replica.wake();',
+    'const last = this.#closed.at(-1);\n    if (last?.index && !this.#current && !this.#replica.state.drafts.isOpen) return last;\n    if (!this.#current) this.#replica.wake();',
+  ),
   {
     id: 'M64',
     edits: [
@@ -482,4 +458,25 @@ export const MUTANTS: readonly Mutant[] = [
     'clock - startedAt < leaseTicks(options)',
     'clock - startedAt < 20 * leaseTicks(options)',
   ),
+  one('M98', leader, 'this.#replica.state.drafts.undo();', ''),
+  one(
+    'M99',
+    leader,
+    'this.#proposedAtMs = this.#clock.monotonicMs();',
+    'this.#proposedAtMs = this.#clock.monotonicMs();\n      for (const waiter of round.waiters.splice(0)) queueMicrotask(() => waiter(null));',
+  ),
+  one('M100', changes, 'if (afterTerm !== keyspace.link.term || afterCount !== keyspace.link.count) return;', ''),
+  one('M101', stateMachine, 'keyspaceChunks(this.drafts.committedClone(),', 'keyspaceChunks(this.#keyspace.clone(),'),
+  one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ''),
+  one(
+    'M103',
+    'src/node/reads/read-part.ts',
+    'if (this.#replica.state.drafts.isEmpty) done(outcome);',
+    'if (outcome) done(outcome);',
+  ),
+  one('M104', rounds, 'if (state.hasHash(round.entry.hash)) return null;', 'if (state.hasHash(round.entry.hash)) return LOST;'),
+  one('M105', rounds, 'if (state.hasHash(round.entry.hash)) return null;', 'if (state) return null;'),
+  one('M106', keyspace, 'copy.parts = [...this.parts];', ''),
+  one('M107', changes, 'if (offsetOf(part) === 0) return [part];', 'if (!last) return offsetOf(part) === 0 ? [part] : [];'),
+  one('M108', stateMachine, 'return this.drafts.committed.announcements;', 'return this.#keyspace.announcements;'),
 ];
