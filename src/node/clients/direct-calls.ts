@@ -86,6 +86,7 @@ export class DirectCalls {
   tryRun(command: Command, bytes: number, arrivedAtMs: number): boolean {
     const leader = this.#service.leaderFor(command);
     const isWrite = command.action.type === 'write';
+    leader?.catchUp(arrivedAtMs);
     const reply = leader?.run(command, undefined, READ_REPLY_BYTES_MAX);
     if (!leader || !reply || isNotServed(reply) || (reply === REPLY_TOO_LONG && !isWrite)) return false;
     const last = this.#batches.at(-1);

@@ -37,6 +37,8 @@ export interface LeaderParts {
 }
 
 const TICK: Operation = { type: 'tick' };
+/** How much earlier than its arrival the log time of an operation may be. */
+const TIME_AGE_MS_MAX = 10;
 
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
@@ -68,6 +70,8 @@ export class Leader implements ReplicaComponent {
   #willWake = false;
   /** The log time for the reads of this turn; null before the first one. */
   #readTimeMs: number | null = null;
+  /** Neither that time nor the one of the open entry is older than this, on the monotonic clock. */
+  #timedAtMs = 0;
 
   constructor(parts: LeaderParts) {
     this.#parts = parts;
@@ -116,6 +120,17 @@ export class Leader implements ReplicaComponent {
     return null;
   }
 
+  /**
+   * Call this before a command runs. The operations of an entry share its time, so after a slow command or a stall of the process, their
+   * keys would expire early (rule S13).
+   */
+  catchUp(arrivedAtMs: number): void {
+    if (arrivedAtMs - this.#timedAtMs <= TIME_AGE_MS_MAX || this.#cancelScript) return;
+    this.#seal();
+    this.#timedAtMs = arrivedAtMs;
+    this.#readTimeMs = null;
+  }
+
   /** Calls back once all that the state now contains is committed, or lost. That is usually at once, except on a leader. */
   whenCommitted(waiter: (failure: Failure) => void): void {
     const { drafts } = this.#replica.state;
@@ -159,6 +174,8 @@ export class Leader implements ReplicaComponent {
     const { state, status } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
     const [timeMs, dataBytesMax] = [this.#replica.stampMs(), this.dataLimit.bytesAt(state.dataBytes)];
+    this.#timedAtMs = this.#clock.monotonicMs();
+    this.#readTimeMs = null;
     state.drafts.begin({ term: this.round.term, index: status.lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });
   }
 
@@ -228,6 +245,7 @@ export class Leader implements ReplicaComponent {
     const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
     this.#roomBytes = isWaiting ? 0 : this.#parts.limits.uncommittedBytesMax - status.uncommittedBytes;
     this.#readTimeMs = null;
+    if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }
 
   #resign(): void {

@@ -23,7 +23,7 @@ class Client {
   readonly #session: ClientSession;
 
   constructor(group: NodeGroup, member: GroupMember) {
-    const registry = new ClientRegistry(group.time);
+    const registry = new ClientRegistry(present(member.node, 'the node runs').ports.clock);
     const flush = (): void => {
       this.#output += this.#session.takeOutput().toString();
       this.#session.resume();
@@ -36,9 +36,13 @@ class Client {
     );
   }
 
+  write(...commands: readonly string[]): void {
+    this.#session.receive(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
+  }
+
   /** Sends a pipeline, and waits until a leader has proposed it. */
   async send(...commands: readonly string[]): Promise<this> {
-    this.#session.receive(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
+    this.write(...commands);
     await this.#group.time.advance(10);
     return this;
   }
@@ -195,6 +199,31 @@ describe.each([
     expect(await group.run(leader, 'GET', 'a')).toBe('committed');
   });
 });
+
+test.each(['leader', 'follower'])(
+  'a stall of the leader does not shorten the time to live of a later write on a %s',
+  async (role) => {
+    const group = await NodeGroup.create(3);
+    const leader = leaderOf(group);
+    await group.time.advance(100);
+    const client = new Client(group, role === 'leader' ? leader : present(group.followers()[0], 'a follower'));
+    const stall = (): void => {
+      new Client(group, leader).write('SET a 1');
+      expect(stateOf(group, leader).drafts.isOpen).toBe(true);
+      leader.busyMs += 500;
+    };
+    const { commands } = group.servingOf(leader);
+    const receive = commands.onForwardRequest.bind(commands);
+    commands.onForwardRequest = (from, bytes) => {
+      stall();
+      receive(from, bytes);
+    };
+    if (role === 'leader') stall();
+    await client.send('SET lock v PX 300');
+    expect(client.take()).toEqual(['+OK']);
+    expect(Number(await group.run(leader, 'PTTL', 'lock'))).toBeGreaterThan(250);
+  },
+);
 
 test('Multi-Paxos: an entry has no effect if the one before it was dropped', async () => {
   const group = await NodeGroup.create(3, {}, undefined, 'MultiPaxos');
