@@ -22,6 +22,8 @@ export interface KeyspaceView {
   /** The current time for TTL and similar commands. */
   readonly nowMs: number;
   readonly budget: Budget;
+  /** The reply goes straight to a client's connection, so it may be lazy. */
+  readonly mayStream?: boolean;
   find(key: Key): Entry | undefined;
   /** The value's bytes. Later changes of the value don't affect them. */
   bytesOf(value: StringValue): Buffer;
@@ -39,6 +41,8 @@ export interface WholeKeyspaceView extends KeyspaceView {
   readonly liveKeys: number;
   /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
+  /** Like `entriesFrom(0, prefix)`, each time for the keys as they are now. Later changes don't affect it. */
+  frozenEntries(prefix?: Buffer): () => Iterable<Entry>;
   /** The position of a random key. */
   randomPosition(): number;
 }

@@ -1,7 +1,7 @@
 /** Error replies, worded as in Redis 7 where Redis has the same error. */
 import { errorReply } from '../shared/reply.ts';
 import type { Reply } from '../shared/reply.ts';
-import { CHANNEL_BYTES_MAX, PATTERN_BYTES_MAX, REPLY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import { CHANNEL_BYTES_MAX, PATTERN_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import type { CommandArguments } from './command.ts';
 
 export const SYNTAX_ERROR = errorReply('ERR syntax error');
@@ -34,7 +34,7 @@ export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
 );
 export const REPLY_TOO_LONG = errorReply(
-  `ERR reply exceeds the limit of ${REPLY_BYTES_MAX} bytes, or another limit for replies; request less data at a time`,
+  'ERR reply exceeds the memory that is available for it; request less data at a time, or raise the memory limit',
 );
 
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);

@@ -59,6 +59,13 @@ export const REPLY_BYTES_MAX = 48 * MIB;
 export const DATA_BYTES_PER_REPLY_ELEMENT = 400;
 export const REPLY_ELEMENTS_MIN = 512 * 1024;
 
+/** As the limit for the reply of a read: the reply goes to a connection of this member, which sends it as the client reads it. */
+export const STREAMED = Infinity;
+
+/** Where that is possible, a reply is streamed if it has more elements than this, or more bytes. */
+export const UNSTREAMED_ELEMENTS_MAX = 4096;
+export const UNSTREAMED_BYTES_MAX = MIB;
+
 /** The long values in one reply. With the rest, it has to fit into a message between members. */
 export const SHARED_REPLY_BYTES_MAX = 640 * MIB;
 

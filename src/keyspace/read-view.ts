@@ -18,6 +18,7 @@ export class ReadView implements WholeKeyspaceView {
   readonly walk: ScanBudget;
   database = 0;
   nowMs = 0;
+  mayStream = false;
   /** Keys that were looked up by name and exist, and those that don't. */
   found = 0;
   missed = 0;
@@ -69,6 +70,12 @@ export class ReadView implements WholeKeyspaceView {
   partOf(value: StringValue, start: number, end: number): Buffer {
     const isCopied = value instanceof LargeValue && end - start <= COPIED_PART_BYTES_MAX;
     return isCopied ? value.copyPart(start, end) : valueBytes(value).subarray(start, end);
+  }
+
+  frozenEntries(prefix?: Buffer): () => Iterable<Entry> {
+    const [copy, { database }] = [this.#keyspace.clone(), this];
+    copy.pace.supervisor = this.#keyspace.pace.supervisor;
+    return () => copy.entriesFrom(database, 0, new ScanBudget(), prefix);
   }
 
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {

@@ -7,6 +7,7 @@ import { Command, readWaitOf } from './command.ts';
 import { WRONG_TYPE } from './errors.ts';
 import type { PausedScript } from './executor.ts';
 import type { Keyspace } from './keyspace.ts';
+import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
 import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
@@ -34,12 +35,13 @@ export class Reader {
 
   /**
    * @param nowMs the current time, from which TTL is computed
-   * @param replyBytesMax a longer reply is replaced by REPLY_TOO_LONG; scripts ignore it
+   * @param replyBytesMax a longer reply is replaced by REPLY_TOO_LONG; scripts ignore it. Only with STREAMED may the reply be lazy
    */
-  read(command: Command, nowMs: number, replyBytesMax?: number): Reply {
+  read(command: Command, nowMs: number, replyBytesMax = REPLY_BYTES_MAX): Reply {
     const refusal = this.calls.enter(command) ?? (this.#keyspace.shard?.isSharded && commandRefusal(command));
     if (refusal) return refusal;
-    this.budget.reset(replyBytesMax);
+    this.budget.reset(Math.min(replyBytesMax, REPLY_BYTES_MAX));
+    this.view.mayStream = replyBytesMax === STREAMED && !command.definition.isScript;
     this.view.begin(command.database, Math.max(nowMs, this.#keyspace.nowMs));
     return this.#run(command);
   }

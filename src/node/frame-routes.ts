@@ -1,6 +1,7 @@
 /** Passes frames of other members to the part of the member that handles them, except for those of the replication protocol. */
 import type { PeerFrame } from '../wire/peer/frame.ts';
 import type { ChannelPart } from './channels/channel-part.ts';
+import type { SubscriberCounts } from './channels/subscriber-counts.ts';
 import type { StateHashes } from './integrity/state-hashes.ts';
 import type { MembershipWatch } from './membership/membership-watch.ts';
 import type { WaitHandler } from './membership/replicas-part.ts';
@@ -17,6 +18,7 @@ export interface FrameTargets {
   readonly replicas: WaitHandler;
   readonly membership: MembershipWatch;
   readonly channels: ChannelPart;
+  readonly subscribers: SubscriberCounts;
   readonly hashes: StateHashes;
   readonly receiver: SnapshotReceiver;
   readonly sender: SnapshotSender;
@@ -63,6 +65,12 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'channel-answer':
       targets.channels.onAnswer(from.id, frame);
+      return;
+    case 'subscribers':
+      targets.subscribers.onCounts(from, frame);
+      return;
+    case 'subscribers-answer':
+      targets.subscribers.onAnswer(from.id, frame);
       return;
     case 'membership-query':
       void targets.membership.answer(from);

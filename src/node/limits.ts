@@ -36,6 +36,12 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
 export const TICK_MS = 50;
 /** How long a message waits for the other members to confirm that their clients got it. */
 export const CHANNEL_TIMEOUT_MS = 1000;
+/**
+ * A client is disconnected if it holds memory for a long command or reply, and transfers less than this many bytes in this time. A
+ * reply is sent in parts of this size.
+ */
+export const STALLED_CLIENT_BYTES = 256 * 1024;
+export const STALLED_CLIENT_MS = 30_000;
 /** How long writes wait for an earlier one to reach the leader's disk, so that they share an entry. */
 export const GATHER_MS_MAX = 5;
 /** How long a former leader waits to learn whether its entries were committed before it reports an unknown outcome. */

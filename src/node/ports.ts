@@ -17,6 +17,8 @@ export interface ResidentMemory {
   /** What the process may use. */
   readonly limitBytes: number;
   residentBytes(): number;
+  /** Frees the garbage now. */
+  collect?(): void;
 }
 
 /** `random` generates ids and timeouts; production seeds it from the operating system. */

@@ -11,6 +11,7 @@ import type { PeerIdentity, RefusalCode } from '../wire/peer/handshake.ts';
 import { AdminHandler } from './membership/admin-part.ts';
 import { FullHandover } from './membership/full-handover.ts';
 import { ChannelPart } from './channels/channel-part.ts';
+import { SubscriberCounts } from './channels/subscriber-counts.ts';
 import { BlockedPart } from './writes/blocked-part.ts';
 import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-part.ts';
@@ -68,6 +69,7 @@ export class RunningMember implements PeerHandler {
   readonly #parts: RunningMemberParts;
   readonly #log: WriteAheadLog;
   readonly #hashes: StateHashes;
+  readonly #subscribers: SubscriberCounts;
   readonly #failedWaiters: FailedWaiters;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
@@ -101,7 +103,7 @@ export class RunningMember implements PeerHandler {
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
       frame: (from: PeerAddress, frame: PeerFrame) => {
         const { commands, reads, replicas, membership, channels, watchdog } = this;
-        const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender };
+        const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
         routeFrame({ commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
       },
     };
@@ -121,13 +123,14 @@ export class RunningMember implements PeerHandler {
     this.admin = new AdminHandler(this.replica, numbers);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
-    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target));
+    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target), this.watchdog);
+    this.#subscribers = new SubscriberCounts(this.replica, numbers, parts.subscriptions, this.watchdog);
     const { replica, commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.replica.register(this.shards);
     // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
-    this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin);
+    this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     this.#hashes = new StateHashes(this.replica, {
       diverged: (divergence) => parts.events.diverged(divergence),
@@ -310,6 +313,7 @@ export class RunningMember implements PeerHandler {
 
   onExited(id: MemberId): void {
     this.watchdog.onBusy(id, 0);
+    this.#subscribers.onExited(id);
     this.replica.enqueue({ type: 'leader-exited', id });
   }
 
@@ -342,6 +346,7 @@ export class RunningMember implements PeerHandler {
     this.commands.abandon('this member is stopping');
     this.blocked.abandon('this member is stopping');
     this.channels.abandon();
+    this.#subscribers.abandon();
     this.reads.abandon('this member is stopping');
     this.waitingReads.abandon('this member is stopping');
     this.replicas.abandon();
@@ -374,6 +379,7 @@ export class RunningMember implements PeerHandler {
     this.blocked.expire();
     this.#failedWaiters.expire();
     this.channels.expire(nowMs);
+    this.#subscribers.onTick();
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);
     this.shards.onTick(nowMs);

@@ -34,8 +34,16 @@ export const processMemory: ProcessMemory = {
   collect: () => collectorOf()(),
 };
 
-export function residentMemory(limitBytes: number): Pick<ProcessMemory, 'residentBytes'> & { readonly limitBytes: number } {
-  return { limitBytes: Math.max(limitBytes, ENFORCED_LIMIT_BYTES_MIN), residentBytes: () => processMemory.residentBytes() };
+export function residentMemory(limitBytes: number): Omit<ProcessMemory, 'bufferBytes'> & { readonly limitBytes: number } {
+  return {
+    limitBytes: Math.max(limitBytes, ENFORCED_LIMIT_BYTES_MIN),
+    residentBytes: () => processMemory.residentBytes(),
+    collect: () => {
+      processMemory.collect();
+      // Another thread frees the buffers, and the next collection waits for it.
+      collectorOf()({ type: 'minor' });
+    },
+  };
 }
 
 type Collector = (options?: { readonly type: 'minor' }) => void;

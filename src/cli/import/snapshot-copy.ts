@@ -1,5 +1,4 @@
 /** Writes the keys of an RDB file to the target. */
-import { KEY_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { RdbEvent, ValuePart } from '../../rdb/events.ts';
 import { RdbParser } from '../../rdb/parser.ts';
@@ -10,6 +9,9 @@ import type { Problems } from './problems.ts';
 import type { Selection } from './selection.ts';
 import type { TargetWriter } from './target.ts';
 import type { WriterPool } from './writer-pool.ts';
+
+/** At feature level 1. The key can't exist then, and writing it reports the problem. */
+const KEY_TOO_LONG = /^ERR (key|value|an argument) exceeds the limit/;
 
 /** What to do with a key that the target already has. `none`: it was empty at the start. */
 export type ExistingKeys = 'none' | 'replace' | 'skip';
@@ -111,15 +113,18 @@ class SnapshotCopy {
     const ask = async (): Promise<void> => {
       if (asked.length === 0 || !this.#parts.selection.hasDatabase(database)) return;
       const writer = await this.#parts.writers.writerFor(database);
-      const replies = await writer.askAll(asked.map(({ key }) => ['EXISTS', key]));
+      const replies = await writer.askAll(
+        asked.map(({ key }) => ['EXISTS', key]),
+        KEY_TOO_LONG,
+      );
       for (const [index, event] of asked.entries()) {
         const reply = replies[index];
         if (reply?.type === 'integer' && reply.value > 0n) kept.add(event);
       }
     };
     for (const event of events) {
-      // The target would answer with an error for a key that is too long, and perhaps for one that isn't selected.
-      if (event.type === 'key' && event.key.length <= KEY_BYTES_MAX && this.#parts.selection.hasKey(event.key)) asked.push(event);
+      // The target may answer with an error for a key that isn't selected.
+      if (event.type === 'key' && this.#parts.selection.hasKey(event.key)) asked.push(event);
       if (event.type !== 'database') continue;
       await ask();
       asked = [];

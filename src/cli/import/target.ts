@@ -20,7 +20,7 @@ import type { SteadyConnection } from './steady-connection.ts';
 /** Maximum size of one transaction. A single command can be larger. */
 const BATCH_COMMANDS_MAX = 1_000;
 const BATCH_BYTES_MAX = 1024 * 1024;
-/** Quorate accepts transactions of 16 MiB, counting 96 extra bytes for each argument. */
+/** At every feature level, Quorate accepts transactions of 16 MiB, counting 96 extra bytes for each argument. */
 export const TRANSACTION_BYTES_MAX = 12 * 1024 * 1024;
 const ARGUMENT_OVERHEAD_BYTES = 100;
 /** Together, the attempts take longer than a failover. */
@@ -137,12 +137,14 @@ export class TargetWriter {
     return reply ?? { type: 'null' };
   }
 
-  async askAll(commands: readonly Words[]): Promise<readonly ReceivedReply[]> {
+  /** @param expectedError such errors are returned */
+  async askAll(commands: readonly Words[], expectedError?: RegExp): Promise<readonly ReceivedReply[]> {
     for (let tries = 1; ; tries += 1) {
       try {
         const connection = await this.#ready();
         const replies = (await connection?.askAll(commands)) ?? [];
-        for (const reply of replies) if (reply.type === 'error') throw this.#errorOf(reply.message);
+        for (const reply of replies)
+          if (reply.type === 'error' && !expectedError?.test(reply.message)) throw this.#errorOf(reply.message);
         return replies;
       } catch (error) {
         if (!isLost(error) || tries === TRIES_MAX) throw error;

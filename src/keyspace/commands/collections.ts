@@ -1,6 +1,6 @@
 /** Functions that commands for several collection types share. */
 import { arrayReply, bulkReply, integerReply, NULL } from '../../shared/reply.ts';
-import type { Reply } from '../../shared/reply.ts';
+import type { LazyReply, Reply } from '../../shared/reply.ts';
 import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../arguments.ts';
 import type { Collection } from '../collection.ts';
 import { invalid, read } from '../command.ts';
@@ -8,6 +8,7 @@ import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../
 import type { Entry } from '../entry.ts';
 import { INVALID_CURSOR, NOT_AN_INTEGER, REPLY_TOO_LONG } from '../errors.ts';
 import type { Key } from '../key.ts';
+import { UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../limits.ts';
 import type { EventClass } from '../notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
@@ -49,6 +50,28 @@ export function elementsReply(view: KeyspaceView, elements: Iterable<Buffer>, ty
     items.push(bulkReply(element));
   }
   return { type, items };
+}
+
+/**
+ * A reply for `length` elements of a collection that is created while it is sent, from a clone. Null if the reply is short, or can't be
+ * streamed.
+ */
+export function streamedReply<Value extends Collection>(
+  view: KeyspaceView,
+  collection: Value,
+  shape: LazyReply['shape'],
+  length: number,
+  itemsOf: (clone: Value) => Iterator<Reply>,
+): Reply | null {
+  if (!view.mayStream || collection.packed || length <= 0) return null;
+  if (length <= UNSTREAMED_ELEMENTS_MAX && (collection.length / collection.size) * length <= UNSTREAMED_BYTES_MAX) return null;
+  // A clone has the same class.
+  const clone = collection.clone() as Value;
+  return { type: 'lazy', shape, length, iterate: () => itemsOf(clone) };
+}
+
+export function* bulkReplies(elements: Iterable<Buffer>): Generator<Reply, void, undefined> {
+  for (const element of elements) yield bulkReply(element);
 }
 
 /** Limits an iterable to its first elements. */

@@ -16,7 +16,7 @@ import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../
 import { libraryBytes, scriptEngine } from '../scripts.ts';
 import type { Scripts } from '../scripts.ts';
 import { globOf } from './scan-options.ts';
-import { NOT_BUSY, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
+import { KILL_SCRIPTS, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
 import { SCRIPT_LIMITS } from '../format-2/limits.ts';
 import { LIBRARY_ELEMENTS } from '../pace.ts';
 
@@ -96,7 +96,7 @@ function parseFunction(command: CommandArguments): Action {
     case 'RESTORE':
       return parseRestore(command);
     case 'KILL':
-      return read(() => NOT_BUSY);
+      return KILL_SCRIPTS;
     default:
       return read(() => helpReply('function'));
   }

@@ -12,7 +12,7 @@ import type { Key } from '../key.ts';
 import { NUMBER_CHARACTERS_MAX, parseLongDouble } from '../long-double.ts';
 import { HashValue } from '../values/hash.ts';
 import type { HashField } from '../values/hash.ts';
-import { collectionAt, editable, elementReply, indexAt, parseCollectionScan } from './collections.ts';
+import { collectionAt, editable, elementReply, indexAt, parseCollectionScan, streamedReply } from './collections.ts';
 import type { Scannable } from './collections.ts';
 import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
@@ -91,7 +91,15 @@ function parseHstrlen(command: CommandArguments, keys: readonly Key[]): Action {
 function parseHgetall(part: 'all' | 'fields' | 'values'): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
-      const fields = fieldReplies(view, collectionAt(view, keyAt(keys, 0), HashValue).from(), part);
+      const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+      const streamed = streamedReply(view, hash, part === 'all' ? 'map' : 'array', hash.size, function* (clone) {
+        for (const [field, value] of clone.from()) {
+          if (part !== 'values') yield bulkReply(field);
+          if (part !== 'fields') yield bulkReply(value);
+        }
+      });
+      if (streamed) return streamed;
+      const fields = fieldReplies(view, hash.from(), part);
       if (!fields) return REPLY_TOO_LONG;
       if (part === 'all') return { type: 'map', entries: fields };
       return arrayReply(fields.map(([field, value]) => (part === 'fields' ? field : value)));

@@ -19,7 +19,19 @@ import {
 import type { Key } from '../key.ts';
 import { ListValue } from '../values/list.ts';
 import type { End } from '../values/list.ts';
-import { choiceAt, collectionAt, countAt, editable, elementReply, elementsReply, indexAt, rangeOf, take } from './collections.ts';
+import {
+  bulkReplies,
+  choiceAt,
+  collectionAt,
+  countAt,
+  editable,
+  elementReply,
+  elementsReply,
+  indexAt,
+  rangeOf,
+  streamedReply,
+  take,
+} from './collections.ts';
 import { parseTimeout } from './timeout.ts';
 import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../format-2/limits.ts';
 
@@ -104,7 +116,9 @@ function parseLrange(command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
     const list = collectionAt(view, keyAt(keys, 0), ListValue);
     const { start, end } = rangeOf(list.size, first, last);
-    return elementsReply(view, take(list.from(start), end - start));
+    const elementsOf = (source: ListValue): Iterable<Buffer> => take(source.from(start), end - start);
+    const streamed = streamedReply(view, list, 'array', end - start, (clone) => bulkReplies(elementsOf(clone)));
+    return streamed ?? elementsReply(view, elementsOf(list));
   });
 }
 

@@ -6,9 +6,11 @@ import { invalid, readAll } from '../command.ts';
 import { FAST_READ, NO_KEYS, READ } from '../command-row.ts';
 import type { Row } from '../command-row.ts';
 import type { Action, CommandArguments, WholeKeyspaceView } from '../command.ts';
+import type { Entry } from '../entry.ts';
 import { INVALID_CURSOR, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../errors.ts';
 import { literalPrefixOf } from '../glob.ts';
-import { PATTERN_BYTES_MAX } from '../limits.ts';
+import { PATTERN_BYTES_MAX, UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../limits.ts';
+import { bulkReplies } from './collections.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import type { ScanOptions } from './scan-options.ts';
 
@@ -29,13 +31,23 @@ function parseKeys(command: CommandArguments): Action {
   if (pattern.length > PATTERN_BYTES_MAX) return invalid(PATTERN_TOO_LONG);
   return readAll((view) => {
     const glob = globOf(pattern);
+    const prefix = literalPrefixOf(pattern);
+    function* matching(entries: Iterable<Entry>): Generator<Buffer, void, undefined> {
+      for (const { key } of entries) if (!glob || glob.matches(key)) yield key;
+    }
     const found: Reply[] = [];
-    for (const { key } of view.entriesFrom(0, literalPrefixOf(pattern))) {
-      if (glob && !glob.matches(key)) continue;
+    let [length, bytes] = [0, 0];
+    for (const key of matching(view.entriesFrom(0, prefix))) {
+      length += 1;
+      bytes += key.length;
+      // The length of a streamed reply is sent first, so its keys are only counted here.
+      if (view.mayStream && (length > UNSTREAMED_ELEMENTS_MAX || bytes > UNSTREAMED_BYTES_MAX)) continue;
       if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
       found.push(bulkReply(key));
     }
-    return arrayReply(found);
+    if (length === found.length) return arrayReply(found);
+    const entries = view.frozenEntries(prefix);
+    return { type: 'lazy', shape: 'array', length, iterate: () => bulkReplies(matching(entries())) };
   });
 }
 

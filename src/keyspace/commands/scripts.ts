@@ -172,6 +172,9 @@ function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['pars
 
 export const NOT_BUSY = errorReply('NOTBUSY No scripts in execution right now.');
 
+/** Only a transaction runs this, and then no script runs beside it on the leader. Otherwise the session asks all members. */
+export const KILL_SCRIPTS: Action = read(() => NOT_BUSY);
+
 /** The number of words for each subcommand; negative for a minimum. */
 const subcommands: Readonly<Record<string, number>> = { EXISTS: -3, FLUSH: -2, KILL: 2, LOAD: 3, HELP: 2 };
 
@@ -194,7 +197,7 @@ function parseScript(command: CommandArguments): Action {
     case 'LOAD':
       return write((writer) => load(writer, argumentAt(command, 2)));
     case 'KILL':
-      return read(() => NOT_BUSY);
+      return KILL_SCRIPTS;
     default:
       return read(() => helpReply('script'));
   }

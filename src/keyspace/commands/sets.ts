@@ -10,11 +10,13 @@ import { hashOf } from '../key.ts';
 import type { Key } from '../key.ts';
 import { SetValue } from '../values/set.ts';
 import {
+  bulkReplies,
   collectionAt,
   countAt,
   editable,
   elementReply,
   elementsReply,
+  streamedReply,
   indexAt,
   intersectionSize,
   parseCollectionScan,
@@ -65,7 +67,11 @@ function parseSismember(isMany: boolean): CommandDefinition['parse'] {
 }
 
 function parseSmembers(_command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => elementsReply(view, listedMembers(collectionAt(view, keyAt(keys, 0), SetValue)), 'set'));
+  return read((view) => {
+    const set = collectionAt(view, keyAt(keys, 0), SetValue);
+    const streamed = streamedReply(view, set, 'set', set.size, (clone) => bulkReplies(listedMembers(clone)));
+    return streamed ?? elementsReply(view, listedMembers(set), 'set');
+  });
 }
 
 /** The default of `set-max-intset-entries` in Redis. */

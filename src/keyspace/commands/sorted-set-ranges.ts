@@ -1,5 +1,5 @@
 /** Commands on ranges of sorted sets: ZRANGE and its family, ZRANGESTORE, ZCOUNT, ZREMRANGEBYSCORE … */
-import { errorReply, integerReply } from '../../shared/reply.ts';
+import { bulkReply, errorReply, integerReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { optionAt } from '../arguments.ts';
 import { FAST_READ, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
@@ -10,10 +10,10 @@ import { SYNTAX_ERROR, WRONG_TYPE } from '../errors.ts';
 import type { Key } from '../key.ts';
 import { SortedSetValue } from '../values/sorted-set.ts';
 import type { Scored } from '../values/sorted-set.ts';
-import { choiceAt, collectionAt, editable, indexAt, take, store } from './collections.ts';
+import { choiceAt, collectionAt, editable, indexAt, take, store, streamedReply } from './collections.ts';
 import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
-import { scoredReply } from './scores.ts';
+import { scoredReply, scoreReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */
@@ -75,15 +75,15 @@ function parseRangeOptions(command: CommandArguments, first: number, form: Range
   return typeof find === 'function' ? { find, isReversed, offset, count, withScores } : find;
 }
 
-/** The members of a range, and their number. */
+/** The members of a range, their number, and the rank of the first. */
 function membersIn(
   set: SortedSetValue,
   { find, isReversed, offset, count }: RangeOptions,
-): { readonly size: number; readonly members: Iterable<Scored> } {
+): { readonly size: number; readonly first: number; readonly members: Iterable<Scored> } {
   const range = find(set);
   const size = offset < 0 ? 0 : Math.min(count, Math.max(0, range.end - range.start - offset));
   const first = isReversed ? range.end - 1 - offset : range.start + offset;
-  return { size, members: take(set.from(first, isReversed), size) };
+  return { size, first, members: take(set.from(first, isReversed), size) };
 }
 
 /** For an index range, the reversed order counts indexes from the end. */
@@ -112,8 +112,16 @@ function parseZrange(kind: RangeKind | null, isReversed: boolean | null): Comman
     if ('type' in parsed) return invalid(parsed);
     const options = reversedIndexes(parsed, isIndexRange(command, 2, form));
     return read((view) => {
-      const { members } = membersIn(collectionAt(view, keyAt(keys, 0), SortedSetValue), options);
-      return scoredReply(view, members, options.withScores);
+      const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
+      const { size, first, members } = membersIn(set, options);
+      const { withScores, isReversed: isBackwards } = options;
+      const streamed = streamedReply(view, set, withScores ? 'pairs' : 'array', size, function* (clone) {
+        for (const { member, score } of take(clone.from(first, isBackwards), size)) {
+          yield bulkReply(member);
+          if (withScores) yield scoreReply(score);
+        }
+      });
+      return streamed ?? scoredReply(view, members, withScores);
     });
   };
 }

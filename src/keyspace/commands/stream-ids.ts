@@ -56,6 +56,11 @@ export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Rep
   return view.budget.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), arrayReply(items)]) : null;
 }
 
+/** The items of a streamed reply, which has no limit. */
+export function* streamedEntries(entries: Iterable<StreamEntry>): Generator<Reply, void, undefined> {
+  for (const { id, fields } of entries) yield arrayReply([idReply(id), arrayReply(Array.from(fields, bulkReply))]);
+}
+
 /** Like `entryReply`, for a pending entry of which only the id is left. */
 export function deletedEntryReply(view: KeyspaceView, id: StreamId): Reply | null {
   return view.budget.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), NULL_ARRAY]) : null;

@@ -12,10 +12,11 @@ import { VALUE_BYTES_MAX } from '../limits.ts';
 import { FIRST_ID, idOf, isAfter, LAST_ID, millisecondsOf, nextId, parseId } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { encodeFields, StreamValue } from '../values/stream.ts';
+import type { StreamEntry } from '../values/stream.ts';
 import { NODE_ENTRIES_MAX, place, wholeNodes } from '../values/stream-nodes.ts';
 import type { Placement, TrimmedNodes } from '../values/stream-nodes.ts';
-import { collectionAt, editable, take } from './collections.ts';
-import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
+import { collectionAt, editable, take, streamedReply } from './collections.ts';
+import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt, streamedEntries } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED } from '../format-2/limits.ts';
 
 const TWO_STRATEGIES = errorReply('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
@@ -217,8 +218,11 @@ function parseXrange(isBackwards: boolean): CommandDefinition['parse'] {
       const first = stream.countBefore(start);
       const after = nextId(end);
       const last = (after ? stream.countBefore(after) : stream.size) - 1;
-      const entries = stream.entriesFrom(isBackwards ? last : first, isBackwards);
-      return entriesReply(view, take(entries, Math.min(count, last - first + 1)));
+      const length = Math.min(count, last - first + 1);
+      const entriesOf = (source: StreamValue): Iterable<StreamEntry> =>
+        take(source.entriesFrom(isBackwards ? last : first, isBackwards), length);
+      const streamed = streamedReply(view, stream, 'array', length, (clone) => streamedEntries(entriesOf(clone)));
+      return streamed ?? entriesReply(view, entriesOf(stream));
     });
   };
 }

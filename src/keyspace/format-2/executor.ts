@@ -18,6 +18,7 @@ import { ScanBudget } from '../walk.ts';
 import { Format2Budget } from './budget.ts';
 import {
   BUDGET_ERRORS,
+  CALL_REPLY_TOO_LONG,
   COMMAND_BYTES_MAX,
   SCRIPT_SKIPPED_KEY_STEPS,
   SCRIPT_WALK_TOO_LONG,
@@ -87,11 +88,11 @@ export class Format2Executor extends Executor {
     this.budget.beginCall();
     const command = this.calls.prepare(words, database, isReadOnly, 1);
     if (command.type !== 'command') return command;
-    if (this.#wastedReplies >= WASTED_REPLIES_MAX) return REPLY_TOO_LONG;
+    if (this.#wastedReplies >= WASTED_REPLIES_MAX) return CALL_REPLY_TOO_LONG;
     this.budget.isInScript = true;
     const reply = this.#runPart(command);
     this.budget.isInScript = false;
-    if (reply === REPLY_TOO_LONG) this.#wastedReplies += 1;
+    if (reply === CALL_REPLY_TOO_LONG) this.#wastedReplies += 1;
     return reply;
   }
 
@@ -102,7 +103,7 @@ export class Format2Executor extends Executor {
     // Outside of scripts, only the member that answers runs a scan, so nothing may depend on its reply.
     const { action } = command;
     if (this.budget.isInScript || action.type !== 'read' || !action.wholeKeyspace) this.budget.hasExceededLimit = true;
-    return reply;
+    return reply === REPLY_TOO_LONG ? CALL_REPLY_TOO_LONG : reply;
   }
 
   protected runRead(action: ReadAction): Reply {

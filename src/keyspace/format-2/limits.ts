@@ -70,6 +70,10 @@ export const ELEMENTS_EXCEEDED = errorReply(
 export const FLOAT_DIGITS_EXCEEDED = errorReply(
   `ERR INCRBYFLOAT commands sent together exceed the limit of ${FLOAT_DIGITS_PER_ENTRY_MAX} digits; send fewer at a time`,
 );
+/** What a command of a script or transaction gets instead of REPLY_TOO_LONG. A script can store the text. */
+export const CALL_REPLY_TOO_LONG = errorReply(
+  'ERR reply exceeds the limit of 50331648 bytes, or another limit for replies; request less data at a time',
+);
 export const SCRIPT_REPLY_TOO_LONG = errorReply('ERR the script has run, but its reply is too long; return less data at a time');
 export const SKIPPED_AFTER_LIMIT = errorReply('ERR skipped, because an earlier command of this transaction exceeded a limit');
 export const WALK_TOO_LONG = errorReply('ERR too many keys to scan in a transaction; run this command outside MULTI');

@@ -1,5 +1,6 @@
-/** Calls that a member sends to all members to publish a message, or to reach their subscriptions or clients, and their results. */
+/** Calls that a member sends to all members to publish a message, or to reach their subscriptions, clients or scripts, and their results. */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import type { Watchdog } from '../watchdog.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 export type ChannelCall =
@@ -13,6 +14,8 @@ export type ChannelCall =
   | { readonly type: 'patterns' }
   /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
   | { readonly type: 'event'; readonly channel: Buffer; readonly message: Buffer }
+  /** Returns the number of scripts that were stopped. It is sent as a `clients` call without words, which release 0.2.0 answers with 0. */
+  | { readonly type: 'kill-scripts' }
   | ClientsCall;
 
 /** CLIENT KILL or UNBLOCK, which return a count, or CLIENT LIST, which returns the lines of each member as one name. */
@@ -47,7 +50,8 @@ const TYPES = ['publish', 'count', 'channels', 'patterns', 'event', 'clients'] a
 export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
   const writer = new ByteWriter(1024).uint32(calls.length);
   for (const call of calls) {
-    writer.uint8(TYPES.indexOf(call.type)).boolean('isSharded' in call && call.isSharded);
+    const type = call.type === 'kill-scripts' ? 'clients' : call.type;
+    writer.uint8(TYPES.indexOf(type)).boolean('isSharded' in call && call.isSharded);
     const parts = partsOf(call);
     writer.uint32(parts.length);
     for (const part of parts) writer.bytes(part);
@@ -71,6 +75,8 @@ function partsOf(call: ChannelCall): readonly Buffer[] {
       return call.pattern ? [call.pattern] : [];
     case 'patterns':
       return [];
+    case 'kill-scripts':
+      return [Buffer.alloc(0)];
     case 'clients':
       return [Buffer.from(call.origin), ...call.words];
   }
@@ -91,6 +97,7 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
     else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
     else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
     else if (type === 'patterns') calls.push({ type });
+    else if (type === 'clients' && parts.length === 1) calls.push({ type: 'kill-scripts' });
     else if (type === 'clients' && first) calls.push({ type, origin: first.toString(), words: parts.slice(1) });
     else throw new MalformedBytesError('a call about channels is of an unknown kind');
   }
@@ -126,8 +133,14 @@ export function decodeResults(bytes: Uint8Array): readonly ChannelResult[] {
 }
 
 /** Answers a call for the clients of this member. */
-export function answerCall(subscriptions: Subscriptions, call: ChannelCall): ChannelResult {
+export function answerCall(
+  subscriptions: Subscriptions,
+  call: ChannelCall,
+  scripts?: Pick<Watchdog, 'killScripts'>,
+): ChannelResult {
   switch (call.type) {
+    case 'kill-scripts':
+      return { counts: [scripts?.killScripts() ?? 0], names: [] };
     case 'publish':
       return { counts: [subscriptions.publish(call.channel, call.message, call.isSharded)], names: [] };
     case 'count': {

@@ -16,6 +16,7 @@ import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Relay } from '../shards/relay.ts';
+import type { Watchdog } from '../watchdog.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import {
   answerCall,
@@ -61,6 +62,7 @@ export class ChannelPart implements ReplicaComponent {
   readonly #clock: Clock;
   readonly #subscriptions: Subscriptions;
   readonly #relay: Relay;
+  readonly #watchdog: Watchdog;
   #waiting: Waiting[] = [];
   readonly #held = new HeldCalls();
   /** As the leader, this member has applied an entry in this turn that published something. */
@@ -69,7 +71,15 @@ export class ChannelPart implements ReplicaComponent {
   /** Members whose last answer is overdue, and when they last missed a deadline. They still get all calls. */
   readonly #silent = new Map<MemberId, number>();
 
-  constructor(replica: Replica, numbers: RequestNumbers, clock: Clock, subscriptions: Subscriptions, relay: Relay) {
+  constructor(
+    replica: Replica,
+    numbers: RequestNumbers,
+    clock: Clock,
+    subscriptions: Subscriptions,
+    relay: Relay,
+    watchdog: Watchdog,
+  ) {
+    this.#watchdog = watchdog;
     this.#relay = relay;
     this.#replica = replica;
     this.#numbers = numbers;
@@ -90,7 +100,7 @@ export class ChannelPart implements ReplicaComponent {
     if (calls.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
     this.#held.add(bytes.length, nowMs, () => {
-      const results = encodeResults(calls.map((call) => answerCall(this.#subscriptions, call)));
+      const results = encodeResults(calls.map((call) => answerCall(this.#subscriptions, call, this.#watchdog)));
       const answer = results.length <= ANSWER_BYTES_MAX ? results : encodeResults([]);
       this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: answer });
     });
@@ -182,19 +192,20 @@ export class ChannelPart implements ReplicaComponent {
       unanswered: configuration.members.filter((member) => member.id !== id).length,
       askedAtMs,
       callbacks: waiting.map(({ done }) => done),
-      results: waiting.map(({ call }) => answerCall(this.#subscriptions, call)),
+      results: waiting.map(({ call }) => answerCall(this.#subscriptions, call, this.#watchdog)),
     };
     if (round.missing.size === 0) this.#finish(request, round);
     else this.#rounds.set(request, round);
   }
 
   /**
-   * Messages never wait for a silent member. Calls about clients do, because it may be back, and CLIENT KILL fails without its answer.
+   * Messages never wait for a silent member. Calls about clients and scripts do, because it may be back, and CLIENT KILL fails without its answer.
    * Only CLIENT LIST doesn't right after a missed deadline: listings are sent one at a time, and each would take another second.
    */
   #waitsFor(id: MemberId, [first]: readonly Waiting[], nowMs: number): boolean {
     const missedAtMs = this.#silent.get(id);
     if (missedAtMs === undefined) return true;
+    if (first?.call.type === 'kill-scripts') return true;
     return first?.call.type === 'clients' && (!isListing(first.call) || nowMs - missedAtMs >= CHANNEL_TIMEOUT_MS);
   }
 
@@ -218,12 +229,12 @@ export class ChannelPart implements ReplicaComponent {
   }
 }
 
-/** Keeps the order. Calls whose answers can be long get a round of their own, which also keeps messages from sharing their wait. */
+/** Keeps the order. Calls whose answers can be long or slow get a round of their own, which keeps messages from sharing their wait. */
 function splitIntoRounds(waiting: readonly Waiting[]): readonly (readonly Waiting[])[] {
   const rounds: Waiting[][] = [];
   let bytes = 0;
   for (const each of waiting) {
-    const size = mayListAll(each.call) ? Infinity : callBytes(each.call);
+    const size = mayListAll(each.call) || each.call.type === 'kill-scripts' ? Infinity : callBytes(each.call);
     const last = rounds.at(-1);
     if (last && bytes + size <= ROUND_BYTES_MAX) {
       last.push(each);

@@ -13,6 +13,22 @@ export interface Subscriber {
   readonly isClusterClient?: boolean;
 }
 
+/** A kind and a name in one string. Members send it to each other. */
+export type TopicId = string;
+
+const KINDS = ['channel', 'pattern', 'shard'] as const;
+
+export const topicId = (kind: SubscriptionKind, name: string): TopicId => kind.charAt(0) + name;
+export const isPatternId = (id: TopicId): boolean => id.startsWith('p');
+export const nameOfId = (id: TopicId): string => id.slice(1);
+
+export interface SubscriptionsObserver {
+  /** The number of subscribers has changed. */
+  changed(id: TopicId): void;
+  /** Calls `done` later, when the leader knows of all changes so far or doesn't answer. False, without a call, if there is no need to wait. */
+  whenCounted(done: () => void): boolean;
+}
+
 interface Topic {
   readonly name: Buffer;
   readonly glob: Glob | null;
@@ -44,6 +60,8 @@ export class Subscriptions {
   /** Entries up to this one were already published to these subscribers, although the member applies them again. */
   publishedThrough = 0;
 
+  observer: SubscriptionsObserver | null = null;
+
   /** Set by the server that has the connections. */
   answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
 
@@ -74,15 +92,41 @@ export class Subscriptions {
     }
     topic.subscribers.add(subscriber);
     this.#bytes += subscriberBytes(text);
+    this.observer?.changed(topicId(kind, text));
   }
 
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     const topic = this.#topics[kind].get(name);
     if (!topic?.subscribers.delete(subscriber)) return;
     this.#bytes -= subscriberBytes(name);
-    if (topic.subscribers.size > 0) return;
-    this.#topics[kind].delete(name);
-    this.#bytes -= topicBytes(kind, name);
+    if (topic.subscribers.size === 0) {
+      this.#topics[kind].delete(name);
+      this.#bytes -= topicBytes(kind, name);
+    }
+    this.observer?.changed(topicId(kind, name));
+  }
+
+  /** The number of channels and patterns with subscribers. */
+  get size(): number {
+    return this.#topics.channel.size + this.#topics.pattern.size + this.#topics.shard.size;
+  }
+
+  *ids(): Generator<TopicId, void, undefined> {
+    for (const kind of KINDS) for (const name of this.#topics[kind].keys()) yield topicId(kind, name);
+  }
+
+  countOf(id: TopicId): number {
+    const kind = KINDS.find((each) => id.startsWith(each.charAt(0))) ?? 'channel';
+    return this.#topics[kind].get(nameOfId(id))?.subscribers.size ?? 0;
+  }
+
+  /** What `publish` would return. */
+  receiversOf(channel: Buffer, isSharded: boolean): number {
+    if (this.size === 0) return 0;
+    if (isSharded) return this.count('shard', channel);
+    let count = this.count('channel', channel);
+    for (const { glob, subscribers } of this.#topics.pattern.values()) if (glob?.matches(channel)) count += subscribers.size;
+    return count;
   }
 
   /** Sends a message to the clients of this member. Returns how many received it; a client may count more than once. */

@@ -10,6 +10,7 @@ import { assert } from '../../shared/assert.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { localAddressOf, remoteAddressOf } from '../../system/socket-addresses.ts';
 import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
+import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../limits.ts';
 import type { CommandService } from './command-service.ts';
 import { ClientRegistry } from './client-state.ts';
 import { InputTurns } from './input-turns.ts';
@@ -258,6 +259,9 @@ class Connection implements UnauthenticatedClient {
   #isThrottled = false;
   #drainsAfterTransaction = false;
   #isAuthenticated: boolean;
+  #receivedBytes = 0;
+  /** Null unless a long command is arriving. */
+  #cancelInputCheck: (() => void) | null = null;
 
   constructor(
     socket: Socket,
@@ -268,7 +272,10 @@ class Connection implements UnauthenticatedClient {
     events: ConnectionEvents,
   ) {
     this.#socket = socket;
-    this.#output = new SocketOutput(socket, environment.registry, () => this.#resume());
+    this.#output = new SocketOutput(socket, environment.registry, () => this.#resume(), {
+      clock,
+      stalled: () => this.#session.client.disconnectSlowReader(),
+    });
     this.#events = events;
     this.#clock = clock;
     this.#turns = turns;
@@ -294,6 +301,7 @@ class Connection implements UnauthenticatedClient {
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       this.#session.disconnect();
+      this.#cancelInputCheck?.();
       registry.close(client);
       events.closed();
     });
@@ -346,6 +354,7 @@ class Connection implements UnauthenticatedClient {
 
   #receive(piece: Buffer): void {
     this.#waitingPieces += 1;
+    this.#receivedBytes += piece.length;
     this.#turns.run(() => {
       this.#waitingPieces -= 1;
       this.#session.receive(piece);
@@ -363,12 +372,31 @@ class Connection implements UnauthenticatedClient {
     this.#updateFlowControl();
   }
 
+  /** A client that stops in the middle of a long command would keep its memory from all others. */
+  #watchInput(): void {
+    const isArriving = this.#session.awaitsLongCommand;
+    if (isArriving === (this.#cancelInputCheck !== null)) return;
+    this.#cancelInputCheck?.();
+    this.#cancelInputCheck = null;
+    if (!isArriving) return;
+    const bytesBefore = this.#receivedBytes;
+    this.#cancelInputCheck = this.#clock.schedule(STALLED_CLIENT_MS, () => {
+      this.#cancelInputCheck = null;
+      if (this.#receivedBytes - bytesBefore >= STALLED_CLIENT_BYTES) this.#watchInput();
+      else {
+        this.#events.disconnected('slow-sender');
+        this.#socket.destroy();
+      }
+    });
+  }
+
   /** Pauses reading while earlier input is unprocessed, so that TCP slows the client down. */
   #updateFlowControl(): void {
     if (!this.#isAuthenticated && this.#session.client.authenticated) {
       this.#isAuthenticated = true;
       this.#events.authenticated();
     }
+    this.#watchInput();
     if (this.#ended) return;
     const wantsInput = this.#session.wantsInput && !this.#isThrottled;
     if (wantsInput === this.#isReading) return;

@@ -5,11 +5,12 @@
 import { helpReply } from '../../keyspace/command-docs.ts';
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../keyspace/values/stream-nodes.ts';
 import { DATABASES } from '../../keyspace/database.ts';
+import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../keyspace/format-2/limits.ts';
 import { matchesGlob } from '../../keyspace/glob.ts';
+import { VALUE_BYTES_MAX } from '../../keyspace/limits.ts';
 import { NotifiedEvents } from '../../keyspace/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
-import { BULK_BYTES_MAX } from '../../wire/resp/parser.ts';
 import type { Outcome } from './command-service.ts';
 import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
 import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
@@ -38,7 +39,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['maxmemory-policy', 'noeviction'],
     ['notify-keyspace-events', facts?.notifiedEvents ?? ''],
     ['port', String(facts?.tcpPort ?? 0)],
-    ['proto-max-bulk-len', String(BULK_BYTES_MAX)],
+    ['proto-max-bulk-len', String(service.commandFacts()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
     ['save', ''],
     // How many entries `XTRIM … ~` removes together.
     ['stream-node-max-bytes', String(NODE_BYTES_MAX)],

@@ -12,6 +12,7 @@ import type { Failure, Round } from '../writes/rounds.ts';
 import type { SessionLimits } from './local-command.ts';
 import type { CommandService, Outcome } from './command-service.ts';
 import type { ReplySlot } from './reply-queue.ts';
+import { countedBytes } from './unread-replies.ts';
 
 /** Longer replies need room among the unread ones of all clients, so such a read takes the other way (session-reads.ts). */
 const READ_REPLY_BYTES_MAX = 256 * 1024;
@@ -98,7 +99,7 @@ export class DirectCalls {
     leader.admission.enter(bytes);
     this.#count += 1;
     this.#bytes += bytes;
-    this.replyBytes += call.replyBytes;
+    this.replyBytes += countedBytes(reply, call.replyBytes);
     return true;
   }
 
@@ -146,7 +147,7 @@ export class DirectCalls {
     batch.leader.admission.leave(batch.bytes, batch.calls.length);
     this.#count -= batch.calls.length;
     this.#bytes -= batch.bytes;
-    for (const call of batch.calls) this.replyBytes -= call.replyBytes;
+    for (const call of batch.calls) this.replyBytes -= countedBytes(call.reply, call.replyBytes);
     return batch;
   }
 }

@@ -18,6 +18,10 @@ export class InputRoom {
     this.#environment = environment;
   }
 
+  get isUsed(): boolean {
+    return this.#bytes > 0;
+  }
+
   reserve(bytes: number): boolean {
     const { registry } = this.#environment;
     if (this.#bytes + bytes > GRANTED_BYTES && registry.arrivingBytes + bytes > this.#sharedBytes) return false;

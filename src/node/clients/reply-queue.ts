@@ -6,6 +6,7 @@ import { freeMemory } from '../../shared/free-memory.ts';
 import type { Reply } from '../../shared/reply.ts';
 import { replyBytes, ReplyEncoder } from '../../wire/resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../../wire/resp/encoder.ts';
+import { UnreadValues } from './unread-replies.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 type Protocol = RespVersion | null;
@@ -23,6 +24,7 @@ export interface ReplySlot {
 }
 
 export class ReplyQueue {
+  readonly values = new UnreadValues();
   readonly #encoder = new ReplyEncoder();
   /** The commands whose reply is not encoded yet, as a linked list. */
   #first: ReplySlot | null = null;
@@ -68,7 +70,9 @@ export class ReplyQueue {
   fill(slot: ReplySlot, reply: Reply): void {
     slot.reply = reply;
     for (let first = this.#first; first?.reply; first = this.#first) {
+      const bytesBefore = this.#encoder.length;
       this.#encode(first.reply, first.protocol);
+      this.values.add(first.reply, this.#encoder.length - bytesBefore);
       this.#first = first.next;
       if (first.waitingBytes > 0) this.#waitingReplies -= 1;
       this.#waitingBytes -= first.waitingBytes;

@@ -1,4 +1,4 @@
-export type DisconnectReason = 'slow-reader' | 'not-redis' | 'killed' | 'unauthenticated' | 'access-revoked';
+export type DisconnectReason = 'slow-reader' | 'slow-sender' | 'not-redis' | 'killed' | 'unauthenticated' | 'access-revoked';
 
 /** The connection, as a session uses it. */
 export interface SessionTransport {

@@ -1,9 +1,14 @@
-/** The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too. */
+/**
+ * The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too,
+ * and SCRIPT KILL reaches all members as a message does.
+ */
 import { helpReply } from '../../keyspace/command-docs.ts';
+import { NOT_BUSY } from '../../keyspace/commands/scripts.ts';
 import { assert, present } from '../../shared/assert.ts';
 import { PATTERN_BYTES_MAX } from '../../keyspace/limits.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
+import { replyBytes } from '../../wire/resp/encoder.ts';
 import { callBytes } from '../channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../channels/channel-call.ts';
 import type { SubscriptionKind } from '../channels/subscriptions.ts';
@@ -29,6 +34,9 @@ export const subscriptionCommands: ReadonlyMap<string, SubscriptionCommand> = ne
   ['sunsubscribe', { kind: 'shard', ends: true }],
 ]);
 
+/** With more messages waiting behind it, a change of subscriptions is confirmed without the leader's answer. */
+const HELD_BYTES_MAX = 256 * 1024;
+
 export class SessionChannels {
   readonly #client: ClientState;
   readonly #service: CommandService;
@@ -37,6 +45,8 @@ export class SessionChannels {
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
   #isClosed = false;
+  /** While a change of subscriptions waits for the leader: the messages that must follow its replies. */
+  #unconfirmed: { readonly messages: Reply[]; bytes: number; readonly confirm: () => void } | null = null;
 
   /** @param push sends a message to the client */
   constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: (reply: Reply) => void) {
@@ -46,7 +56,7 @@ export class SessionChannels {
     this.#push = push;
     this.#calls = calls;
     this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
-      push: (items) => push({ type: 'push', items }),
+      push: (items) => this.#deliver({ type: 'push', items }),
       isClusterClient: service.cluster !== null,
     });
   }
@@ -72,12 +82,42 @@ export class SessionChannels {
     this.endAll();
   }
 
-  /** As in Redis, there is one reply for each channel. */
+  /** As in Redis, there is one reply for each channel, and every script that starts after it counts the subscriber. */
   changeSubscriptions(words: readonly Buffer[]): void {
     const change = this.#changeOf(words);
     this.#calls.inOrder('alone', 0, 0, () => {
-      for (const reply of change()) this.#calls.answer(reply);
+      const replies = change();
+      const messages: Reply[] = [];
+      let resume = (): void => undefined;
+      const answer = (): void => {
+        this.#unconfirmed = null;
+        for (const reply of replies) this.#calls.answer(reply);
+        for (const message of messages) this.#push(message);
+        resume();
+      };
+      const confirm = (): void => {
+        if (this.#unconfirmed?.confirm === confirm && !this.#isClosed) answer();
+      };
+      if (this.#service.subscriptions.observer?.whenCounted(confirm)) {
+        this.#unconfirmed = { messages, bytes: 0, confirm };
+        resume = this.#calls.pause();
+      } else answer();
     });
+  }
+
+  #deliver(message: Reply): void {
+    const waiting = this.#unconfirmed;
+    if (!waiting) this.#push(message);
+    else {
+      waiting.messages.push(message);
+      waiting.bytes += replyBytes(message);
+      if (waiting.bytes > HELD_BYTES_MAX) waiting.confirm();
+    }
+  }
+
+  /** SCRIPT KILL and FUNCTION KILL outside of transactions. As reads, they would wait for the script. */
+  killScripts(): void {
+    this.#call({ type: 'kill-scripts' }, ({ counts: [killed = 0] }) => (killed > 0 ? OK : NOT_BUSY));
   }
 
   /** The change for a transaction. There, each command has one reply, so those for several channels are in an array. */

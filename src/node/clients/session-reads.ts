@@ -4,7 +4,7 @@
  * the same order (rule S14).
  */
 import type { Command } from '../../keyspace/command.ts';
-import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
+import { REPLY_BYTES_MAX, STREAMED } from '../../keyspace/limits.ts';
 import type { ClientState } from './client-state.ts';
 import { CROWDED } from './command-service.ts';
 import type { OutcomeCallback } from './command-service.ts';
@@ -89,7 +89,7 @@ export class SessionReads {
 
   #replyBytesMax(isReserved: boolean): number {
     if (this.#isClosed || this.#postponed.length > 0) return 0;
-    if (isReserved || this.#hasRoom || !(this.isBehind || this.#environment.registry.unread.isCrowded)) return REPLY_BYTES_MAX;
+    if (isReserved || this.#hasRoom || !(this.isBehind || this.#environment.registry.unread.isCrowded)) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(0, Math.min(LONG_REPLY_BYTES, clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
   }

@@ -5,6 +5,7 @@
 import { commandBytes, fitsArity, mayWait } from '../../keyspace/command.ts';
 import type { Command } from '../../keyspace/command.ts';
 import { commandNameOf } from '../../keyspace/command-name.ts';
+import { KILL_SCRIPTS } from '../../keyspace/commands/scripts.ts';
 import { assert, assertNever } from '../../shared/assert.ts';
 import { OK, errorReply } from '../../shared/reply.ts';
 import type { Reply } from '../../shared/reply.ts';
@@ -35,7 +36,7 @@ import { SessionReads } from './session-reads.ts';
 import { SessionTransactions } from './session-transactions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
 import { SessionWaits } from './session-waits.ts';
-import { copiedBytesMax, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
+import { copiedBytesMax, countedBytes, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
 import { DirectCalls } from './direct-calls.ts';
 import type { ReplyPlace } from './direct-calls.ts';
 import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
@@ -49,6 +50,7 @@ export class ClientSession {
   readonly #carrier: SessionTransport;
   readonly #context: LocalContext;
   readonly #parser = new RespParser();
+  readonly #room: InputRoom;
   readonly #replies = new ReplyQueue();
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
@@ -105,7 +107,7 @@ export class ClientSession {
       disconnect: () => this.#cutOff('access-revoked'),
     });
     this.#parser.authenticated = client.authenticated;
-    this.#parser.room = new InputRoom(environment);
+    this.#parser.room = this.#room = new InputRoom(environment);
     client.heldBytes = () => this.#parser.heldBytes;
     client.unreadBytes = () => (this.#disconnected ? 0 : this.#unreadBytes);
     client.disconnectSlowReader = () => this.#cutOff('slow-reader');
@@ -118,6 +120,11 @@ export class ClientSession {
   /** False if reading should pause because earlier input is unprocessed. */
   get wantsInput(): boolean {
     return !this.#ending && !(this.#parser.heldBytes >= HELD_BYTES_MAX && (this.#held !== null || this.#isStopped));
+  }
+
+  /** Whether memory is reserved for a long command that hasn't arrived completely. */
+  get awaitsLongCommand(): boolean {
+    return this.#room.isUsed;
   }
 
   get #isStopped(): boolean {
@@ -192,7 +199,7 @@ export class ClientSession {
   }
 
   get #unreadBytes(): number {
-    return this.#replies.encodedBytes + this.#direct.replyBytes + this.#carrier.unreadBytes();
+    return this.#replies.values.countOf(this.#replies.encodedBytes + this.#carrier.unreadBytes()) + this.#direct.replyBytes;
   }
 
   #advance(): void {
@@ -337,6 +344,7 @@ export class ClientSession {
     else if (prepared.type === 'invalid') this.#answerRun(prepared.reply);
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
+    else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
     else this.#submitInOrder(prepared, commandBytes(words));
   }
 
@@ -413,7 +421,8 @@ export class ClientSession {
     if (this.#disconnected) return;
     // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
     if (this.#unreadBytes - this.#direct.replyBytes > limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
-    else if (bytes < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, bytes)) this.#replies.fill(slot, reply);
+    else if (bytes < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, countedBytes(reply, bytes)))
+      this.#replies.fill(slot, reply);
   }
 
   #signal(): void {

@@ -4,12 +4,21 @@
  */
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../keyspace/limits.ts';
 import type { BytePart } from '../../shared/bytes.ts';
+import type { Clock } from '../../shared/clock.ts';
 import { freeMemory } from '../../shared/free-memory.ts';
 import { LAZY_PIECE_BYTES } from '../../wire/resp/encoder.ts';
 import type { OutputSink } from '../../wire/resp/encoder.ts';
+import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../limits.ts';
 
-const PART_BYTES = 256 * 1024;
+const PART_BYTES = STALLED_CLIENT_BYTES;
+
+/** Ends a client that keeps old data in memory by not reading it. */
+export interface StallWatch {
+  readonly clock: Clock;
+  stalled(): void;
+}
 
 export class SocketOutput implements OutputSink {
   readonly #socket: Socket;
@@ -20,13 +29,17 @@ export class SocketOutput implements OutputSink {
   /** Nothing was sent since `unreadBytes` was 0. Each command asks several times, and the socket's state is rarely in the CPU cache. */
   #isEmpty = true;
   readonly #onSent: () => void;
+  readonly #watch: StallWatch | undefined;
   #finish: () => void = () => undefined;
+  /** How many of `#long` hold more memory than the limits for unread replies count. */
+  #uncounted = 0;
 
   /**
    * @param counters counts what arrives as an OutputSink; the session counts the output that it returns
    * @param onSent called after long output, because the socket emits no `drain` if the last part is short
    */
-  constructor(socket: Socket, counters: { bytesSent: number }, onSent: () => void) {
+  constructor(socket: Socket, counters: { bytesSent: number }, onSent: () => void, watch?: StallWatch) {
+    this.#watch = watch;
     this.#counters = counters;
     this.#socket = socket;
     this.#onSent = onSent;
@@ -58,6 +71,7 @@ export class SocketOutput implements OutputSink {
   #enqueue(output: BytePart | Iterable<BytePart>, bytes: number): void {
     this.#isEmpty = false;
     this.#waitingBytes += bytes;
+    if (isUncounted(output)) this.#uncounted += 1;
     if (this.#long.push(output) === 1) void this.#sendParts();
   }
 
@@ -71,6 +85,7 @@ export class SocketOutput implements OutputSink {
     for (let [output] = this.#long; output; [output] = this.#long) {
       if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) return;
       this.#long.shift();
+      if (isUncounted(output)) this.#uncounted -= 1;
     }
     this.#finish();
     this.#onSent();
@@ -102,7 +117,19 @@ export class SocketOutput implements OutputSink {
   /** False if the connection is closed. */
   #write(part: Uint8Array): Promise<boolean> {
     return new Promise((resolve) => {
-      this.#socket.write(part, (error) => resolve(!error));
+      const cancel = this.#watch?.clock.schedule(STALLED_CLIENT_MS, () => this.#onStalled());
+      this.#socket.write(part, (error) => {
+        cancel?.();
+        resolve(!error);
+      });
     });
   }
+
+  #onStalled(): void {
+    if (this.#uncounted > 0) this.#watch?.stalled();
+  }
+}
+
+function isUncounted(output: BytePart | Iterable<BytePart>): boolean {
+  return !('bytes' in output) || (output.isShared && output.bytes.length > LONG_ARGUMENT_BYTES_MIN);
 }

@@ -4,8 +4,14 @@
  * with the most unread bytes are disconnected.
  */
 import type { Command } from '../../keyspace/command.ts';
-import { COMPACT_VALUE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_BYTES_OVERHEAD } from '../../keyspace/limits.ts';
+import {
+  COMPACT_VALUE_BYTES_MAX,
+  LONG_ARGUMENT_BYTES_MIN,
+  REPLY_BYTES_MAX,
+  REPLY_BYTES_OVERHEAD,
+} from '../../keyspace/limits.ts';
 import type { Clock } from '../../shared/clock.ts';
+import type { Reply } from '../../shared/reply.ts';
 import type { ClientState } from './client-state.ts';
 
 /** Shorter replies never wait. They add up slowly, so `check` is enough for them. */
@@ -174,6 +180,44 @@ export class UnreadReplies {
     }
     return disconnected;
   }
+}
+
+/**
+ * Very long values are sent from the memory of the data. They only need their own if their key changes in the meantime, and
+ * STALLED_CLIENT_MS limits for how long. A share of them counts, so that later commands wait for them, and progress is noticed.
+ */
+const LONG_VALUE_SHARE = 1 / 16;
+
+/** The very long values in the replies that one client hasn't read. */
+export class UnreadValues {
+  #bytes = 0;
+
+  /** Call this for a reply that has been added to the output. @param bytes its size */
+  add(reply: Reply, bytes: number): void {
+    if (bytes > LONG_ARGUMENT_BYTES_MIN) this.#bytes += longValueBytes(reply);
+  }
+
+  /** How much counts of all that the client hasn't read. */
+  countOf(unreadBytes: number): number {
+    if (this.#bytes === 0) return unreadBytes;
+    this.#bytes = Math.min(this.#bytes, unreadBytes);
+    return discounted(unreadBytes, this.#bytes);
+  }
+}
+
+/** How much of a reply counts. @param bytes its size */
+export function countedBytes(reply: Reply, bytes: number): number {
+  return bytes > LONG_ARGUMENT_BYTES_MIN ? discounted(bytes, longValueBytes(reply)) : bytes;
+}
+
+function discounted(bytes: number, longBytes: number): number {
+  return bytes - Math.floor(longBytes * (1 - LONG_VALUE_SHARE));
+}
+
+function longValueBytes(reply: Reply): number {
+  if (reply.type === 'bulk') return reply.bytes.length > LONG_ARGUMENT_BYTES_MIN ? reply.bytes.length : 0;
+  const parts = 'items' in reply ? reply.items : 'entries' in reply ? reply.entries.flat() : [];
+  return parts.reduce((sum, part) => sum + longValueBytes(part), 0);
 }
 
 export function readKeyCount({ action, keys }: Command): number {

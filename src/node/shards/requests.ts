@@ -171,7 +171,9 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   writer.uint8(REQUESTS.indexOf(request.type));
   switch (request.type) {
     case 'read':
-      writeSingleBatch(writer.uint53(Math.floor(request.replyBytesMax?.() ?? REPLY_BYTES_MAX)), request.command);
+      // The reply comes back in one message, so it can't be streamed.
+      writer.uint53(Math.floor(Math.min(request.replyBytesMax?.() ?? Infinity, REPLY_BYTES_MAX)));
+      writeSingleBatch(writer, request.command);
       break;
     case 'read-after-write':
     case 'covering':

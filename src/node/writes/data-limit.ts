@@ -38,6 +38,20 @@ export class DataLimit {
     return this.#bytes;
   }
 
+  /**
+   * The limit for an operation with very long arguments, which garbage must not make fail.
+   *
+   * @param keptBytes those that are resident already, and become data without a copy
+   */
+  bytesForLong(dataBytes: number, keptBytes: number): number {
+    this.measure(dataBytes);
+    if (this.#bytes < this.#configuredBytes) {
+      this.#memory?.collect?.();
+      this.measure(dataBytes);
+    }
+    return Math.min(this.#configuredBytes, this.#bytes + keptBytes);
+  }
+
   measure(dataBytes: number): void {
     this.#measuredDataBytes = dataBytes;
     if (!this.#memory) return;

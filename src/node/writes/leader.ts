@@ -5,6 +5,7 @@
 import type { Answer, CoreStatus, Entry, LogBase } from '../../consensus/core.ts';
 import { SCRIPT_TIMED_OUT } from '../../keyspace/budget.ts';
 import type { Command } from '../../keyspace/command.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../keyspace/limits.ts';
 import type { Operation, Origin } from '../../keyspace/operation.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/error-message.ts';
@@ -20,6 +21,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import { DataLimit } from './data-limit.ts';
+import { keptBytes, operationBytes } from './operations.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { LOST, Orphans, Round } from './rounds.ts';
@@ -155,9 +157,10 @@ export class Leader implements ReplicaComponent {
   #write(operation: Operation, origin?: Origin): Reply {
     const { drafts } = this.#replica.state;
     const { type } = operation;
-    const beginsEntry = type === 'tick' || type === 'shard' || type === 'raise-feature-level';
+    const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
+    const beginsEntry = isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level';
     if (beginsEntry || drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
-    if (!drafts.isOpen) this.#begin(type === 'tick');
+    if (!drafts.isOpen) this.#begin(type === 'tick', isLong ? operation : null);
     if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
     if (type === 'raise-feature-level') {
       this.#isRaising = true;
@@ -170,10 +173,12 @@ export class Leader implements ReplicaComponent {
     }
   }
 
-  #begin(hasTick: boolean): void {
+  #begin(hasTick: boolean, long: Operation | null = null): void {
     const { state, status } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
-    const [timeMs, dataBytesMax] = [this.#replica.stampMs(), this.dataLimit.bytesAt(state.dataBytes)];
+    const { dataBytes } = state;
+    const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
+    const timeMs = this.#replica.stampMs();
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
     state.drafts.begin({ term: this.round.term, index: status.lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });

@@ -134,6 +134,22 @@ export interface ChannelCallsFrame {
   readonly bytes: Uint8Array;
 }
 
+/** The numbers of subscribers that have changed: see src/node/channels/subscriber-counts.ts. Since feature level 2. */
+export interface SubscribersFrame {
+  readonly type: 'subscribers';
+  readonly request: number;
+  /** All earlier counts are void. */
+  readonly isFirst: boolean;
+  readonly bytes: Uint8Array;
+}
+
+export interface SubscribersAnswer {
+  readonly type: 'subscribers-answer';
+  readonly request: number;
+  /** False if the member lacks the earlier counts. */
+  readonly isKnown: boolean;
+}
+
 export interface ChannelAnswerFrame {
   readonly type: 'channel-answer';
   readonly request: number;
@@ -161,6 +177,8 @@ export type PeerFrame =
   | MembershipAnswer
   | ChannelCallsFrame
   | ChannelAnswerFrame
+  | SubscribersFrame
+  | SubscribersAnswer
   /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
   | { readonly type: 'busy'; readonly forMs: number };
 
@@ -181,6 +199,8 @@ const typeCodes = {
   'channel-calls': 14,
   'channel-answer': 15,
   busy: 16,
+  subscribers: 17,
+  'subscribers-answer': 18,
 } as const satisfies Record<PeerFrame['type'], number>;
 
 const receiptStates = ['receiving', 'missing', 'installed', 'refused'] as const;
@@ -249,6 +269,12 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       writer.uint53(frame.transfer).uint53(frame.receivedBytes).uint8(receiptStates.indexOf(frame.state));
       return;
     case 'membership-query':
+      return;
+    case 'subscribers':
+      writer.uint53(frame.request).boolean(frame.isFirst).bytes(frame.bytes);
+      return;
+    case 'subscribers-answer':
+      writer.uint53(frame.request).boolean(frame.isKnown);
       return;
     case 'busy':
       writer.uint32(frame.forMs);
@@ -339,6 +365,10 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       if (!state) throw new MalformedBytesError('unknown state of a snapshot receipt');
       return { type: 'snapshot-receipt', transfer, receivedBytes, state };
     }
+    case typeCodes.subscribers:
+      return { type: 'subscribers', request: reader.uint53(), isFirst: reader.boolean(), bytes: reader.bytes() };
+    case typeCodes['subscribers-answer']:
+      return { type: 'subscribers-answer', request: reader.uint53(), isKnown: reader.boolean() };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['membership-query']:
