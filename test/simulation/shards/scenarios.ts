@@ -16,6 +16,8 @@ import { reach } from './operator.ts';
 
 const SHUFFLED_MOVES = 12;
 const SHUFFLE_MS_MAX = 120_000;
+/** Enough to commit a cancellation. */
+const CANCEL_MS = 20;
 const UPPER_HALF = [{ first: SLOTS / 2, last: SLOTS - 1 }];
 
 /** The steps of a move, and how it must go so that they happen. */
@@ -89,6 +91,9 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
   onSteps(cluster, (name, moment) => {
     if (name === cancelAt && moment === 'proposed' && !progress.isCancelled) {
       progress.isCancelled = true;
+      // The last chunk is slow, or the target could take over before the cancellation is committed.
+      for (const source of cancelAt === 'seal' ? cluster.membersOf(0) : [])
+        for (const target of cluster.membersOf(1)) cluster.network.clog(source.name, target.name, cluster.nowMs + CANCEL_MS);
       scheduler.after(0, () => cluster.spawn(cluster.call(cluster.leaderOf(0), (backend) => backend.cancelMove({ target: 1 }))));
     }
     if (progress.fault !== 'waiting' || name !== fault?.step || moment !== fault.moment) return;

@@ -4,7 +4,7 @@ import { ClientRegistry } from '../../../src/node/clients/client-state.ts';
 import { ClientSession } from '../../../src/node/clients/session.ts';
 import { present } from '../../../src/shared/assert.ts';
 import { digestOf } from '../../simulation/replay-checker.ts';
-import { NodeGroup } from '../../support/node-group.ts';
+import { NodeGroup, textOf } from '../../support/node-group.ts';
 import type { GroupMember, SentFrame } from '../../support/node-group.ts';
 import { encodeCommand } from '../../support/resp-client.ts';
 
@@ -132,6 +132,18 @@ describe.each([
     ]);
   });
 
+  test('a confirmed read waits for the commit of the write that it has seen', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    group.passes = (sent) => !carries(sent, 'uncommitted');
+    await new Client(group, leader).send('SET a uncommitted');
+    const read = group.begin(leader, 'GET', 'a');
+    await group.time.advance(100);
+    expect(textOf(read())).toBe('none');
+    await heal(group);
+    expect(textOf(read())).toBe('uncommitted');
+  });
+
   test('a deposed leader resends a whole pipeline, even if the new log stays shorter than its own', async () => {
     const group = await create();
     const leader = leaderOf(group);
@@ -240,6 +252,21 @@ test('Multi-Paxos: an entry has no effect if the one before it was dropped', asy
   await heal(group);
   expect(client.take()).toEqual(['+OK', ':1', ':1']);
   expect(await group.run(leader, 'MGET', 'a', 'b', 'n')).toBe('first first 1');
+});
+
+test('Multi-Paxos: a long entry has no effect if one of its parts was dropped, although the last one was kept', async () => {
+  const group = await NodeGroup.create(3, { entryBytesMax: 256 * 1024 }, undefined, 'MultiPaxos');
+  const leader = leaderOf(group);
+  group.passes = (sent) => !carries(sent, 'MIDDLE');
+  const script = "return(redis.call('APPEND',KEYS[1],('x'):rep(300000)..('middle'):upper()..('x'):rep(300000)))";
+  const client = await new Client(group, leader).send(`EVAL ${script} 1 long`);
+  const { lastIndex, term } = group.servingOf(leader).replica.status;
+  group.isolate(leader);
+  const successor = await successorOf(group, leader);
+  expect(await group.run(successor, 'APPEND', 'long', 'y')).toBe('1');
+  expect(group.servingOf(successor).replica.termAt(lastIndex)).toBe(term);
+  await heal(group);
+  expect(client.take()).toEqual([':600007']);
 });
 
 describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s with an entry in several parts', (protocol) => {
