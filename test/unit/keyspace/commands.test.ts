@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { fitsArity } from '../../../src/keyspace/command.ts';
 import { commandByOpcode, commandNames, commandTable, prepareCommand } from '../../../src/keyspace/command-table.ts';
-import {
-  KEY_BYTES_MAX,
-  TRANSACTION_BYTES_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
-  VALUE_BYTES_MAX,
-} from '../../../src/keyspace/limits.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
-import { cut, Driver, show } from './driver.ts';
+import { cut, Driver, show, stateAt } from './driver.ts';
 import type { Shown } from './driver.ts';
+import {
+  COMMAND_BYTES_MAX,
+  GENERATED_BYTES_PER_ENTRY_MAX,
+  KEY_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from '../../../src/keyspace/format-2/limits.ts';
 
 type Script = readonly (readonly [line: string, reply: Shown])[];
 
@@ -380,7 +380,7 @@ describe('the command table', () => {
   });
 });
 
-describe('limits', () => {
+describe('limits at feature level 1', () => {
   const key = Buffer.alloc(KEY_BYTES_MAX, 'k');
   const value = Buffer.alloc(VALUE_BYTES_MAX, 'v');
   const reply = (...words: (string | Uint8Array)[]): Shown => {
@@ -396,12 +396,12 @@ describe('limits', () => {
     expect(reply('SET', 'k', value)).toBe('write');
     expect(reply('SET', 'k', Buffer.concat([value, Buffer.of(0)]))).toBe('-ERR value exceeds the limit of 8 MiB');
     expect(reply('MSET', 'a', value, 'b', value)).toBe(
-      `-ERR command exceeds the limit of ${TRANSACTION_BYTES_MAX} bytes, counting 96 extra bytes per argument`,
+      `-ERR command exceeds the limit of ${COMMAND_BYTES_MAX} bytes, counting 96 extra bytes per argument`,
     );
   });
 
   test('APPEND and SETRANGE never make a value longer than allowed', () => {
-    const driver = new Driver();
+    const driver = new Driver(stateAt(1));
     const tooLong = '-ERR string exceeds maximum allowed size (proto-max-bulk-len)';
     expect(driver.run('SET', 'k', value)).toBe('+OK');
     expect(driver.run('APPEND', 'k', 'x')).toBe(tooLong);
@@ -411,7 +411,7 @@ describe('limits', () => {
   });
 
   test('S17: a small entry cannot create a large amount of data', () => {
-    const driver = new Driver();
+    const driver = new Driver(stateAt(1));
     const operations = Array.from({ length: 20 }, (_, at) => commandOf('SETRANGE', `k${at}`, String(VALUE_BYTES_MAX - 1), 'x'));
     const replies = driver.apply(...operations);
     expect(replies.filter((text) => text === `:${VALUE_BYTES_MAX}`)).toHaveLength(8);

@@ -5,10 +5,10 @@ import type { Command } from '../../../src/keyspace/command.ts';
 import { prepareCommand } from '../../../src/keyspace/command-table.ts';
 import type { SealedEntry } from '../../../src/keyspace/drafts.ts';
 import type { Operation } from '../../../src/keyspace/operation.ts';
-import { StateMachine } from '../../../src/keyspace/state-machine.ts';
+import type { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import { SeededRandom } from '../../../src/shared/random.ts';
 import { wordsOf } from '../../support/commands.ts';
-import { restore, snapshotOf } from './driver.ts';
+import { restore, snapshotOf, stateAt } from './driver.ts';
 
 const MEMBER = '00000000000000aa';
 const DATA_BYTES_MAX = 64 * 1024 * 1024;
@@ -99,12 +99,6 @@ class Operations {
   }
 }
 
-function stateAt(level: number): StateMachine {
-  const state = new StateMachine();
-  state.applyOffline(1, { timeMs: 1, dataBytesMax: 0, operations: [{ type: 'raise-feature-level', level }] });
-  return state;
-}
-
 function supervised(state: StateMachine): StateMachine {
   let questions = 0;
   const idle = { onWork: () => undefined, shouldScriptPause: () => false, subscribersOf: () => 0 };
@@ -120,7 +114,7 @@ describe.each([
     const random = new SeededRandom(seed);
     const operations = new Operations(random, level);
     let [leader, follower] = [supervised(stateAt(level)), supervised(stateAt(level))];
-    let [timeMs, index, term, comparisons] = [1_700_000_000_000, 1, 1, 0];
+    let [timeMs, index, term, comparisons] = [1_700_000_000_000, 0, 1, 0];
     const sealed: SealedEntry[] = [];
     for (let step = 0; step < 220; step += 1) {
       timeMs += random.below(100);

@@ -7,6 +7,7 @@ import { StateMachineRestorer } from '../../../src/keyspace/restorer.ts';
 import { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
 import { commandOf, wordsOf } from '../../support/commands.ts';
+import { Keyspace } from '../../../src/keyspace/keyspace.ts';
 
 export type Words = readonly (string | Uint8Array)[];
 
@@ -49,25 +50,42 @@ export function keyOf(text: string): Key {
   return new Key(Buffer.from(text, 'latin1'));
 }
 
+/** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
+export function stateAt(featureLevel: number): StateMachine {
+  const keyspace = new Keyspace();
+  keyspace.featureLevel = featureLevel;
+  return new StateMachine(keyspace);
+}
+
 export class Driver {
   readonly state: StateMachine;
   timeMs: number;
   index: number;
   dataBytesMax = Number.MAX_SAFE_INTEGER;
-  /** Whether a client gets the replies, as on the leader. */
+  /** At level 1: whether a client gets the replies. */
   isAnswered = true;
 
-  constructor(state = new StateMachine(), timeMs = 1_700_000_000_000, index = 0) {
+  constructor(state = stateAt(2), timeMs = 1_700_000_000_000, index = 0) {
     this.state = state;
     this.timeMs = timeMs;
     this.index = index;
   }
 
   apply(...operations: Operation[]): Shown[] {
+    const { state, timeMs, dataBytesMax } = this;
     this.index += 1;
-    return this.state
-      .apply(this.index, encodeBatch({ timeMs: this.timeMs, dataBytesMax: this.dataBytesMax, operations }), this.isAnswered)
-      .map(show);
+    if (state.featureLevel === 1)
+      return state.apply(this.index, encodeBatch({ timeMs, dataBytesMax, operations }), this.isAnswered).map(show);
+    state.drafts.begin({
+      term: 1,
+      index: this.index,
+      timeMs,
+      dataBytesMax,
+      hasTick: operations.some(({ type }) => type === 'tick'),
+    });
+    const replies = operations.map((operation) => show(state.drafts.run(operation)));
+    for (const payload of state.drafts.seal(Infinity).payloads) state.apply(this.index, payload);
+    return replies;
   }
 
   /** Runs any command as its own log entry. If a session would reject the command, returns the error without applying anything. */

@@ -1,6 +1,6 @@
 /** FUNCTION DUMP and FUNCTION RESTORE. */
 import { expect, test } from '@jest/globals';
-import { SCRIPT_STEPS_MAX } from '../../../src/keyspace/limits.ts';
+import { SCRIPT_LIMITS } from '../../../src/keyspace/format-2/limits.ts';
 import { Crc64 } from '../../../src/rdb/crc64.ts';
 import { dumpLibraries, librariesOfDump } from '../../../src/rdb/functions.ts';
 import { Driver } from './driver.ts';
@@ -49,7 +49,7 @@ test('a damaged payload changes nothing, even if its checksum is right', () => {
 test('the libraries of one RESTORE share the steps of one script, so that it cannot stall all members', () => {
   const library = (name: string): Buffer =>
     Buffer.from(
-      `#!lua name=${name}\nfor i = 1, ${SCRIPT_STEPS_MAX / 8} do end\nredis.register_function('${name}', function() end)`,
+      `#!lua name=${name}\nfor i = 1, ${SCRIPT_LIMITS.stepsMax / 8} do end\nredis.register_function('${name}', function() end)`,
     );
   const names = Array.from({ length: 16 }, (_, at) => `f${at}`);
   const driver = new Driver();

@@ -1,18 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { commandOf } from '../../support/commands.ts';
-import { Driver, restore, snapshotOf } from './driver.ts';
+import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
 
-test('every member gets the same result from a script, whether or not it answers the client', () => {
+test('in format 2, every member gets the same result from a script, whether or not it answers the client', () => {
   const script = `
     redis.call('SADD', 'set', 'a', 'b', 'c', 'd')
     redis.call('SET', 'popped', redis.call('SPOP', 'set'))
     redis.call('SET', 'random', tostring(math.random()) .. redis.call('RANDOMKEY') .. redis.call('TIME')[1])
     redis.call('SET', 'all', #redis.call('KEYS', '*'))
     return redis.call('GET', 'popped')`;
-  const [leader, follower] = [new Driver(), new Driver()];
+  const [leader, follower] = [new Driver(stateAt(1)), new Driver(stateAt(1))];
   leader.run('EVAL', 'return {string.rep("x", 1000), tostring({})}', '0');
   leader.index = 0;
-  const fresh = new Driver();
+  const fresh = new Driver(stateAt(1));
   for (const [driver, isAnswered] of [
     [fresh, true],
     [follower, false],
@@ -38,8 +38,8 @@ test('scripts and functions survive a snapshot', () => {
   );
 });
 
-test('a script that never ends is stopped, and what it wrote before stays', () => {
-  const driver = new Driver();
+test('in format 2, a script that never ends is stopped, and what it wrote before stays', () => {
+  const driver = new Driver(stateAt(1));
   expect(driver.run('EVAL', "redis.call('SET', 'k', 'v') while true do end", '0')).toMatch(
     /^-ERR the script exceeded its limit of 20000000 steps/,
   );

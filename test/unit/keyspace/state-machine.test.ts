@@ -9,9 +9,6 @@ import {
   KEY_STEPS,
   REPLY_BYTES_MAX,
   TOMBSTONES_PER_GENERATION_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
-  VALUE_BYTES_MAX,
-  WALK_STEPS_PER_ENTRY_MAX,
 } from '../../../src/keyspace/limits.ts';
 import type { Batch, Operation } from '../../../src/keyspace/operation.ts';
 import { StateMachine } from '../../../src/keyspace/state-machine.ts';
@@ -20,8 +17,13 @@ import { valueBytes, valueOf, writeIntoValue } from '../../../src/keyspace/value
 import type { StringValue } from '../../../src/keyspace/value.ts';
 import { commands } from '../../support/arbitrary.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
-import { cut, Driver, keyOf, restore, show, snapshotOf } from './driver.ts';
+import { cut, Driver, keyOf, restore, show, snapshotOf, stateAt } from './driver.ts';
 import type { Shown } from './driver.ts';
+import {
+  GENERATED_BYTES_PER_ENTRY_MAX,
+  VALUE_BYTES_MAX,
+  WALK_STEPS_PER_ENTRY_MAX,
+} from '../../../src/keyspace/format-2/limits.ts';
 
 describe('S13: only log time decides which keys have expired', () => {
   test("S13: a key exists until an entry's time reaches its deadline, whatever the time of a read", () => {
@@ -250,13 +252,13 @@ describe('transactions', () => {
   });
 });
 
-describe('S15: no entry exceeds its processing budget', () => {
+describe('S15: no entry of format 2 exceeds its processing budget', () => {
   const keys = 200;
   const keyLength = 20_000;
 
   /** Long keys make every scan of the whole keyspace expensive. */
   function crowded(): Driver {
-    const driver = new Driver();
+    const driver = new Driver(stateAt(1));
     for (let at = 0; at < keys; at += 1) driver.run('SET', 'a'.repeat(keyLength) + String(at), 'v');
     return driver;
   }
@@ -265,7 +267,7 @@ describe('S15: no entry exceeds its processing budget', () => {
   const walks = ['KEYS *b', 'SCAN 0 COUNT 1000 MATCH *b'];
 
   test('S15: beyond the budget, INCRBYFLOAT returns an error for numbers with hundreds of digits', () => {
-    const driver = new Driver();
+    const driver = new Driver(stateAt(1));
     const replies = driver.exec({}, 'SET f 1e300', ...Array<string>(5000).fill('INCRBYFLOAT f 1e300'), 'EXISTS f');
     const tooMany = expect.stringMatching(/^-ERR INCRBYFLOAT .* exceed the limit of 4194304 digits/);
     expect(replies).toEqual(expect.arrayContaining([tooMany, ':1']));
@@ -293,28 +295,30 @@ describe('S15: no entry exceeds its processing budget', () => {
   });
 });
 
-test("S14: a read between operations sees the state at that point, and doesn't affect the state hash", () => {
-  const steps: readonly (readonly [line: string, reply: Shown])[] = [
-    ['GET k', '(nil)'],
-    ['SET k 1', '+OK'],
-    ['GET k', '1'],
-    [`SETRANGE k ${VALUE_BYTES_MAX - 1} x`, `:${VALUE_BYTES_MAX}`],
-    ['GETRANGE k 0 0', '1'],
-    ['SETRANGE k 0 2', `:${VALUE_BYTES_MAX}`],
-    ['GETRANGE k 0 0', '2'],
-    ['SET l v PXAT 1', '+OK'],
-    ['DBSIZE', ':1'],
-    ['GET l', '(nil)'],
-  ];
-  const commands = steps.map(([line]) => ({ isRead: /^(GET|DBSIZE)/.test(line), command: commandOf(...cut(line)) }));
-  const operations = commands.filter(({ isRead }) => !isRead).map(({ command }) => command);
-  const payload = encodeBatch({ timeMs: 1, operations });
-  const [leader, follower] = [new StateMachine(), new StateMachine()];
-  const reads = commands.map(({ isRead, command }) => (isRead ? command : null));
-  expect(leader.apply(1, payload, true, reads).map(show)).toEqual(steps.map(([, reply]) => reply));
-  follower.apply(1, payload);
-  expect(snapshotOf(leader).equals(snapshotOf(follower))).toBe(true);
-});
+test.each([1, 2])(
+  "S14: at level %i, a read between operations sees the state at that point, and doesn't affect the hash",
+  (level) => {
+    const steps: readonly (readonly [line: string, reply: Shown])[] = [
+      ['GET k', '(nil)'],
+      ['SET k 1', '+OK'],
+      ['GET k', '1'],
+      [`SETRANGE k ${VALUE_BYTES_MAX - 1} x`, `:${VALUE_BYTES_MAX}`],
+      ['GETRANGE k 0 0', '1'],
+      ['SETRANGE k 0 2', `:${VALUE_BYTES_MAX}`],
+      ['GETRANGE k 0 0', '2'],
+      ['SET l v PXAT 1', '+OK'],
+      ['DBSIZE', ':1'],
+      ['GET l', '(nil)'],
+    ];
+    const commands = steps.map(([line]) => ({ isRead: /^(GET|DBSIZE)/.test(line), command: commandOf(...cut(line)) }));
+    const [leader, follower] = [stateAt(level), stateAt(level)];
+    leader.drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 2 ** 40, hasTick: false });
+    const replies = commands.map(({ isRead, command }) => (isRead ? leader.read(command, 1) : leader.drafts.run(command)));
+    expect(replies.map(show)).toEqual(steps.map(([, reply]) => reply));
+    for (const payload of leader.drafts.seal(Infinity).payloads) for (const state of [leader, follower]) state.apply(1, payload);
+    expect(snapshotOf(leader).equals(snapshotOf(follower))).toBe(true);
+  },
+);
 
 test('S17: APPEND leaves little spare room after a value, and uses it for the next one', () => {
   const owner = {};
@@ -329,10 +333,9 @@ describe('S17: how much one entry copies', () => {
   test('S17: reading a few bytes of a long value between changes copies only those bytes', () => {
     const driver = new Driver();
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX));
-    const operations = Array.from({ length: 30 }, () => commandOf('SETRANGE', 'k', '0', 'x'));
-    const reads = operations.flatMap(() => [commandOf('GETRANGE', 'k', '0', '0'), null]);
+    driver.line('SETRANGE k 0 x');
     const before = process.memoryUsage().arrayBuffers;
-    const replies = driver.state.apply(2, encodeBatch({ timeMs: 1, operations }), true, reads);
+    const replies = Array.from({ length: 30 }, () => [driver.read('GETRANGE k 0 0'), driver.line('SETRANGE k 0 x')]).flat();
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(2 * VALUE_BYTES_MAX);
     expect(replies).toHaveLength(60);
   });

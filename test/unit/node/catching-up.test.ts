@@ -1,7 +1,7 @@
 /** Members that return while clients write more during a snapshot transfer than the log in memory can hold. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/shared/assert.ts';
-import { VALUE_BYTES_MAX } from '../../../src/keyspace/limits.ts';
+import { VALUE_BYTES_MAX } from '../../../src/keyspace/format-2/limits.ts';
 import { Admission } from '../../../src/node/writes/admission.ts';
 import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/node/limits.ts';
 import { WriteThrottler, writeLimit } from '../../../src/node/writes/write-pace.ts';

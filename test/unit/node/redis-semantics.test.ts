@@ -41,7 +41,7 @@ describe('COPY', () => {
     await group.run(leader, 'SET', 'short', 'v');
     await group.run(leader, 'SET', 'long', 'v'.repeat(1.5 * MIB));
     expect(await group.run(leader, 'COPY', 'short', 'copied')).toBe('1');
-    expect(await group.run(leader, 'COPY', 'long', 'another')).toMatch(/^OOM no room/);
+    expect(await group.run(leader, 'COPY', 'long', 'another')).toMatch(/^OOM /);
   });
 });
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { recreate } from '../../../../src/keyspace/recreate.ts';
-import { VALUE_BYTES_MAX } from '../../../../src/keyspace/limits.ts';
+import { VALUE_BYTES_MAX } from '../../../../src/keyspace/format-2/limits.ts';
 import { Driver, restore, snapshotOf } from '../driver.ts';
 import type { Shown } from '../driver.ts';
 
