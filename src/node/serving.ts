@@ -422,7 +422,7 @@ export class RunningMember implements PeerHandler {
     if (this.#stopped) return;
     this.#taker.check(this.diskWatch.isFull);
     this.commands.setDiskFull(this.diskWatch.isFull);
-    if (this.diskWatch.isFull && !this.#taker.isRunning) await this.#fullHandover.attempt();
+    if (this.diskWatch.isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
   }
 
   #onRoleChanged(): void {

@@ -42,6 +42,7 @@ export class SnapshotTaker implements ReplicaComponent {
   /** The replica's `applyingMs` when the last snapshot began. */
   #lastApplyingMs = 0;
   #stopped = false;
+  #hasFailed = false;
   /** Called with true once this index is committed, or with false when the member stops. */
   #awaited: { readonly index: number; readonly resolve: (isCommitted: boolean) => void } | null = null;
   readonly #trailing: TrailingLog;
@@ -55,6 +56,11 @@ export class SnapshotTaker implements ReplicaComponent {
 
   get isRunning(): boolean {
     return this.#running !== null;
+  }
+
+  /** A snapshot is being taken, and the one before it did not fail. */
+  get mayFreeSpace(): boolean {
+    return this.isRunning && !this.#hasFailed;
   }
 
   /** The index of the newest snapshot. */
@@ -162,11 +168,13 @@ export class SnapshotTaker implements ReplicaComponent {
       await files.retainNewest();
       this.#lastIndex = index;
       this.#lastStateHash = stateHash;
+      this.#hasFailed = false;
       if (this.#stopped) return;
       replica.enqueue({ type: 'compact', through: Math.min(this.#trailing.through(index), this.#lastIndexOnAllMembers()) });
       await log.compact(index);
       report.info({ event: 'snapshot-taken', index, term, bytes: stored.fileBytes }, 'took a snapshot');
     } catch (error) {
+      this.#hasFailed = true;
       report.error({ event: 'snapshot-failed', index, error: errorMessage(error) }, 'failed to take a snapshot');
     }
   }

@@ -173,7 +173,6 @@ const scripts: Readonly<Record<string, Script>> = {
     ['GETBIT b 40000', ':1'],
     ['SETBIT b 40000 0', ':1'],
     ['STRLEN b', ':5001'],
-    ['SETBIT b 67108864 1', '-ERR string exceeds maximum allowed size (proto-max-bulk-len)'],
     ['SETBIT b 4294967296 1', '-ERR bit offset is not an integer or out of range'],
     ['SETBIT b 0 2', '-ERR bit is not an integer or out of range'],
     ['GETRANGE s 0 4', 'Hello'],

@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { matchesGlob } from '../../../src/keyspace/glob.ts';
 import { commandOf } from '../../support/commands.ts';
-import { Driver, restore, snapshotOf } from './driver.ts';
+import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
 
-function withKeys(count: number, prefix: string): Driver {
-  const driver = new Driver();
+function withKeys(count: number, prefix: string, featureLevel = 1): Driver {
+  const driver = new Driver(stateAt(featureLevel));
   driver.run('MSET', ...Array.from({ length: count }, (_, at) => [`${prefix}${at}`, '']).flat());
   return driver;
 }
 
 test('KEYS finds every match, wherever the literal prefix of its pattern ends', () => {
-  const driver = withKeys(2000, 'a');
+  const driver = withKeys(2000, 'a', 2);
   driver.line('MSET "" 1 a 1 a* 1 a\\ 1 b 1');
   const all = [driver.read('SCAN 0 COUNT 9999')[1] ?? []].flat().map(String);
   expect(all).toHaveLength(2005);
@@ -18,7 +18,7 @@ test('KEYS finds every match, wherever the literal prefix of its pattern ends', 
     expect(driver.run('KEYS', pattern)).toEqual(all.filter((key) => matchesGlob(pattern, key)));
 });
 
-test('S15: a script can skip 4 million keys, and reaches the limit at the same call after a restore', () => {
+test('S15: in format 2, a script can skip 4 million keys, and reaches the limit at the same call after a restore', () => {
   const driver = withKeys(20_000, 'session:');
   const restored = new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
   restored.isAnswered = false;
@@ -26,7 +26,7 @@ test('S15: a script can skip 4 million keys, and reaches the limit at the same c
   for (const member of [driver, restored]) expect(member.run('EVAL', script, '0')).toBe(':208');
 });
 
-test("scripts don't start after those before them in the entry have scanned too much", () => {
+test("in format 2, scripts don't start after those before them in the entry have scanned too much", () => {
   const driver = withKeys(1000, 'k'.repeat(4000));
   const scan = commandOf('EVAL', "redis.call('INCR', 'runs') return #redis.call('KEYS', '?x')", '0');
   const replies = driver.apply(...new Array<typeof scan>(10).fill(scan));

@@ -84,8 +84,8 @@ test.each([
   expect(driver.state.onlyReads(sha.replace(/./, 'x'))).toBe(false);
 });
 
-test('a script may scan as many keys as if no other script were in its entry', () => {
-  const driver = new Driver();
+test('in format 2, a script may scan as many keys as if no other script were in its entry', () => {
+  const driver = new Driver(stateAt(1));
   driver.run('EVAL', "for i = 1, 20000 do redis.call('SET', 'key:' .. i, '') end", '0');
   const scan = commandOf('EVAL', "redis.call('SET', 'other', '') return #redis.call('KEYS', 'key:*')", '0');
   expect(driver.apply(...new Array<typeof scan>(12).fill(scan))).toEqual(new Array(12).fill(':20000'));

@@ -227,8 +227,8 @@ describe('transactions', () => {
     expect(after).toBe('aba');
   });
 
-  test("S17: the size of a transaction's replies is limited", () => {
-    const driver = new Driver();
+  test("S17: in format 2, the size of a transaction's replies is limited", () => {
+    const driver = new Driver(stateAt(1));
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX));
     const fitting = Math.floor(REPLY_BYTES_MAX / (VALUE_BYTES_MAX + 16));
     const replies = driver.exec({}, ...Array.from({ length: fitting + 2 }, () => 'GET k'), 'STRLEN k') as string[];
@@ -237,8 +237,8 @@ describe('transactions', () => {
     expect(replies.slice(fitting)).toEqual([tooLong, tooLong, `:${VALUE_BYTES_MAX}`]);
   });
 
-  test('S14: a write whose reply would be too long changes nothing', () => {
-    const driver = new Driver();
+  test('S14: in format 2, a write whose reply would be too long changes nothing', () => {
+    const driver = new Driver(stateAt(1));
     driver.run('SET', 'big', Buffer.alloc(VALUE_BYTES_MAX));
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX, 'v'));
     const before = driver.touch('k');
@@ -341,9 +341,9 @@ describe('S17: how much one entry copies', () => {
   });
 
   test.each(['SETRANGE k 0 x', 'APPEND k x'])(
-    'S17: the number of copies is limited if an entry returns a value and then changes it with %s',
+    'S17: the number of copies is limited if an entry of format 2 returns a value and then changes it with %s',
     (change) => {
-      const driver = new Driver();
+      const driver = new Driver(stateAt(1));
       driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       const pair = {
         type: 'transaction' as const,
@@ -353,13 +353,13 @@ describe('S17: how much one entry copies', () => {
       const replies = driver.apply(...Array.from({ length: 12 }, () => pair));
       expect(replies.map((reply) => String(reply).startsWith('-TRYAGAIN '))).toEqual(replies.map((_, at) => at >= 5));
       const commands = Array.from({ length: 12 }, () => pair.commands).flat();
-      const alone = new Driver();
+      const alone = new Driver(stateAt(1));
       alone.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       const [inOne = []] = alone.apply({ ...pair, commands });
       const errors = [inOne].flat().flatMap((reply) => /^-(OOM|ERR skipped)/.exec(String(reply))?.[1] ?? []);
       expect(errors).toEqual(['OOM', 'ERR skipped', 'ERR skipped', 'ERR skipped']);
       // A member's own reads, which are not in the log, must not affect the result of an entry.
-      const reader = new Driver();
+      const reader = new Driver(stateAt(1));
       reader.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       reader.read('GET k');
       expect(reader.apply(...Array.from({ length: 12 }, () => pair))).toEqual(replies);
@@ -369,7 +369,7 @@ describe('S17: how much one entry copies', () => {
 
 describe('S16 and S17', () => {
   test('S16: the feature level never decreases', () => {
-    const driver = new Driver();
+    const driver = new Driver(stateAt(1));
     expect(driver.state.featureLevel).toBe(1);
     expect(driver.apply({ type: 'raise-feature-level', level: 3 }, { type: 'raise-feature-level', level: 2 })).toEqual([
       ':3',

@@ -144,7 +144,7 @@ describe('S5: a user recovers the remaining member', () => {
     for (let key = 0; key < 10; key += 1) expect(await group.run(left, 'SET', `k${key}`, 'v'.repeat(1000))).toBe('OK');
     await group.time.advance(200);
     await group.stop(left);
-    const [segment] = await left.disk.list('current/wal');
+    const segment = (await left.disk.list('current/wal')).toSorted().at(-1);
     left.disk.flipBit(`current/wal/${present(segment, 'a segment')}`, 8_000, 1);
     await group.start(left);
     const node = present(left.node, 'it runs');
