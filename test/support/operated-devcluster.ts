@@ -12,7 +12,7 @@ import type { KubernetesApi } from '../../src/kubernetes/api.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { systemRandom } from '../../src/system/random.ts';
-import { buildProgram, devProgramOf } from './program.ts';
+import { buildNextProgram, buildProgram, devProgramOf } from './program.ts';
 import { NEXT_VERSION, VERSION } from './versions.ts';
 
 const run = promisify(execFile);
@@ -32,7 +32,7 @@ export interface OperatedDevcluster {
 export async function operatedDevcluster(): Promise<OperatedDevcluster> {
   const programs = new Map([
     [VERSION, buildProgram()],
-    [NEXT_VERSION, buildProgram(NEXT_VERSION, 2)],
+    [NEXT_VERSION, buildNextProgram()],
   ]);
   const [program = ''] = programs.values();
   const devcluster = await startDevcluster({

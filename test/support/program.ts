@@ -2,15 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { VERSION } from './versions.ts';
+import { FEATURE_LEVEL_MAX } from '../../src/shared/build.ts';
+import { NEXT_VERSION, VERSION } from './versions.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
-/**
- * Returns the path of `quorate.cjs` for this version and feature level. The second build for rule S16 has the next version and the next
- * feature level.
- */
-export function buildProgram(version = VERSION, featureLevel = 1): string {
+/** Returns the path of `quorate.cjs` for this version and feature level. */
+export function buildProgram(version = VERSION, featureLevel = FEATURE_LEVEL_MAX): string {
   const name = `${version}-${featureLevel}-${process.env['JEST_WORKER_ID'] ?? '0'}`;
   const folder = join(root, 'node_modules', '.cache', 'quorate-test', name);
   // A build takes seconds, so each worker makes it once for each run of Jest.
@@ -22,6 +20,11 @@ export function buildProgram(version = VERSION, featureLevel = 1): string {
   });
   writeFileSync(marker, run ?? '');
   return join(folder, 'quorate.cjs');
+}
+
+/** The second build for rule S16. */
+export function buildNextProgram(): string {
+  return buildProgram(NEXT_VERSION, FEATURE_LEVEL_MAX + 1);
 }
 
 /** Returns the path of `quorate-dev.cjs` from the same build. */

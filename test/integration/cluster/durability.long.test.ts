@@ -14,7 +14,7 @@ import { compareCheckers } from '../../support/history/porcupine.ts';
 import { verifyWorkload } from '../../support/history/verification.ts';
 import { Workload } from '../../support/history/workload.ts';
 import type { WorkloadReport } from '../../support/history/workload.ts';
-import { buildProgram } from '../../support/program.ts';
+import { buildNextProgram, buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
 import { NEXT_VERSION } from '../../support/versions.ts';
 
@@ -301,7 +301,7 @@ test('a member that was down longer than the log reaches back gets a snapshot an
 
 describe('S16: a second version with the next feature level', () => {
   test('mixed versions serve, the level rises when all support it, and then a downgrade is rejected', async () => {
-    const next = buildProgram(NEXT_VERSION, 2);
+    const next = buildNextProgram();
     await withCluster({}, async (cluster) => {
       const [first, second, third] = cluster.members;
       const roll = async (member: LocalMember | undefined, build: string): Promise<void> => {
@@ -311,15 +311,15 @@ describe('S16: a second version with the next feature level', () => {
         await eventually('it is ready', async () => (await cluster.status(rolled))?.ready ?? false);
       };
       const raise = async (): Promise<number> =>
-        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status;
+        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 3 })).status;
       await roll(first, next);
       await roll(second, next);
       const client = connect(present(third, 'a member'));
       expect(await client.set('mixed', 'works')).toBe('OK');
       expect(await cluster.status(present(first, 'a member'))).toMatchObject({
         version: NEXT_VERSION,
-        featureLevelMax: 2,
-        featureLevel: 1,
+        featureLevelMax: 3,
+        featureLevel: 2,
       });
       expect(await raise()).toBe(409);
       await roll(second, program);
@@ -329,7 +329,7 @@ describe('S16: a second version with the next feature level', () => {
       await eventually('the level is raised', async () => (await raise()) === 200);
       await eventually('everybody has it', async () => {
         const statuses = await Promise.all(cluster.members.map((member) => cluster.status(member)));
-        return statuses.every((status) => status?.featureLevel === 2);
+        return statuses.every((status) => status?.featureLevel === 3);
       });
       await cluster.kill(present(first, 'a member'), 'SIGTERM');
       await cluster.start(present(first, 'a member'), program);

@@ -1,6 +1,7 @@
 /** The real program of the last release and this build, in one cluster under load. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { connectTo, itemsOf, readEverything, textOf, UNCERTAIN, writeEverything } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
 import { expectEqualStates } from '../../releases/equal-states.ts';
@@ -122,3 +123,26 @@ test('after kill -9 of all members, this build replays the log of the release wi
     await Promise.all(cluster.members.map((member) => cluster.kill(member)));
     await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
   }));
+
+test('raising the feature level loses no write, and lifts the limits of the release', async () => {
+  const setLongKey = async (): Promise<string> => {
+    const client = await connectTo(await cluster.leader());
+    const outcome = await client.call(
+      'EVAL',
+      "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
+      1,
+      'k'.repeat(70_000),
+    );
+    client.close();
+    return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
+  };
+  expect(await setLongKey()).toBe('error');
+  await underLoad(VERSION, async () => {
+    expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
+    await writeMore(await cluster.leader());
+    // The logs now have entries of both formats.
+    await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+    await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+  });
+  expect(await setLongKey()).toBe('integer');
+});
