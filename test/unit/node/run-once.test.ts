@@ -212,6 +212,20 @@ describe.each([
   });
 });
 
+test('a commit announces its own changes, and not those of later entries', async () => {
+  const group = await NodeGroup.create(3);
+  const leader = leaderOf(group);
+  const subscriber = await new Client(group, leader).send('CONFIG SET notify-keyspace-events E$', 'SUBSCRIBE __keyevent@0__:set');
+  await group.time.advance(100);
+  subscriber.take();
+  group.passes = (sent) => !carries(sent, 'uncommitted');
+  new Client(group, leader).write('SET committed 1');
+  await group.time.advance(1);
+  await new Client(group, leader).send('SET uncommitted 1');
+  await group.time.advance(100);
+  expect(subscriber.take()).toEqual(['message', '__keyevent@0__:set', 'committed']);
+});
+
 test.each(['leader', 'follower'])(
   'a stall of the leader does not shorten the time to live of a later write on a %s',
   async (role) => {
