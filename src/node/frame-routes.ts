@@ -3,6 +3,7 @@ import type { PeerFrame } from '../wire/peer/frame.ts';
 import type { ChannelPart } from './channels/channel-part.ts';
 import type { SubscriberCounts } from './channels/subscriber-counts.ts';
 import type { StateHashes } from './integrity/state-hashes.ts';
+import { FORWARDED_BYTE_MS } from './limits.ts';
 import type { MembershipWatch } from './membership/membership-watch.ts';
 import type { WaitHandler } from './membership/replicas-part.ts';
 import type { PeerAddress } from './ports.ts';
@@ -30,6 +31,7 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
     case 'protocol':
       return;
     case 'forward-request':
+      targets.watchdog.expect(frame.bytes.length * FORWARDED_BYTE_MS);
       targets.commands.onForwardRequest(from, frame.bytes);
       return;
     case 'forward-answer':

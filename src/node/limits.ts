@@ -124,3 +124,7 @@ export const SCRIPT_SLICE_MS = 10;
 /** A member that works this long without a pause tells the others. They then wait for it, but no longer than BUSY_MS_MAX (rule S18). */
 export const BUSY_NOTICE_MS = 120;
 export const BUSY_MS_MAX = 20_000;
+
+/** About how long it takes to prepare a command, for each argument, and to decode a forwarded one, for each byte. */
+export const ARGUMENT_MS = 0.002;
+export const FORWARDED_BYTE_MS = ARGUMENT_MS / 12;

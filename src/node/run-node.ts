@@ -24,7 +24,7 @@ import type { NodePorts, PeerHandler, ResolvePeer } from './ports.ts';
 import { clientPasswords, readSecret, secretReader } from './secrets.ts';
 import { StorageNode } from './storage-node.ts';
 import { systemClock } from '../system/clock.ts';
-import { guardMemory, residentMemory } from '../system/memory-guard.ts';
+import { announcingMemory, guardMemory, residentMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../tls/member-tls.ts';
 import { UsersWatch } from './users/users-watch.ts';
@@ -83,14 +83,16 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
+  const expectWork = (ms: number): void => node.serving?.watchdog.expect(ms);
+  const memory = announcingMemory(expectWork);
   const ports: NodePorts = {
     disk,
     clock: systemClock,
     random: systemRandom,
-    memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes) : undefined,
+    memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes, memory) : undefined,
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
-  const node = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });
+  const node: StorageNode = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });
   const service = new NodeService(node, process.pid);
   const { clientPasswordFile } = config;
   const passwords = clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null;
@@ -102,6 +104,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     connect: (isClusterClient) => service.connect(isClusterClient),
     limits: config.limits,
     tlsGate: tls?.gates.clients,
+    expectWork,
     passwords,
     clock: systemClock,
     events: {
@@ -132,7 +135,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   await node.start();
   await clients.listen();
   tls?.watch();
-  const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock) : null;
+  const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock, memory) : null;
   users?.start(systemClock, log, (loaded) => clients.registry.setUsers(loaded));
   const interfaces = await startInterfaces({
     node,

@@ -130,6 +130,11 @@ export class Watchdog implements Supervisor {
     this.#noteWork(this.#clock.monotonicMs(), expectedMs);
   }
 
+  /** For work outside of commands, which is usually too short to look at the clock. */
+  expect(ms: number): void {
+    if (ms >= BUSY_NOTICE_MS) this.onWork(ms);
+  }
+
   #noteWork(nowMs: number, expectedMs: number): void {
     if (this.#busySinceMs === null) {
       this.#busySinceMs = nowMs;

@@ -34,12 +34,27 @@ export const processMemory: ProcessMemory = {
   collect: () => collectorOf()(),
 };
 
-export function residentMemory(limitBytes: number): Omit<ProcessMemory, 'bufferBytes'> & { readonly limitBytes: number } {
+/** About how long a full collection takes. */
+const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
+
+/** Like `processMemory`. @param expectWork called before each collection, with its likely duration in milliseconds */
+export function announcingMemory(expectWork: (ms: number) => void): ProcessMemory {
+  const collect = (): void => {
+    expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
+    processMemory.collect();
+  };
+  return { ...processMemory, collect };
+}
+
+export function residentMemory(
+  limitBytes: number,
+  memory = processMemory,
+): Omit<ProcessMemory, 'bufferBytes'> & { readonly limitBytes: number } {
   return {
     limitBytes: Math.max(limitBytes, ENFORCED_LIMIT_BYTES_MIN),
-    residentBytes: () => processMemory.residentBytes(),
+    residentBytes: () => memory.residentBytes(),
     collect: () => {
-      processMemory.collect();
+      memory.collect();
       // Another thread frees the buffers, and the next collection waits for it.
       collectorOf()({ type: 'minor' });
     },

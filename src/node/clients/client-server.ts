@@ -56,6 +56,7 @@ export interface ClientServerOptions {
   readonly passwords: () => readonly string[] | null;
   readonly limits: Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'unreadBytesMax' | 'requestBytesMax'>;
   readonly events: ClientServerEvents;
+  readonly expectWork?: SessionEnvironment['expectWork'];
   readonly tlsGate?: TlsGate | undefined;
 }
 
@@ -82,6 +83,7 @@ export class ClientServer {
     this.#environment = {
       registry: this.registry,
       passwords: () => this.#passwords(),
+      expectWork: options.expectWork,
       limits: {
         commandsInFlightMax: COMMANDS_IN_FLIGHT_MAX,
         pipelineBytesMax: PIPELINE_BYTES_MAX,

@@ -14,6 +14,8 @@ export interface SessionEnvironment {
   /** The valid passwords; null if clients need none (rule S19). */
   readonly passwords: () => readonly string[] | null;
   readonly limits: SessionLimits;
+  /** Called before work that may take about this long (rule S18). */
+  readonly expectWork?: ((ms: number) => void) | undefined;
 }
 
 /** `requestBytesMax` also limits the size of the arguments that wait for EXEC, over all connections. */

@@ -12,6 +12,7 @@ import type { Reply } from '../../shared/reply.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../../wire/resp/encoder.ts';
 import { RespParser } from '../../wire/resp/parser.ts';
+import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../limits.ts';
 import { SessionAccess } from '../users/session-access.ts';
 import type { Outcome } from './command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
@@ -282,6 +283,7 @@ export class ClientSession {
     const { client } = this;
     const first = words[0];
     assert(first !== undefined, 'a command has a name');
+    if (words.length * ARGUMENT_MS >= BUSY_NOTICE_MS) this.#environment.expectWork?.(words.length * ARGUMENT_MS);
     const name = commandNameOf(first);
     this.#reporter.arrived(name, words);
     this.#isSilent = client.replies !== 'on';

@@ -30,8 +30,8 @@ export const ARGUMENT_OVERHEAD_BYTES = 96;
 export const COMMAND_BYTES_MAX = 1024 * MIB;
 /** More than members add to an argument when they send it to each other. */
 const ARGUMENT_ENCODING_BYTES = 16;
-/** What a CommandRoom is asked for each argument, in addition to its bytes. */
-export const ARGUMENT_ROOM_BYTES = 160;
+/** What a CommandRoom is asked for each argument, in addition to its bytes. That is half of its objects, because a room leaves as much again. */
+export const ARGUMENT_ROOM_BYTES = 88;
 /** A command may use this much without asking. */
 export const FREE_COMMAND_BYTES = MIB;
 /** With a CommandRoom, a longer argument has a buffer of its own, which is two bytes longer. Nothing changes or frees it later. */
