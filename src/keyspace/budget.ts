@@ -10,13 +10,14 @@ import {
   REPLY_BYTES_MAX,
   REPLY_ELEMENT_BYTES,
   REPLY_ELEMENTS_MIN,
+  SCRIPT_CHANGES_BYTES_MIN,
   SCRIPT_MEMORY_BYTES_MIN,
   SHARED_REPLY_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from './limits.ts';
 import { BYTES_PER_ELEMENT } from './pace.ts';
 import { ReplyBudget } from './reply-budget.ts';
-import { OUT_OF_MEMORY } from './errors.ts';
+import { OUT_OF_MEMORY, TOO_MANY_CHANGES } from './errors.ts';
 
 /** A script or function with its arguments. */
 export interface Program {
@@ -141,6 +142,12 @@ export class MemoryBudget implements Budget {
     this.#reply = reply;
     this.#replyBytesMax = bytesMax;
     return result;
+  }
+
+  /** Call this before each command of a script. One that overwrites a key again and again adds no data, but needs ever more memory. */
+  checkChanges(): void {
+    const { recordedBytes } = this.#keyspace;
+    if (recordedBytes > SCRIPT_CHANGES_BYTES_MIN && recordedBytes > this.#freeBytes) this.stop ??= TOO_MANY_CHANGES;
   }
 
   hasRoom(bytes: number): boolean {

@@ -266,6 +266,7 @@ export class LeaderExecutor extends Executor {
   /** Until a script has changed something, it gets the errors of limits, as it gets OOM in Redis. */
   protected runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
     const { budget, keyspace } = this;
+    budget.checkChanges();
     const command = budget.stop ?? this.calls.prepare(words, database, isReadOnly, keyspace.featureLevel);
     if (command.type !== 'command') return command;
     budget.hasHeadroom ||= keyspace.hasChanged;

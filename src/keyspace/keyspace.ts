@@ -479,6 +479,11 @@ export class Keyspace implements KeyspaceWriter {
     this.databaseAt(key.database).account(key, bytes);
   }
 
+  /** The memory that the open entry needs until its commit: its changes and their inverses. */
+  get recordedBytes(): number {
+    return (this.#undo?.memoryBytes ?? 0) + (this.#changes?.out.length ?? 0);
+  }
+
   /** Undoes a change of a key. @param records has its earlier record at `start`; null if it had none */
   revertRecord(key: Key, records: Buffer | null, start: number, value: EarlierValue): void {
     const tree = this.databaseAt(key.database).records;
@@ -510,7 +515,8 @@ export class Keyspace implements KeyspaceWriter {
     if (this.#undo) {
       const inverse = tombstones.inverseOfAdd(key.position);
       this.#undo.addRecord(key, place, before.outside);
-      this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));
+      if (inverse) this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));
+      else this.#undo.addTombstone(key);
     }
     this.#forget(key, before, null);
     records.delete(key.position, key.bytes);

@@ -100,6 +100,9 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 /** A script may use the memory that the data leaves free, and at least this much. */
 export const SCRIPT_MEMORY_BYTES_MIN = 32 * MIB;
 
+/** The same for its changes and their inverses, which are kept until the commit. */
+export const SCRIPT_CHANGES_BYTES_MIN = 64 * MIB;
+
 /** Size of all stored scripts and libraries. Beyond this, the oldest scripts from EVAL are evicted, and others are rejected. */
 export const SCRIPT_BYTES_MAX = 16 * MIB;
 export const EVALUATED_SCRIPTS_MAX = 500;

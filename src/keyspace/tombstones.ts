@@ -59,18 +59,20 @@ export class Tombstones {
     this.#young = new RecordTree();
   }
 
-  /** Call this before `add`. The result undoes it, in the database with these tombstones or in a clone. */
-  inverseOfAdd(position: number): (database: { tombstones: Tombstones }) => void {
+  /** Call this before `add`. The result undoes it, in the database with these tombstones or in a clone. Null if `removeYoung` does. */
+  inverseOfAdd(position: number): ((database: { tombstones: Tombstones }) => void) | null {
     if (this.#young.size + 1 >= TOMBSTONES_PER_GENERATION_MAX) {
       const before = this.clone();
       return (database) => void (database.tombstones = before.clone());
     }
     const place = this.#young.find(position, NO_KEY);
-    const revision = place && revisionAt(place);
-    return ({ tombstones }) => {
-      if (revision === null) tombstones.#young.delete(position, NO_KEY);
-      else add(tombstones.#young, position, revision);
-    };
+    if (!place) return null;
+    const revision = revisionAt(place);
+    return ({ tombstones }) => add(tombstones.#young, position, revision);
+  }
+
+  removeYoung(position: number): void {
+    this.#young.delete(position, NO_KEY);
   }
 
   /** Marks every key as changed. */

@@ -1,5 +1,5 @@
 /** The inverses of the changes that the leader has made for one entry, until that entry is committed (rule S27). */
-import type { Key } from '../key.ts';
+import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { copyBytes } from '../record.ts';
 import type { RecordLocation } from '../record-tree.ts';
@@ -14,9 +14,20 @@ export type EarlierValue = ExternalValue | null | ((current: ExternalValue | nul
 const NO_RECORD = -1;
 const KEPT_BYTES_MAX = 1024 * 1024;
 
+/** After this many steps, short keys are copied into the records, where they need a fraction of the memory of their objects. */
+const OBJECT_STEPS_MAX = 4096;
+const PACKED_KEY_BYTES_MAX = 255;
+/** Approximate memory of a place in the lists, and of a key or function in it. */
+const STEP_BYTES = 30;
+const OBJECT_BYTES = 200;
+
 export class UndoLog {
-  /** Parallel lists, so that a change creates no object. A key comes with the start of its earlier record in `#records`. */
-  #steps: (Key | Inverse)[] = [];
+  /**
+   * Parallel lists, so that a change creates no object. A key comes with the start of its earlier record in `#records`. A number from 0 is
+   * the start of a key there. A negative one is the complement of a database, and comes with the position of a new tombstone.
+   */
+  #steps: (Key | Inverse | number)[] = [];
+  #objects = 0;
   #starts: number[] = [];
   #values: EarlierValue[] = [];
   #records = Buffer.alloc(0);
@@ -32,26 +43,56 @@ export class UndoLog {
     return this.#recordsEnd;
   }
 
+  /** Approximate memory of all steps, without the values that they keep. */
+  get memoryBytes(): number {
+    return this.#recordsEnd + this.length * STEP_BYTES + this.#objects * OBJECT_BYTES;
+  }
+
+  /** For a position that had no tombstone in the young generation. */
+  addTombstone({ database, position }: Key): void {
+    this.#push(~database, position, null);
+  }
+
   add(inverse: Inverse): void {
     this.#push(inverse, NO_RECORD, null);
   }
 
   /** Call before a key's record changes. @param place null if there is none yet */
   addRecord(key: Key, place: RecordLocation | null, value: EarlierValue): void {
+    const step = this.length > OBJECT_STEPS_MAX && key.bytes.length <= PACKED_KEY_BYTES_MAX ? this.#pack(key) : key;
     if (!place) {
-      this.#push(key, NO_RECORD, null);
+      this.#push(step, NO_RECORD, null);
       return;
     }
     const { page, at } = place;
-    const [start, length] = [this.#recordsEnd, page.lengthAt(at)];
+    const length = page.lengthAt(at);
+    const start = this.#reserve(length);
+    copyBytes(page.bytes, page.startAt(at), this.#records, start, length);
+    this.#push(step, start, value);
+  }
+
+  #pack({ database, bytes }: Key): number {
+    const start = this.#reserve(2 + bytes.length);
+    this.#records[start] = database;
+    this.#records[start + 1] = bytes.length;
+    copyBytes(bytes, 0, this.#records, start + 2, bytes.length);
+    return start;
+  }
+
+  #unpack(start: number): Key {
+    const end = start + 2 + this.#records.readUInt8(start + 1);
+    return new Key(Buffer.from(this.#records.subarray(start + 2, end)), this.#records.readUInt8(start));
+  }
+
+  #reserve(length: number): number {
+    const start = this.#recordsEnd;
     if (start + length > this.#records.length) {
       const grown = Buffer.allocUnsafeSlow(Math.max(start + length, 2 * start, 4096));
       this.#records.copy(grown, 0, 0, start);
       this.#records = grown;
     }
-    copyBytes(page.bytes, page.startAt(at), this.#records, start, length);
     this.#recordsEnd += length;
-    this.#push(key, start, value);
+    return start;
   }
 
   /** Undoes the changes after a position, the last one first. The log stays as it is. */
@@ -60,7 +101,11 @@ export class UndoLog {
       const [step, start = NO_RECORD] = [this.#steps[at], this.#starts[at]];
       keyspace.pace.count(1);
       if (typeof step === 'function') step(keyspace);
-      else if (step) keyspace.revertRecord(step, start === NO_RECORD ? null : this.#records, start, this.#values[at] ?? null);
+      else if (typeof step === 'number' && step < 0) keyspace.databaseAt(~step).tombstones.removeYoung(start);
+      else if (step !== undefined) {
+        const key = typeof step === 'number' ? this.#unpack(step) : step;
+        keyspace.revertRecord(key, start === NO_RECORD ? null : this.#records, start, this.#values[at] ?? null);
+      }
     }
   }
 
@@ -71,10 +116,13 @@ export class UndoLog {
   /** For the next entry. The lists are new, because old ones would move all that they refer to into the old generation of the heap. */
   clear(): void {
     [this.#steps, this.#starts, this.#values, this.#recordsEnd] = [[], [], [], 0];
+    this.#objects = 0;
     if (this.#records.length > KEPT_BYTES_MAX) this.#records = Buffer.alloc(0);
   }
 
-  #push(step: Key | Inverse, start: number, value: EarlierValue): void {
+  #push(step: Key | Inverse | number, start: number, value: EarlierValue): void {
+    if (typeof step !== 'number') this.#objects += 1;
+    if (value) this.#objects += 1;
     this.#steps.push(step);
     this.#starts.push(start);
     this.#values.push(value);

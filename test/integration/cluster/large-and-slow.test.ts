@@ -111,7 +111,12 @@ test('SCRIPT KILL and FUNCTION KILL stop a script on another member, and undo it
     await eventually('the script is killed', async () => !/NOTBUSY/.test(describeOutcome(await killer.call(name, 'KILL'))));
     expect(describeOutcome(await running)).toMatch(/Script killed by user/);
   }
-  expect(describeOutcome(await onLeader.call('EVAL', ENDLESS, 0))).toMatch(/exceeded its time limit/);
+  const keys = Array.from({ length: 5000 }, (_, at) => `kept:${at}`);
+  await onLeader.ask('MSET', ...keys.flatMap((key) => [key, key]));
+  const deleting = `redis.call('DEL', unpack(ARGV)) ${ENDLESS}`;
+  expect(describeOutcome(await onLeader.call('EVAL', deleting, 0, ...keys))).toMatch(/exceeded its time limit/);
+  expect(await onLeader.ask('GET', 'kept:4999')).toMatchObject({ bytes: Buffer.from('kept:4999') });
+  expect(await onLeader.ask('DBSIZE')).toMatchObject({ value: keys.length });
   expect(await onSecond.ask('EXISTS', 'written')).toMatchObject({ value: 0 });
   expect(await termOf(leader)).toBe(term);
 });
