@@ -62,7 +62,7 @@ export class ChannelPart implements ReplicaComponent {
   readonly #clock: Clock;
   readonly #subscriptions: Subscriptions;
   readonly #relay: Relay;
-  readonly #watchdog: Watchdog;
+  readonly #watchdog: Pick<Watchdog, 'killScripts'>;
   #waiting: Waiting[] = [];
   readonly #held = new HeldCalls();
   /** As the leader, this member has applied an entry in this turn that published something. */
@@ -77,7 +77,7 @@ export class ChannelPart implements ReplicaComponent {
     clock: Clock,
     subscriptions: Subscriptions,
     relay: Relay,
-    watchdog: Watchdog,
+    watchdog: Pick<Watchdog, 'killScripts'>,
   ) {
     this.#watchdog = watchdog;
     this.#relay = relay;

@@ -35,6 +35,7 @@ class NearMember {
     { ...stillClock, monotonicMs: () => this.#nowMs },
     this.subscriptions,
     {} as Relay,
+    { killScripts: () => 0 },
   );
 
   /** Makes the calls in one turn. */

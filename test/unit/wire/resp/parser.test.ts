@@ -306,7 +306,7 @@ describe('with room for long commands', () => {
 
   test.each([
     ['long arguments', encode([Buffer.alloc(2 * MIB), Buffer.alloc(2 * MIB), Buffer.alloc(1)])],
-    ['many arguments', manyWords(30_000)],
+    ['many arguments', manyWords(50_000)],
   ])('a command with %s is discarded if the room is too small, and the next one is parsed', (_name, command) => {
     const { parser, room } = parserWith(2 * MIB);
     expect(commandsOf(parser, Buffer.concat([command, encode(PING)]))).toEqual(['incomplete', PING]);
