@@ -144,7 +144,7 @@ export class MemoryBudget implements Budget {
     return result;
   }
 
-  /** Call this before each command of a script. One that overwrites a key again and again adds no data, but needs ever more memory. */
+  /** Call this between the commands of a script or transaction. One that overwrites a key again and again adds no data, but needs ever more memory. */
   checkChanges(): void {
     const { recordedBytes } = this.#keyspace;
     if (recordedBytes > SCRIPT_CHANGES_BYTES_MIN && recordedBytes > this.#freeBytes) this.stop ??= TOO_MANY_CHANGES;

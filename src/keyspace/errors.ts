@@ -31,7 +31,7 @@ export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const TOO_MANY_CHANGES = errorReply(
-  'OOM the changes of this script exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
+  'OOM the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
 );
 export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",

@@ -250,6 +250,7 @@ export class LeaderExecutor extends Executor {
     for (const command of commands) {
       const reply = this.runCommand(command);
       if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
+      if (replies.length < commands.length - 1) budget.checkChanges();
       if (budget.stop) break;
       replies.push(reply);
     }

@@ -21,6 +21,7 @@ import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
 import { Pace } from './pace.ts';
+import type { RecordLocation } from './record-tree.ts';
 import { Scripts } from './scripts.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
@@ -440,10 +441,19 @@ export class Keyspace implements KeyspaceWriter {
     const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
     const before = place ? entryAt(place) : undefined;
     this.#recorder()?.put(key, before, value, deadlineMs);
-    this.#undo?.addRecord(key, place, value instanceof LargeValue ? value.inverseTo(before) : (before?.outside ?? null));
+    // If this operation has stored the collection, the inverse of that already restores the key.
+    const hasInverse = before?.revision === this.#revision && before.type !== 'string' && value instanceof Collection;
+    if (!hasInverse)
+      this.#addInverse(key, place, before, value instanceof LargeValue ? value.inverseTo(before) : before?.outside);
     const stored = this.#write(key, before, value, deadlineMs, this.#revision);
     this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
     return before !== undefined;
+  }
+
+  #addInverse(key: Key, place: RecordLocation | null, before: Entry | undefined, value: EarlierValue = null): void {
+    this.#undo?.addRecord(key, place, value);
+    // Older values were in memory anyway, and deleting them must work when the memory is full.
+    if (value instanceof LargeValue && before?.revision === this.#revision) this.#undo?.countKept(value.length);
   }
 
   /** Writes a record in place of `before`, and updates the deadlines and the accounted bytes. Returns the stored value. */
@@ -514,7 +524,7 @@ export class Keyspace implements KeyspaceWriter {
     this.#recorder()?.keys(kind, key);
     if (this.#undo) {
       const inverse = tombstones.inverseOfAdd(key.position);
-      this.#undo.addRecord(key, place, before.outside);
+      this.#addInverse(key, place, before, before.outside);
       if (inverse) this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));
       else this.#undo.addTombstone(key);
     }

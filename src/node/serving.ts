@@ -176,7 +176,7 @@ export class RunningMember implements PeerHandler {
       report: parts.log,
       replace: () => this.#taker.takeNew(),
     });
-    this.tail = new LogTail(this.replica, limits.trailingBytesMax);
+    this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
     this.replica.register(this.#taker, this.tail);
     this.protocolSwitch = new ProtocolSwitch({
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },

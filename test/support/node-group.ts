@@ -264,12 +264,17 @@ export class NodeGroup {
     return to;
   }
 
-  #send(from: GroupMember, address: PeerAddress, _lane: Lane, frame: PeerFrame): boolean {
+  #send(from: GroupMember, address: PeerAddress, _lane: Lane, frame: OutgoingFrame): boolean {
     const to = this.#meet(from, address);
     if (!to || !from.handler) return false;
     if (!this.passes({ from: from.name, to: to.name, frame })) return true;
     const sender = { id: from.handler.identity().id, name: from.name };
-    const bytes = Buffer.from(encodeFrame(frame, from.handler.identity().featureLevel, this.#clockOf(from).wallMs()));
+    const { rest = [] } = frame;
+    const whole =
+      'bytes' in frame && rest.length > 0
+        ? { ...frame, bytes: Buffer.concat([frame, ...rest].map((part) => part.bytes)) }
+        : frame;
+    const bytes = Buffer.from(encodeFrame(whole, from.handler.identity().featureLevel, this.#clockOf(from).wallMs()));
     const handler = to.handler;
     this.time.schedule(LATENCY_MS, () => {
       if (to.handler !== handler || this.#cut.has(pairOf(from.name, to.name))) return;

@@ -28,6 +28,7 @@ export class UndoLog {
    */
   #steps: (Key | Inverse | number)[] = [];
   #objects = 0;
+  #keptBytes = 0;
   #starts: number[] = [];
   #values: EarlierValue[] = [];
   #records = Buffer.alloc(0);
@@ -43,9 +44,14 @@ export class UndoLog {
     return this.#recordsEnd;
   }
 
-  /** Approximate memory of all steps, without the values that they keep. */
+  /** Approximate memory of all steps. */
   get memoryBytes(): number {
-    return this.#recordsEnd + this.length * STEP_BYTES + this.#objects * OBJECT_BYTES;
+    return this.#recordsEnd + this.length * STEP_BYTES + this.#objects * OBJECT_BYTES + this.#keptBytes;
+  }
+
+  /** For a value that only this log keeps in memory. */
+  countKept(bytes: number): void {
+    this.#keptBytes += bytes;
   }
 
   /** For a position that had no tombstone in the young generation. */
@@ -116,7 +122,7 @@ export class UndoLog {
   /** For the next entry. The lists are new, because old ones would move all that they refer to into the old generation of the heap. */
   clear(): void {
     [this.#steps, this.#starts, this.#values, this.#recordsEnd] = [[], [], [], 0];
-    this.#objects = 0;
+    this.#objects = this.#keptBytes = 0;
     if (this.#records.length > KEPT_BYTES_MAX) this.#records = Buffer.alloc(0);
   }
 

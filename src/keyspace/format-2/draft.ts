@@ -8,6 +8,7 @@ import type { Keyspace } from '../keyspace.ts';
 import type { Operation, Origin } from '../operation.ts';
 import { StateHash } from '../state-hash.ts';
 import type { Format2Executor } from './executor.ts';
+import { operationSizeError } from './sizes.ts';
 
 /** Every member does nothing else while it applies an entry. This keeps one to about a thousand keys. */
 const BYTES_PER_KEY = 512;
@@ -38,6 +39,8 @@ export class CommandsDraft {
   }
 
   run(operation: Operation, origin?: Origin): Reply {
+    const tooLarge = operationSizeError(operation);
+    if (tooLarge) return tooLarge;
     if (origin) this.#origins.push({ ...origin, position: this.#operations.length });
     this.#operations.push(operation);
     const hashed = this.#effects.values.length;

@@ -4,6 +4,7 @@ import { argumentAt, integerAt } from '../arguments.ts';
 import { commandBytes, isKeyAt } from '../command.ts';
 import type { Command, CommandArguments, CommandDefinition } from '../command.ts';
 import { STRING_TOO_LONG } from '../errors.ts';
+import type { Operation } from '../operation.ts';
 import {
   COMMAND_BYTES_MAX,
   COMMAND_TOO_LONG,
@@ -32,4 +33,14 @@ export function resultError({ definition: { name }, arguments: words, action }: 
   const offset = Number(integerAt(words, 2));
   const length = name === 'setbit' ? Math.floor(offset / 8) + 1 : offset + argumentAt(words, 3).length;
   return length > VALUE_BYTES_MAX ? STRING_TOO_LONG : null;
+}
+
+/** The member that received the operation has checked this, unless it belongs to a shard with a higher feature level. */
+export function operationSizeError(operation: Operation): Reply | null {
+  if (operation.type === 'blocking') return operationSizeError(operation.command);
+  if (operation.type === 'command') return sizeError(operation.definition, operation.arguments) ?? resultError(operation);
+  if (operation.type !== 'transaction') return null;
+  const bytes = operation.commands.reduce((sum, command) => sum + commandBytes(command.arguments), 0);
+  if (bytes > COMMAND_BYTES_MAX) return COMMAND_TOO_LONG;
+  return operation.commands.reduce<Reply | null>((error, command) => error ?? operationSizeError(command), null);
 }

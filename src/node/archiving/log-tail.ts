@@ -5,12 +5,16 @@
 import type { LogPage } from '../../api/admin-calls.ts';
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { Entry } from '../../consensus/core.ts';
+import { isPart } from '../../keyspace/changes/entry.ts';
 import { asBuffer } from '../../shared/bytes.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 
 /** A page ends with the entry that exceeds this size. */
 const PAGE_BYTES = 1024 * 1024;
+/** An archiver that hasn't asked for this long is gone. */
+const ARCHIVER_SILENCE_MS_MAX = 10_000;
 const NO_BYTES = new Uint8Array(0);
 
 interface AppliedEntry {
@@ -27,8 +31,15 @@ export class LogTail implements ReplicaComponent {
   #baseIndex = 0;
   #baseHash = '';
   #bytes = 0;
+  readonly #clock: Clock;
+  /** The archiver's last request. */
+  #asked = { after: 0, atMs: Number.NEGATIVE_INFINITY };
+  /** The parts of a long entry arrive faster than any archiver reads, so one such entry gets extra room. */
+  #partsBytes = 0;
+  #extraBytes = 0;
 
-  constructor(replica: Replica, bytesMax: number) {
+  constructor(replica: Replica, bytesMax: number, clock: Clock) {
+    this.#clock = clock;
     this.#replica = replica;
     this.#bytesMax = bytesMax;
     this.installed();
@@ -41,7 +52,7 @@ export class LogTail implements ReplicaComponent {
 
   installed(): void {
     this.#entries.clear();
-    this.#bytes = 0;
+    this.#bytes = this.#partsBytes = this.#extraBytes = 0;
     this.#baseIndex = this.#replica.appliedIndex;
     this.#baseHash = this.#replica.state.stateHash;
   }
@@ -51,14 +62,28 @@ export class LogTail implements ReplicaComponent {
     const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
     this.#entries.set(entry.index, { timeMs, stateHash, payload });
     this.#bytes += payload.length + ENTRY_MEMORY_BYTES;
+    if (isPart(payload)) {
+      this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;
+      this.#extraBytes = Math.max(this.#extraBytes, this.#partsBytes);
+    }
+    if (!this.#replica.state.hasParts) this.#partsBytes = 0;
+    this.#trim();
+  }
+
+  #trim(): void {
     while (this.#bytes > this.#bytesMax) {
       const oldest = this.#entries.get(this.#baseIndex + 1);
-      if (!oldest) return;
+      if (!oldest || (this.#bytes <= this.#bytesMax + this.#extraBytes && this.#isOldestAwaited)) return;
       this.#baseIndex += 1;
       this.#baseHash = oldest.stateHash;
       this.#entries.delete(this.#baseIndex);
       this.#bytes -= oldest.payload.length + ENTRY_MEMORY_BYTES;
     }
+    this.#extraBytes = this.#partsBytes;
+  }
+
+  get #isOldestAwaited(): boolean {
+    return this.#asked.after === this.#baseIndex && this.#clock.monotonicMs() - this.#asked.atMs < ARCHIVER_SILENCE_MS_MAX;
   }
 
   stateHashAt(index: number): string | null {
@@ -67,6 +92,8 @@ export class LogTail implements ReplicaComponent {
 
   entriesAfter(after: number): LogPage['entries'] {
     if (after < this.#baseIndex) return null;
+    this.#asked = { after, atMs: this.#clock.monotonicMs() };
+    this.#trim();
     const page = [];
     for (let index = after + 1, bytes = 0; index <= this.lastIndex && bytes < PAGE_BYTES; index += 1) {
       const entry = this.#entries.get(index);

@@ -44,6 +44,8 @@ export class CommandHandler implements ReplicaComponent {
   /** The term that `#writes` are meant for. */
   #term = 0;
   #writes: WaitingOperation[] = [];
+  /** They go before `#writes`. */
+  readonly #undone: WaitingOperation[] = [];
   readonly #answers: AnswerOutbox;
   readonly #assemblers = new Map<MemberId, AnswerAssembler>();
   #diskFull = false;
@@ -61,6 +63,10 @@ export class CommandHandler implements ReplicaComponent {
     this.#firstFeatureLevel = firstFeatureLevel;
     this.#forwards = new ForwardTable(numbers, limits.scriptMsMax);
     this.#answers = new AnswerOutbox((to, frame) => replica.network.send(to, 'bulk', frame));
+    leader.onUndone = (write) => {
+      this.#undone.push(write);
+      this.keepOrder();
+    };
   }
 
   /** The leader, if a command that has just arrived may run without waiting for a turn. */
@@ -177,6 +183,7 @@ export class CommandHandler implements ReplicaComponent {
   propose(status: CoreStatus): void {
     this.#mayOvertake = false;
     this.#leader.observe(status);
+    if (this.#undone.length > 0) this.#writes = [...this.#undone.splice(0), ...this.#writes];
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
     this.#term = status.term;
     if (status.role === 'leader') this.#runWaiting(status);
@@ -192,7 +199,8 @@ export class CommandHandler implements ReplicaComponent {
     [this.#writes, this.#arrived] = [[], []];
     const ahead = this.#replica.timeAhead();
     const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
-    for (const [position, { operation, done, origin }] of writes.entries()) {
+    for (const [position, write] of writes.entries()) {
+      const { operation, done } = write;
       const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
       if (isLate || !this.#leader.isReady) {
         this.#writes = [...writes.slice(position), ...this.#writes];
@@ -204,7 +212,7 @@ export class CommandHandler implements ReplicaComponent {
       if (reply) done({ type: 'replied', reply });
       else if (this.#diskFull && addsData(operation))
         done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
-      else leader.execute(operation, done, origin);
+      else leader.execute(write);
     }
     this.#mayOvertake = !ahead && !this.#diskFull && this.#arrived.length === 0;
   }
@@ -214,7 +222,8 @@ export class CommandHandler implements ReplicaComponent {
     const { network, state } = this.#replica;
     const supported = configuration.members.map(({ id }) => network.supportedLevels(id)?.max ?? FEATURE_LEVEL_MAX);
     const level = Math.min(this.#firstFeatureLevel, ...supported);
-    if (level > 1 && state.drafts.isEmpty) this.#leader.execute({ type: 'raise-feature-level', level }, () => undefined);
+    if (level > 1 && state.drafts.isEmpty)
+      this.#leader.execute({ operation: { type: 'raise-feature-level', level }, done: () => undefined });
   }
 
   awaits(): boolean {
@@ -266,7 +275,7 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   #refuseUnsent(message: string): void {
-    const unsent = [...this.#writes, ...this.#arrived];
+    const unsent = [...this.#undone.splice(0), ...this.#writes, ...this.#arrived];
     this.#writes = [];
     this.#arrived = [];
     for (const { done } of unsent) done({ type: 'refused', code: 'LOADING', message });

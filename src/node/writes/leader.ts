@@ -22,9 +22,9 @@ import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import { DataLimit } from './data-limit.ts';
 import { keptBytes, operationBytes } from './operations.ts';
-import type { OrderedOperation } from './operations.ts';
+import type { WaitingOperation } from './operations.ts';
 import type { RequestNumbers } from './request-numbers.ts';
-import { LOST, Orphans, Round } from './rounds.ts';
+import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
 
@@ -47,6 +47,8 @@ export class Leader implements ReplicaComponent {
   readonly dataLimit: DataLimit;
   /** Called when the state has gone back, or may be read again after a script. */
   onStateChanged: () => void = () => undefined;
+  /** Called in their order for operations of `execute` that the log didn't take. They have to run again before all later ones. */
+  onUndone: (waiting: WaitingOperation) => void = ({ done }) => done(UNDONE);
   readonly #parts: LeaderParts;
   readonly #replica: Replica;
   readonly #clock: Clock;
@@ -101,11 +103,13 @@ export class Leader implements ReplicaComponent {
   }
 
   /** Runs an operation, or a read in order with them. Only while `isReady`. */
-  execute(operation: OrderedOperation, done: OutcomeCallback, origin?: Origin): void {
+  execute(waiting: WaitingOperation): void {
+    const { operation, done, origin } = waiting;
     const command = operation.type === 'read-after-write' ? operation.command : operation;
     const reply = command.type === 'command' ? this.run(command, origin) : this.#write(command, origin);
-    if (reply) this.round.waiters.push((failure) => done(failure ?? { type: 'replied', reply }));
-    else if (command.type === 'command') this.#runSlowly(command, done, origin);
+    const finish: OutcomeCallback = (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome));
+    if (reply) this.round.waiters.push((failure) => finish(failure ?? { type: 'replied', reply }));
+    else if (command.type === 'command') this.#runSlowly(command, finish, origin);
   }
 
   /**
@@ -174,14 +178,14 @@ export class Leader implements ReplicaComponent {
   }
 
   #begin(hasTick: boolean, long: Operation | null = null): void {
-    const { state, status } = this.#replica;
+    const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
     const { dataBytes } = state;
     const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
     const timeMs = this.#replica.stampMs();
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
-    state.drafts.begin({ term: this.round.term, index: status.lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });
+    state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });
   }
 
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */
@@ -337,7 +341,7 @@ export class Leader implements ReplicaComponent {
     const rounds = this.#takeRounds(position);
     this.#replica.state.drafts.undo(rounds.filter(({ entry }) => entry).length);
     this.onStateChanged();
-    for (const each of rounds) each.end(LOST);
+    for (const each of rounds) each.end(UNDONE);
     return false;
   }
 

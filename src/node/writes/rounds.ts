@@ -20,6 +20,13 @@ export const LOST: Failure = {
   message: 'another leader took over before the command was replicated',
 };
 
+/** The entry never reached the log, and this member may still lead. */
+export const UNDONE: Outcome & Failure = {
+  type: 'refused',
+  code: 'LOADING',
+  message: 'the leader could not replicate the command',
+};
+
 /** The operations of one entry, and the reads between them; or only reads. */
 export class Round {
   readonly term: number;

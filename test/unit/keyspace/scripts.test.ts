@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { commandOf } from '../../support/commands.ts';
-import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
+import { prepareCommand } from '../../../src/keyspace/command-table.ts';
+import { commandOf, wordsOf } from '../../support/commands.ts';
+import { Driver, restore, show, snapshotOf, stateAt } from './driver.ts';
 
 test('in format 2, every member gets the same result from a script, whether or not it answers the client', () => {
   const script = `
@@ -54,6 +55,35 @@ test('S17: while memory is full, a script can delete but not add', () => {
   driver.dataBytesMax = driver.state.dataBytes + 10;
   expect(driver.run('EVAL', "return redis.call('SET', 'l', 'v')", '0')).toMatch(/^-OOM command not allowed/);
   expect(driver.run('EVAL', "return redis.call('DEL', 'k')", '0')).toBe(':1');
+});
+
+test('S17: a script or transaction is undone if its changes need too much memory, although its data does not', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 16 * 1024 * 1024;
+  driver.line('SETBIT source 8388607 1');
+  const repeat = (...lines: string[]): string[] => new Array<string[]>(100).fill(lines).flat();
+  const tooMuch = /OOM the changes of this script or transaction exceed/;
+  expect(driver.exec({}, ...repeat('BITOP NOT target source'))).toMatch(tooMuch);
+  expect(driver.exec({}, ...repeat('SETBIT k 8388607 1', 'DEL k'))).toMatch(tooMuch);
+  expect(driver.exec({}, ...repeat('GET source', 'SETRANGE source 0 x'))).toMatch(/^-EXECABORT/);
+  expect(driver.run('EVAL', "for i = 1, 100 do redis.call('SETBIT', 'k', 8388607, 1) redis.call('DEL', 'k') end", '0')).toMatch(
+    tooMuch,
+  );
+  expect([driver.line('DBSIZE'), driver.line('BITCOUNT source')]).toEqual([':1', ':1']);
+  // Only the first version of a collection has to be kept.
+  const counting =
+    "redis.call('HSET', 'h', 'long', string.rep('x', 7000)) for i = 1, 12000 do redis.call('HINCRBY', 'h', 'n', 1) end";
+  expect([driver.run('EVAL', counting, '0'), driver.line('HGET h n')]).toEqual(['(nil)', '12000']);
+});
+
+test('a shard at feature level 1 refuses what a shard at level 2 has accepted for it', () => {
+  const driver = new Driver(stateAt(1));
+  driver.state.drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 2 ** 30, hasTick: false });
+  const prepared = prepareCommand(wordsOf(['SET', 'k'.repeat(70_000), 'v']), 2);
+  if (prepared.type !== 'command') throw new Error('level 2 accepts the key');
+  for (const operation of [prepared, { type: 'transaction' as const, watches: [], commands: [prepared] }])
+    expect(show(driver.state.drafts.run(operation))).toBe('-ERR key exceeds the limit of 65536 bytes');
+  expect(driver.state.keys).toBe(0);
 });
 
 test('only the latest 500 scripts of EVAL are kept', () => {

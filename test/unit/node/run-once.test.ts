@@ -59,6 +59,10 @@ function leaderOf(group: NodeGroup): GroupMember {
   return present(group.leader(), 'there is a leader');
 }
 
+function countTo(last: number): string[] {
+  return Array.from({ length: last }, (_, at) => `:${at + 1}`);
+}
+
 function stateOf(group: NodeGroup, member: GroupMember) {
   return group.servingOf(member).replica.state;
 }
@@ -196,6 +200,37 @@ describe.each([
     await heal(group);
   });
 
+  test('a pipeline that continues in the middle of a turn gets all its replies', async () => {
+    const group = await create();
+    const [near, far] = [new Client(group, leaderOf(group)), new Client(group, present(group.followers()[0], 'a follower'))];
+    near.write(...new Array<string>(1000).fill('INCR near'));
+    for (let step = 0; step < 40; step += 1) {
+      far.write('INCR far');
+      await group.time.advance(1);
+    }
+    await heal(group);
+    expect([near.take(), far.take()]).toEqual([countTo(1000), countTo(40)]);
+  });
+
+  test('a transfer of leadership that fails leaves no hole in a pipeline', async () => {
+    const group = await create();
+    const { replica } = group.servingOf(leaderOf(group));
+    const [follower, absent] = [present(group.followers()[0], 'a follower'), present(group.followers()[1], 'another one')];
+    const client = await new Client(group, follower).send('PING');
+    client.take();
+    // While the disk syncs, commands gather in an entry that isn't proposed yet.
+    let step = 0;
+    Object.defineProperty(replica, 'isWriting', { get: () => step > 1 && step < 9 });
+    group.passes = ({ from, to }) => from !== absent.name && to !== absent.name;
+    for (; step < 12; step += 1) {
+      client.write('INCR n');
+      if (step === 5) replica.enqueue({ type: 'transfer-leadership', request: 999_999, to: group.idOf(absent) });
+      await group.time.advance(1);
+    }
+    await group.time.advance(3000);
+    expect(client.take()).toEqual(countTo(12));
+  });
+
   test('the snapshot of a leader lacks its uncommitted writes', async () => {
     const group = await create();
     const leader = leaderOf(group);
@@ -323,4 +358,20 @@ describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s with an e
     await heal(group);
     expect(await group.run(follower, 'STRLEN', 'long')).toBe('600007');
   });
+});
+
+test('an archiver gets all parts of an entry that is longer than the log kept for it, and then the member frees them', async () => {
+  const group = await NodeGroup.create(1, { trailingBytesMax: MIB });
+  const { tail, replica } = group.servingOf(leaderOf(group));
+  const start = replica.appliedIndex;
+  expect(tail.entriesAfter(start)).toEqual([]);
+  expect(await group.run(leaderOf(group), 'SET', 'k', 'x'.repeat(5 * MIB))).toBe('OK');
+  let bytes = 0;
+  for (let after = start; after < replica.appliedIndex;) {
+    const page = present(tail.entriesAfter(after), 'there is no gap');
+    for (const { payload } of page) bytes += Buffer.byteLength(payload, 'base64');
+    after += page.length;
+  }
+  expect(bytes).toBeGreaterThan(5 * MIB);
+  expect(tail.entriesAfter(start)).toBeNull();
 });
