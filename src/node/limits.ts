@@ -24,7 +24,7 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     trailingEntries: 5000,
     trailingBytesMax: Math.min(16 * MIB, Math.floor(memoryBytes / 16)),
     snapshotBytesPerSecond: 64 * MIB,
-    scriptMsMax: 10_000,
+    scriptMsMax: 30_000,
     scrubBytesPerSecond: MIB,
     chunkScrubBytesPerSecond: 8 * MIB,
     garbageGraceMs: 300_000,

@@ -25,6 +25,7 @@ import type { Clock } from '../../src/shared/clock.ts';
 import type { ProtocolName } from '../../src/shared/protocol-name.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { commandOf } from './commands.ts';
+import type { OutgoingFrame } from '../../src/wire/peer/peer-network.ts';
 import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/shared/build.ts';
 import type { Replica } from '../../src/node/replica.ts';
 

@@ -1216,7 +1216,7 @@ spec:
                       format: int32
                     scriptSecondsMax:
                       description: >-
-                        Seconds after which a script is stopped and its writes are undone; 10 by default. Other commands wait
+                        Seconds after which a script is stopped and its writes are undone; 30 by default. Other commands wait
                         while a script runs. It has no effect at feature level 1.
                       type: integer
                       minimum: 1

@@ -70,7 +70,7 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--s3-port <PORT>', 'also serve the S3 API', port)
     .option('--etcd-port <PORT>', 'also serve the etcd API', port)
     .option('--reads <Quorum|Lease>', 'Lease is faster, but relies on clocks (default: Quorum)', oneOf(...READ_MODES))
-    .option('--script-seconds-max <SECONDS>', 'stop and undo a script after this time (default: 10)', wholeNumber(1, 3600))
+    .option('--script-seconds-max <SECONDS>', 'stop and undo a script after this time (default: 30)', wholeNumber(1, 3600))
     .option('--loglevel <LEVEL>', 'what members log', oneOf('debug', 'info', 'warn', 'error'), 'warn')
     .addHelpText('after', HELP)
     .action((options) => serve(options, context));

@@ -17,6 +17,7 @@ import type { ForwardedRequest } from './forwarding.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
+import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import { addsData, operationBytes } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
@@ -35,6 +36,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
   readonly #leader: Leader;
   readonly #clock: Clock;
+  readonly #watchdog: Watchdog;
   readonly #limits: NodeLimits;
   readonly #forwards: ForwardTable;
   readonly #admission: Admission;
@@ -54,7 +56,8 @@ export class CommandHandler implements ReplicaComponent {
   #mayOvertake = false;
 
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
-  constructor(leader: Leader, { replica, numbers, ports, limits, admission }: LeaderParts, firstFeatureLevel: number) {
+  constructor(leader: Leader, { replica, numbers, ports, limits, admission, watchdog }: LeaderParts, firstFeatureLevel: number) {
+    this.#watchdog = watchdog;
     this.#replica = replica;
     this.#leader = leader;
     this.#admission = admission;
@@ -160,6 +163,8 @@ export class CommandHandler implements ReplicaComponent {
 
   /** Called on every tick. */
   expire(nowMs: number): void {
+    const leader = this.#replica.status.leader?.id;
+    if (leader && this.#watchdog.isBusy(leader)) this.#forwards.postpone(leader, nowMs);
     this.#forwards.expire(nowMs);
     this.#refuseLate(nowMs);
     if (this.#answers.retry(nowMs)) this.#replica.wake();

@@ -99,6 +99,12 @@ export class ForwardTable {
     }
   }
 
+  /** This leader has said that it is busy, so its answers come later. */
+  postpone(leader: MemberId, nowMs: number): void {
+    for (const forwarded of this.#open.values())
+      if (forwarded.leader === leader) forwarded.deadlineMs = Math.max(forwarded.deadlineMs, nowMs + ORPHAN_WAIT_MS);
+  }
+
   expire(nowMs: number): void {
     this.#giveUp((forwarded) => nowMs >= forwarded.deadlineMs, 'the leader did not answer in time');
   }

@@ -375,3 +375,19 @@ test('an archiver gets all parts of an entry that is longer than the log kept fo
   expect(bytes).toBeGreaterThan(5 * MIB);
   expect(tail.entriesAfter(start)).toBeNull();
 });
+
+test('a follower waits for the reply of a leader that says that it is busy', async () => {
+  const group = await NodeGroup.create(3);
+  const [leader, follower] = [leaderOf(group), present(group.followers()[0], 'a follower')];
+  const client = new Client(group, follower);
+  const requests: (() => void)[] = [];
+  const { commands } = group.servingOf(leader);
+  const receive = commands.onForwardRequest.bind(commands);
+  commands.onForwardRequest = (from, bytes) => void requests.push(() => receive(from, bytes));
+  await client.send('INCR n');
+  group.servingOf(follower).watchdog.onBusy(group.idOf(leader), 20_000);
+  await group.time.advance(18_000);
+  for (const request of requests) request();
+  await group.time.advance(100);
+  expect(client.take()).toEqual([':1']);
+});

@@ -11,9 +11,8 @@ import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { describeOutcome, encodeCommand, RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
-import { VERSION } from '../../support/versions.ts';
 
-const program = buildProgram(VERSION, FEATURE_LEVEL_MAX);
+const program = buildProgram();
 const MIB = 1024 * 1024;
 const ENDLESS = "redis.call('SET', 'written', 1) while true do end";
 
@@ -68,7 +67,7 @@ async function clientOf({ clientPort }: LocalMember): Promise<RespClient> {
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
 beforeAll(async () => {
-  const limits = { scriptMsMax: 2000 };
+  const limits = { scriptMsMax: 8000 };
   cluster = await LocalCluster.create({ program, hasPassword: false, memoryLimit: MEMORY_LIMIT_MIN, limits });
   await eventually('the level has risen', async () => {
     const all = await Promise.all(cluster.members.map((member) => cluster.status(member)));
