@@ -95,7 +95,6 @@ export const REPLICAS_TO_ACK_MAX = 3;
 
 /** How a leader confirms reads: with a round trip to a majority, or under a lease. */
 export const READ_MODES = ['Quorum', 'Lease'] as const;
-export type ReadMode = (typeof READ_MODES)[number];
 
 /** The highest time limit for scripts in a StorageCluster. The liveness probe restarts a member that is busy for a minute. */
 export const SCRIPT_SECONDS_MAX = 45;

@@ -314,7 +314,7 @@ export const storageClusterSpecSchema = field(
             ),
             scriptSecondsMax: field(
               z.int().min(1).max(SCRIPT_SECONDS_MAX).optional(),
-              'Seconds after which a script is stopped and its writes are undone; 30 by default. Other commands wait while a script runs. It has no effect at feature level 1.',
+              'Seconds after which a script is stopped and its writes are undone; 30 by default, at most 45. The scripts of a transaction get at most 10 together. Other commands wait while a script that can write runs. At feature level 1, it only applies to scripts that only read.',
               { format: 'int32' },
             ),
             maxDataBytes: field(bytes().optional(), 'Earlier name of dataBytesMax, which takes precedence.'),

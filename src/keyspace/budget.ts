@@ -45,7 +45,7 @@ export interface Budget {
   spendReplyBytes(bytes: number, elements?: number): boolean;
   /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY. */
   hasRoom(bytes: number): boolean;
-  /** Call this before adding bytes that the client didn't send.  */
+  /** Call this before adding bytes that the client didn't send. */
   spendGeneratedBytes(bytes: number): boolean;
   /**
    * Call this before scanning or copying elements that are neither in the command's arguments nor in its reply. Other work counts as one
@@ -55,7 +55,7 @@ export interface Budget {
   /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
   hasElementsLeft(countMax?: number): boolean;
   countElements(count: number): void;
-  /** Call this before announcing a message.  */
+  /** Call this before announcing a message. */
   spendAnnouncedBytes(bytes: number): boolean;
   /** For INCRBYFLOAT. If false, the command must reply FLOAT_DIGITS_EXCEEDED. */
   spendFloatDigits(digits: number): boolean;

@@ -39,7 +39,7 @@ export abstract class Executor {
   protected readonly keyspace: Keyspace;
   protected readonly calls: ScriptCalls;
   protected abstract readonly budget: Budget;
-  /** False if nobody waits for the replies, as on most followers. */
+  /** False if nobody waits for the replies, as on most followers at feature level 1. */
   protected isAnswered = true;
 
   constructor(keyspace: Keyspace, calls: ScriptCalls) {

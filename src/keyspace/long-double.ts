@@ -3,8 +3,8 @@
  * format of IEEE 754), rounded to nearest, ties to even, and printed with up to 17 decimals. It uses integers, so that every
  * member computes the same digits on every machine.
  *
- * The range is that of a 64-bit double, not of the extended format: printing 1e4900 takes milliseconds, and a log entry can
- * contain thousands of commands.
+ * The range is that of a 64-bit double, not of the extended format: printing 1e4900 takes milliseconds, and an entry of format 2
+ * can contain thousands of commands.
  */
 import { assert } from '../shared/assert.ts';
 

@@ -102,7 +102,7 @@ export const FRAME_BYTES_WAITING_MAX = 64 * 1024 * 1024;
  */
 export const APPLY_BYTES_PER_TURN = 256 * 1024;
 
-/** Likewise for the time: a script can take a thousand times as long as a SET of the same size. */
+/** Likewise for the time: in an entry of format 2, a script can take a thousand times as long as a SET of the same size. */
 export const APPLY_MS_PER_TURN = 5;
 
 /** If applying takes this long, an extra turn is worth its cost, so that the disk and the network don't wait. */

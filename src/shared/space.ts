@@ -59,12 +59,12 @@ export interface SpaceWriter extends SpaceView {
   hasRoom(bytes: number): boolean;
   /** Whether the directory lists this shard, and it isn't being removed. */
   isShardOpen(shard: number): boolean;
-  /** False if nobody reads the reply, as on most followers. It may save work, but must never affect the tables. */
+  /** False if nobody reads the reply, as on most followers at feature level 1. It may save work, but must never affect the tables. */
   readonly isAnswered: boolean;
 }
 
 export interface SpaceMachine {
-  /** Returns the reply. Must be deterministic and bounded, and never throw (rule S15). `payload` is only valid during the call. */
+  /** Returns the reply. Must be bounded, never throw, and be deterministic for feature level 1. `payload` is only valid during the call. */
   apply(space: SpaceWriter, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */
   addsData(payload: Buffer): boolean;

@@ -1216,8 +1216,9 @@ spec:
                       format: int32
                     scriptSecondsMax:
                       description: >-
-                        Seconds after which a script is stopped and its writes are undone; 30 by default. Other commands wait
-                        while a script runs. It has no effect at feature level 1.
+                        Seconds after which a script is stopped and its writes are undone; 30 by default, at most 45. The scripts
+                        of a transaction get at most 10 together. Other commands wait while a script that can write runs. At
+                        feature level 1, it only applies to scripts that only read.
                       type: integer
                       minimum: 1
                       maximum: 45

@@ -104,7 +104,7 @@ export class ReadHandler implements ReplicaComponent {
   readonly #confirming = new Map<number, { readonly term: number; readonly askers: readonly Requester[] }>();
   /** When an entry that advances log time was last requested; null while no read needs one. */
   #tickedAtMs: number | null = null;
-  /** The last turn reached its limit of steps, so confirmed reads wait for the next turn. */
+  /** The last turn reached WORK_PER_TURN, so confirmed reads wait for the next turn. */
   #isExhausted = false;
   /** The confirmation of the last read that timed out. */
   #missed: Confirmation | null = null;

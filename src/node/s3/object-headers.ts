@@ -48,7 +48,7 @@ export function isHeaderValue(latin1: string): boolean {
   return /^[\t -~\x80-\xff]*$/.test(latin1);
 }
 
-/** The conditions of a write, which are checked when it is applied. @throws S3Error */
+/** The conditions of a write, which are checked when the leader runs it. @throws S3Error */
 export function conditionsOf(headers: Headers): Conditions {
   const [ifMatch, ifNoneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (ifNoneMatch !== undefined && (unquoted(ifNoneMatch) !== '*' || ifMatch !== undefined))

@@ -6,7 +6,7 @@ import type { Key } from '../../keyspace/key.ts';
 import { REPLY_BYTES_MAX } from '../../keyspace/limits.ts';
 import type { Operation, ShardOperation } from '../../keyspace/operation.ts';
 import { NO_SLOT, slotOfKeys, slotOfOperation } from '../../keyspace/shard/refusals.ts';
-import { ByteReader, joinParts, MalformedBytesError, parseJson, PartsWriter } from '../../shared/bytes.ts';
+import { ByteReader, MalformedBytesError, parseJson, PartsWriter } from '../../shared/bytes.ts';
 import type { BytePart, ByteWriter } from '../../shared/bytes.ts';
 import type { SlotClaim } from '../../shared/slots.ts';
 import { decodeCalls, encodeCalls } from '../channels/channel-call.ts';
@@ -108,10 +108,6 @@ const REQUESTS = [
   'channels',
   'describe',
 ] as const;
-
-export function encodeMessage(message: Message): Buffer {
-  return joinParts(messageParts(message));
-}
 
 /** The encoded message. It refers to long arguments and values. */
 export function messageParts(message: Message): BytePart[] {

@@ -320,7 +320,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  /** Used to raise the feature level, which is replicated like any command. */
+  /** For operations of the leader itself, such as a step of a shard or raising the feature level. They are never forwarded. */
   proposeOperation(operation: Operation, done: OutcomeCallback): void {
     this.#writes.push({ operation, done });
     this.#replica.wake();

@@ -11,15 +11,9 @@ import { BufferView } from '../../shared/bytes.ts';
 
 const MIB = 1024 * 1024;
 
-/**
- * Values may be up to 8 MiB. This limit is slightly higher, so that a value just above 8 MiB gets an error that names the limit
- * instead of a protocol error.
- */
+/** Without a CommandRoom, longer arguments are discarded while they arrive, and only their command is rejected. */
 export const BULK_BYTES_MAX = 8 * MIB + 64 * 1024;
-/**
- * Longer arguments are discarded while they arrive, and only their command is rejected. Above this length, which is the maximum
- * in Redis, the connection is closed.
- */
+/** Above this length of an argument, which is the maximum in Redis, the connection is closed. */
 export const DROPPED_BULK_BYTES_MAX = 512 * MIB;
 export const ARGUMENTS_MAX = MIB;
 /** All arguments of one command, with ARGUMENT_OVERHEAD_BYTES for each. */
