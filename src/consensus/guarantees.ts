@@ -1,3 +1,4 @@
+import { LEASE_ASSUMPTION } from '../shared/lease-assumption.ts';
 import type { ProtocolName } from '../shared/protocol-name.ts';
 
 /**
@@ -19,10 +20,6 @@ export interface Guarantees {
   /** What the consistency of reads depends on. Absent if it depends on no clock. */
   readonly assumes?: string;
 }
-
-/** See common/lease.ts. A lease lasts less than 250 ms, and a promise at least 350 ms. */
-export const LEASE_ASSUMPTION =
-  "no member's clock runs more than 25% faster than the leader's, and the leader's clock keeps running while its machine is paused";
 
 /** The guarantees of a member that reads under a lease when it leads. The setting has no effect on an asynchronous protocol. */
 export function underLease(guarantees: Guarantees): Guarantees {

@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
-import { LEASE_ASSUMPTION } from '../../consensus/guarantees.ts';
+import { LEASE_ASSUMPTION } from '../../shared/lease-assumption.ts';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { isOperatorRunning } from '../../operator/observe/other-operator.ts';
 import { plan } from '../../operator/plan/plan.ts';

@@ -69,7 +69,7 @@ test('kill -9 of all three members during writes, ten times: no acknowledged wri
 const isSetAside = (name: string): boolean => name.endsWith('.damaged');
 
 describe('bad disks', () => {
-  /** Kills a follower that has a hundred keys and flips one bit in its only segment. */
+  /** Kills a follower that has a hundred keys and flips one bit in its newest segment. */
   async function damageFollower(cluster: LocalCluster, placeOf: (segment: Buffer) => number) {
     const leader = await cluster.leader();
     const victim = present(
@@ -80,7 +80,13 @@ describe('bad disks', () => {
     for (let index = 0; index < 100; index += 1) await client.set(`key:${index}`, 'x'.repeat(1000));
     await cluster.kill(victim);
     const folder = join(victim.folder, 'current', 'wal');
-    const name = present(readdirSync(folder).sort()[0], 'a segment');
+    const name = present(
+      readdirSync(folder)
+        .filter((file) => /^\d/.test(file))
+        .sort()
+        .at(-1),
+      'a segment',
+    );
     const path = join(folder, name);
     const bytes = readFileSync(path);
     const at = placeOf(bytes);

@@ -142,14 +142,11 @@ test('a long reply shows the data as it was when its command ran', async () => {
     reply.type === 'array'
       ? `*${reply.items.length}\r\n${reply.items.map(encode).join('')}`
       : bulk(reply.type === 'bulk' ? reply.bytes.toString() : reply.type);
-  const readers: (readonly [RawClient, string])[] = [];
-  for (const [at, words] of reads.entries()) {
-    // A script's commands are never streamed.
-    const expected = encode(await client.ask('EVAL_RO', 'return redis.call(unpack(ARGV))', 0, ...words));
-    const reader = new RawClient(at % 2 === 0 ? leader : followers[0]).send(words);
-    await reader.hasInput();
-    readers.push([reader, expected]);
-  }
+  // A script's commands are never streamed.
+  const replies: string[] = [];
+  for (const words of reads) replies.push(encode(await client.ask('EVAL_RO', 'return redis.call(unpack(ARGV))', 0, ...words)));
+  const readers = reads.map((words, at) => new RawClient(at % 2 === 0 ? leader : followers[0]).send(words));
+  await Promise.all(readers.map((reader) => reader.hasInput()));
   const last = present(names.at(-1), 'a name');
   await client.ask('LSET', 'list', -3, 'changed');
   await client.ask('ZREM', 'zset', last, present(names[20], 'a name'));
@@ -158,7 +155,7 @@ test('a long reply shows the data as it was when its command ran', async () => {
   await client.ask('XDEL', 'stream', 4);
   await client.ask('DEL', ...names.slice(0, 1000));
   await client.ask('FLUSHALL');
-  for (const [reader, expected] of readers) await reader.receives(expected);
+  await Promise.all(readers.map((reader, at) => reader.receives(present(replies[at], 'each read has a reply'))));
 });
 
 test('only a streamed reply may have any number of elements', async () => {
