@@ -65,7 +65,9 @@ export interface Budget {
   runScript(program: Program, host: ScriptHost, draw: () => number): Reply;
 }
 
-export const SCRIPT_TIMED_OUT = errorReply('ERR the script exceeded its time limit (limits.scriptMsMax); nothing was changed');
+export const SCRIPT_TIMED_OUT = errorReply(
+  'ERR the script exceeded its time limit; nothing was changed; do less at a time, or raise spec.limits.scriptSecondsMax or --script-seconds-max',
+);
 
 /** Only one member runs the command, and can undo it. So nothing is limited but memory, and the time of scripts. */
 export class MemoryBudget implements Budget {

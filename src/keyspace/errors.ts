@@ -30,6 +30,9 @@ export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit o
 export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
+export const NO_ROOM_FOR_ARGUMENT = errorReply(
+  'OOM a value of this size needs twice as much free memory while it is stored, and a key, field or member up to eight times as much; nothing was changed',
+);
 export const TOO_MANY_CHANGES = errorReply(
   'OOM the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
 );
@@ -43,7 +46,7 @@ export const REPLY_TOO_LONG = errorReply(
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
 /** A transaction or script that gets one of these can't do what it was meant to. */
-export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, REPLY_TOO_LONG]);
+export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, NO_ROOM_FOR_ARGUMENT, REPLY_TOO_LONG]);
 
 export function wrongNumberOfArguments(name: string): Reply {
   return errorReply(`ERR wrong number of arguments for '${name}' command`);

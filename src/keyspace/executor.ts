@@ -9,6 +9,7 @@ import { BLOCKED, sentBytesMax, waitOf } from './command.ts';
 import type { Command, CommandArguments, ReadAction, ScanAction } from './command.ts';
 import {
   LIMIT_ERRORS,
+  NO_ROOM_FOR_ARGUMENT,
   OUT_OF_MEMORY,
   REPLY_TOO_LONG,
   TOO_MANY_WAIT,
@@ -18,7 +19,7 @@ import {
 } from './errors.ts';
 import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
-import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX } from './limits.ts';
+import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { Operation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
 import { ReadView } from './read-view.ts';
@@ -193,7 +194,10 @@ export abstract class Executor {
     keyspace.removeExpiredAmong(keys);
     if (!keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
     if (action.type === 'read') return this.runRead(action);
-    if (!this.hasRoomFor(command, action.grows)) return OUT_OF_MEMORY;
+    if (!this.hasRoomFor(command, action.grows))
+      return command.arguments.some(({ length }) => length > LONG_ARGUMENT_BYTES_MIN) && !this.budget.isFormat2
+        ? NO_ROOM_FOR_ARGUMENT
+        : OUT_OF_MEMORY;
     const reply = action.run(keyspace);
     return reply === BLOCKED && !mayWait ? waitOf(command).nothing : reply;
   }

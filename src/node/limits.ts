@@ -128,3 +128,5 @@ export const BUSY_MS_MAX = 20_000;
 /** About how long it takes to prepare a command, for each argument, and to decode a forwarded one, for each byte. */
 export const ARGUMENT_MS = 0.002;
 export const FORWARDED_BYTE_MS = ARGUMENT_MS / 12;
+/** A long key or member is hashed and copied several times. */
+export const ARGUMENT_BYTE_MS = 0.00003;

@@ -18,7 +18,7 @@ import type { Replica } from './replica.ts';
 const QUICK_QUESTIONS_MAX = 20_000;
 const SLICE_QUESTIONS_MAX = 2000;
 
-const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL; nothing was changed');
+const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
 
 const STOPPING = errorReply('LOADING this member is stopping; nothing was changed; it is safe to retry');
 

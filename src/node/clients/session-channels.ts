@@ -115,9 +115,15 @@ export class SessionChannels {
     }
   }
 
-  /** SCRIPT KILL and FUNCTION KILL outside of transactions. As reads, they would wait for the script. */
+  /** SCRIPT KILL and FUNCTION KILL outside of transactions. They don't wait for earlier commands, which may wait for the script. */
   killScripts(): void {
-    this.#call({ type: 'kill-scripts' }, ({ counts: [killed = 0] }) => (killed > 0 ? OK : NOT_BUSY));
+    const replied = new Promise<ChannelResult | null>((answer) => {
+      if (!this.#service.callChannels({ type: 'kill-scripts' }, answer)) answer(null);
+    });
+    this.#calls.inOrder('message', 0, 0, () => {
+      const done = this.#calls.begin('message', 0, 0, outcomeReply);
+      void replied.then((result) => done({ type: 'replied', reply: !result ? NOT_OPEN : result.counts[0] ? OK : NOT_BUSY }));
+    });
   }
 
   /** The change for a transaction. There, each command has one reply, so those for several channels are in an array. */

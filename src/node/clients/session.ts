@@ -12,7 +12,7 @@ import type { Reply } from '../../shared/reply.ts';
 import { replyBytes } from '../../wire/resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../../wire/resp/encoder.ts';
 import { RespParser } from '../../wire/resp/parser.ts';
-import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../limits.ts';
+import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../limits.ts';
 import { SessionAccess } from '../users/session-access.ts';
 import type { Outcome } from './command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
@@ -283,7 +283,9 @@ export class ClientSession {
     const { client } = this;
     const first = words[0];
     assert(first !== undefined, 'a command has a name');
-    if (words.length * ARGUMENT_MS >= BUSY_NOTICE_MS) this.#environment.expectWork?.(words.length * ARGUMENT_MS);
+    const bytes = commandBytes(words);
+    const expectedMs = Math.max(words.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
+    if (expectedMs >= BUSY_NOTICE_MS) this.#environment.expectWork?.(expectedMs);
     const name = commandNameOf(first);
     this.#reporter.arrived(name, words);
     this.#isSilent = client.replies !== 'on';
@@ -294,7 +296,7 @@ export class ClientSession {
     if (refusal) this.#reject(refusal, catalogue.has(name) ? name : null);
     else if (command) this.#executeOwn(command, words);
     else if (notRedis.has(name)) this.#cutOff('not-redis');
-    else this.#executeData(words);
+    else this.#executeData(words, bytes);
   }
 
   #cutOff(reason: DisconnectReason): void {
@@ -336,7 +338,7 @@ export class ClientSession {
     this.#answerRun(reply);
   }
 
-  #executeData(words: Words): void {
+  #executeData(words: Words, bytes: number): void {
     const prepared = prepareFor(this.#environment.service.commandFacts(), words, this.#transactions.database, this.client.user);
     if (prepared.type === 'unknown') this.#reject(prepared.reply, null);
     else if (!this.client.authenticated) this.#reject(NOT_AUTHENTICATED);
@@ -347,7 +349,7 @@ export class ClientSession {
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
-    else this.#submitInOrder(prepared, commandBytes(words));
+    else this.#submitInOrder(prepared, bytes);
   }
 
   #submitInOrder(prepared: Command, bytes: number): void {

@@ -108,6 +108,14 @@ test('SCRIPT KILL and FUNCTION KILL stop a script on another member, and undo it
     await eventually('the script is killed', async () => !/NOTBUSY/.test(describeOutcome(await killer.call(name, 'KILL'))));
     expect(describeOutcome(await running)).toMatch(/Script killed by user/);
   }
+  const endless = onFirst.call('EVAL', ENDLESS, 0);
+  const waiting: Promise<unknown>[] = [];
+  await eventually('a kill overtakes a command that waits for the script', async () => {
+    waiting.push(onLeader.call('GET', 'written'));
+    return !/NOTBUSY/.test(describeOutcome(await onLeader.call('SCRIPT', 'KILL')));
+  });
+  expect(describeOutcome(await endless)).toMatch(/Script killed by user/);
+  await Promise.all(waiting);
   const keys = Array.from({ length: 5000 }, (_, at) => `kept:${at}`);
   await onLeader.ask('MSET', ...keys.flatMap((key) => [key, key]));
   const deleting = `redis.call('DEL', unpack(ARGV)) ${ENDLESS}`;

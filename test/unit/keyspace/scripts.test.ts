@@ -76,6 +76,14 @@ test('S17: a script or transaction is undone if its changes need too much memory
   expect([driver.run('EVAL', counting, '0'), driver.line('HGET h n')]).toEqual(['(nil)', '12000']);
 });
 
+test('a long key that needs more memory than is free gets an error that says so', () => {
+  const driver = new Driver();
+  driver.dataBytesMax = 64 * 1024 * 1024;
+  const long = Buffer.alloc(9 * 1024 * 1024);
+  expect(driver.run('SET', long, 'v')).toMatch(/^-OOM .* a key, field or member up to eight times/);
+  expect(driver.run('SET', 'k', long)).toBe('+OK');
+});
+
 test('a shard at feature level 1 refuses what a shard at level 2 has accepted for it', () => {
   const driver = new Driver(stateAt(1));
   driver.state.drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 2 ** 30, hasTick: false });
