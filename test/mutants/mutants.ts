@@ -280,7 +280,7 @@ export const MUTANTS: readonly Mutant[] = [
     "if (featureLevel < levels.min || featureLevel > levels.max) return { type: 'unknown-format', featureLevel };",
     '',
   ),
-  one('M55', 'src/keyspace/executor.ts', 'if (!this.hasRoomFor(command, action.grows)) return OUT_OF_MEMORY;', ''),
+  one('M55', 'src/keyspace/executor.ts', 'if (!this.hasRoomFor(command, action.grows))', 'if (false)'),
   one(
     'M56',
     'src/consensus/common/transfer.ts',
