@@ -181,7 +181,7 @@ export class Packed {
   }
 
   /** Changes this one in place, unless it has that count already. */
-  withCount(count: number): Packed {
+  withCount(count: number): this {
     if (count !== this.count) this.bytes.writeUInt16LE(count, 0);
     return this;
   }

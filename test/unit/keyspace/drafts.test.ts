@@ -86,7 +86,7 @@ class Operations {
       ':MS': () => String(1 + below(3000)),
       ':OFFSET': () => String(below(30_000)),
       ':SMALL': () => String(1 + below(9)),
-      ':ANY': () => `${this.#pick([...'sshltzxp'])}:${below(3)}`,
+      ':ANY': () => `${this.#pick('sshltzxp'.split(''))}:${below(3)}`,
       ':SCRIPT': () => `return ${below(20)}`,
       ':LIBRARYNAME': () => `l${below(3)}`,
       ':LIBRARY': () => `#!lua name=l${below(3)}\nredis.register_function('f${below(5)}', function() return 1 end)`,
