@@ -47,7 +47,7 @@ export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean): Generat
   const tables = keyspace.spaces.stored();
   const sections = databases.length + (tables.length > 0 ? 1 : 0);
   const chunks = new Chunks(isReusing);
-  const writer = new ByteWriter(HEADER_BYTES).uint8(featureLevel === 1 ? STATE_FORMAT_VERSION : FORMAT_WITH_CHANGES);
+  const writer = new ByteWriter(HEADER_BYTES).uint8(featureLevel > 1 ? FORMAT_WITH_CHANGES : STATE_FORMAT_VERSION);
   writer.uint53(keyspace.nowMs).uint53(keyspace.index).uint53(keyspace.revision).uint32(featureLevel);
   chunks.add(writer.uint32(hash.first).uint32(hash.second).uint8(sections).view());
   chunks.addWithLength(encodeSettings(keyspace));
