@@ -3,6 +3,7 @@ import { encodeBatch } from '../../../src/keyspace/batch-codec.ts';
 import { prepareCommand } from '../../../src/keyspace/command-table.ts';
 import { Key } from '../../../src/keyspace/key.ts';
 import type { Operation } from '../../../src/keyspace/operation.ts';
+import { Pace } from '../../../src/keyspace/pace.ts';
 import { StateMachineRestorer } from '../../../src/keyspace/restorer.ts';
 import { StateMachine } from '../../../src/keyspace/state-machine.ts';
 import type { Reply } from '../../../src/shared/reply.ts';
@@ -98,7 +99,9 @@ export class Driver {
     return this.run(...cut(line));
   }
 
+  /** The limit for data determines how long the reply may be. */
   read(line: string, nowMs = this.timeMs): Shown {
+    this.state.superviseBy(new Pace().supervisor, this.dataBytesMax);
     return show(this.state.read(commandOf(...cut(line)), nowMs));
   }
 

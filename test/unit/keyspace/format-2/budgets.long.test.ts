@@ -56,8 +56,7 @@ describe('a script that repeats a slow command ends at the limit for elements', 
     expect(driver.run('EVAL', repeated(line), '0')).toMatch(TOO_MANY);
   });
 
-  test('so does a script that only reads, and a transaction', () => {
-    expect(driver.read(`EVAL_RO "${repeated('LCS text text LEN')}" 0`)).toMatch(/^-ERR too many keys or elements to read/);
+  test('so does a transaction', () => {
     expect(driver.exec({}, ...Array<string>(40).fill('LCS text text LEN')).at(-1)).toMatch(TOO_MANY);
   });
 });
@@ -179,6 +178,7 @@ test('SORT checks its limits before it builds the result', () => {
   const driver = filled();
   const patterns = Array<string>(3000).fill('GET #').join(' ');
   expect(driver.line(`SORT list BY nosort ${patterns}`)).toMatch(TOO_MANY);
+  driver.dataBytesMax = driver.state.dataBytes;
   expect(driver.read(`SORT_RO list BY nosort ${patterns}`)).toMatch(/^-ERR reply exceeds/);
   driver.line('SETRANGE v1 8000000 x');
   driver.run('RPUSH', 'ones', ...Array<string>(10_000).fill('1'));

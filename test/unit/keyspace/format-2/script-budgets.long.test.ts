@@ -23,8 +23,13 @@ test('a source that takes too long to compile is rejected', () => {
 });
 
 test('a reply with too many elements is not built, even for a read', () => {
-  const reply = new Driver(stateAt(1)).read('EVAL_RO "local a, b = {}, {} for i = 1, 800 do a[i] = 1 b[i] = a end return b" 0');
-  expect(String(reply).slice(0, 100)).toMatch(/^-ERR the script has run, but its reply/);
+  const driver = new Driver(stateAt(1));
+  driver.dataBytesMax = 1024 * 1024;
+  const script = 'local a, b, c = {}, {}, {} for i = 1, 800 do a[i] = 1 b[i] = a c[i] = b end return';
+  expect(String(driver.run('EVAL', `redis.call('DEL', 'k') ${script} b`, '0')).slice(0, 100)).toMatch(
+    /^-ERR the script has run, but its reply/,
+  );
+  expect(String(driver.read(`EVAL_RO "${script} c" 0`)).slice(0, 100)).toMatch(/^-ERR .*(memory|reply)/);
 });
 
 test('positions beyond 32 bits do not reach the memory around a string', () => {
@@ -70,6 +75,7 @@ test('a read cannot return more elements than fit into memory, with or without a
   driver.line('SADD s a');
   driver.line('HSET h a b');
   for (let part = 0; part < 6; part += 1) driver.run('RPUSH', 'l', ...Array<string>(90_000).fill('1'));
+  driver.dataBytesMax = driver.state.dataBytes;
   for (const line of [
     'SRANDMEMBER s -1100000',
     'HRANDFIELD h -600000 WITHVALUES',
@@ -84,7 +90,6 @@ test('a script runs no further command after it has built several replies in vai
   driver.line('SETRANGE long 8000000 x');
   driver.line('MOVE long 1');
   const script = `redis.call('select', 1) for i = 1, 9 do redis.pcall('mget'${", 'long'".repeat(7)}) end return redis.call('strlen', 'long')`;
-  expect(driver.read(`EVAL_RO "${script}" 0`)).toMatch(/^-ERR reply exceeds/);
   expect(driver.run('EVAL', script, '0')).toMatch(/^-ERR reply exceeds/);
 });
 

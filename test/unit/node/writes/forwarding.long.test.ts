@@ -103,7 +103,7 @@ test("S14: if the leader's connection is lost before it replies, the reply comes
 
 test('S14: a write that waits too long on the leader is rejected, and not executed later', async () => {
   // The follower accepts one large entry at a time, at most every three seconds.
-  const group = await NodeGroup.create(3, { uncommittedBytesMax: 1024, entryBytesMax: 1024 });
+  const group = await NodeGroup.create(3, { uncommittedBytesMax: 1024, entryBytesMax: 5000 });
   const leader = present(group.leader(), 'a leader');
   const member = present(group.followers()[0], 'a follower');
   let nextMs = 0;
