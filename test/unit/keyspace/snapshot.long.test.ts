@@ -1,8 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { SNAPSHOT_CHUNK_BYTES } from '../../../src/keyspace/limits.ts';
-import { STATE_FORMAT_VERSION } from '../../../src/keyspace/snapshot.ts';
 import { MalformedBytesError } from '../../../src/shared/bytes.ts';
-import { Driver, keyOf, restore, snapshotOf } from './driver.ts';
+import { Driver, keyOf, restore, snapshotOf, stateAt } from './driver.ts';
 
 function filled(): Driver {
   const driver = new Driver();
@@ -87,7 +86,7 @@ describe('snapshots', () => {
 
   test('S16: the format version comes first, and the error for an unknown one names it', () => {
     const bytes = snapshotOf(filled().state);
-    expect(bytes[0]).toBe(STATE_FORMAT_VERSION);
+    expect([snapshotOf(stateAt(1))[0], bytes[0]]).toEqual([3, 4]);
     bytes[0] = 66;
     expect(() => restore(bytes)).toThrow('data format 66');
   });
