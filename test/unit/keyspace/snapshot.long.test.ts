@@ -100,7 +100,7 @@ describe('snapshots', () => {
 
   test('an empty state can be restored', () => {
     const restored = restore(snapshotOf(new Driver().state));
-    expect(restored).toMatchObject({ keys: 0, timeMs: 0, featureLevel: 1, dataBytes: 0 });
+    expect(restored).toMatchObject({ keys: 0, timeMs: 0, featureLevel: 2, dataBytes: 0 });
     expect(new Driver(restored).line('INCR n')).toBe(':1');
   });
 });

@@ -180,6 +180,7 @@ test('SORT checks its limits before it builds the result', () => {
   expect(driver.line(`SORT list BY nosort ${patterns}`)).toMatch(TOO_MANY);
   driver.dataBytesMax = driver.state.dataBytes;
   expect(driver.read(`SORT_RO list BY nosort ${patterns}`)).toMatch(/^-ERR reply exceeds/);
+  driver.dataBytesMax = Number.MAX_SAFE_INTEGER;
   driver.line('SETRANGE v1 8000000 x');
   driver.run('RPUSH', 'ones', ...Array<string>(10_000).fill('1'));
   // The result would have 80 GB.
