@@ -62,8 +62,6 @@ export class NodeGroup {
   readonly members: GroupMember[];
   /** Return false to drop the frame. */
   passes: (sent: SentFrame) => boolean = () => true;
-  /** A real network would send the member's frames now, instead of at the end of its turn. */
-  onFlush: (member: GroupMember) => void = () => undefined;
   readonly #limits: NodeLimits;
   readonly #cut = new Set<string>();
   /** Pairs that have exchanged their saved state since both were started (rule S12). */
@@ -241,7 +239,7 @@ export class NodeGroup {
     return {
       send: (to, lane, frame) => isOpen() && this.#send(member, to, lane, frame),
       dialShard: () => null,
-      flush: () => this.onFlush(member),
+      flush: () => undefined,
       supportedLevels: () => ({ min: 1, max: FEATURE_LEVEL_MAX }),
       setPeers: (peers) => {
         for (const peer of peers) this.time.schedule(LATENCY_MS, () => isOpen() && this.#meet(member, peer));
