@@ -6,7 +6,7 @@
 export interface ProgramChoices {
   /** Also use what C leaves undefined or versions of Redis disagree on, and the numbers of objects. Only engines of Quorate agree on these. */
   readonly isQuorateOnly?: boolean;
-  /** Hide the order of the keys of tables, and their length, which depends on it if they have holes. Valkey hashes strings differently from Redis. */
+  /** Hide the order of the keys of tables. Valkey hashes strings differently from Redis. */
   readonly isUnordered?: boolean;
 }
 
@@ -19,7 +19,7 @@ local function show(v, depth)
   local parts = {}
   for k, each in next, v do parts[#parts + 1] = show(k, 3) .. '=' .. show(each, depth + 1) end
   if isUnordered then table.sort(parts) end
-  return '{' .. (isUnordered and '' or #v) .. ':' .. table.concat(parts, ',') .. '}'
+  return '{' .. #v .. ':' .. table.concat(parts, ',') .. '}'
 end
 local function note(...)
   local parts = {}

@@ -69,7 +69,7 @@ test('kill -9 of all three members during writes, ten times: no acknowledged wri
 const isSetAside = (name: string): boolean => name.endsWith('.damaged');
 
 describe('bad disks', () => {
-  /** Kills a follower that has a hundred keys and flips one bit in its newest segment. */
+  /** Kills a follower that has a hundred keys and flips one bit in the segment with them. */
   async function damageFollower(cluster: LocalCluster, placeOf: (segment: Buffer) => number) {
     const leader = await cluster.leader();
     const victim = present(
@@ -81,10 +81,7 @@ describe('bad disks', () => {
     await cluster.kill(victim);
     const folder = join(victim.folder, 'current', 'wal');
     const name = present(
-      readdirSync(folder)
-        .filter((file) => /^\d/.test(file))
-        .sort()
-        .at(-1),
+      readdirSync(folder).find((file) => readFileSync(join(folder, file)).includes('key:50')),
       'a segment',
     );
     const path = join(folder, name);
