@@ -77,7 +77,7 @@ export class MemoryBudget implements Budget {
   readonly noRoomForMessage = OUT_OF_MEMORY;
   readonly valueBytesMax = VALUE_BYTES_MAX;
   dataBytesMax = Number.MAX_SAFE_INTEGER;
-  /** Why the script or transaction has to be undone; null while it may go on. */
+  /** Why the script or transaction has to be undone; null while it may continue. */
   stop: Reply | null = null;
   /** It has begun to change keys, so it gets extra room to finish. */
   hasHeadroom = false;

@@ -25,10 +25,10 @@ const ANSWER_TICKS = CHANNEL_TIMEOUT_MS / TICK_MS;
 const FORGET_TICKS = 3000 / TICK_MS;
 
 const FRAME_BYTES = 256 * 1024;
-/** If more changes than this wait beyond the number of topics, the member is told everything anew instead. */
+/** If the unsent changes outnumber the topics by more than this, all counts are sent again instead. */
 const EXTRA_CHANGES_MAX = 1024;
 
-/** What another member has still to learn. */
+/** The counts that haven't been sent to another member yet. */
 class Listener {
   /** It must forget all that it knows before it reads `changed`. */
   isFirst = true;

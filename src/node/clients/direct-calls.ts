@@ -1,6 +1,6 @@
 /**
  * The commands of one connection that the leader has run on their arrival (rule S27). Their replies wait for their rounds. If this member
- * stops leading and a round is lost, its commands take the way of all others, so the client doesn't notice.
+ * stops leading and a round is lost, its commands are sent to the new leader, so the client doesn't notice.
  */
 import type { Command } from '../../keyspace/command.ts';
 import { REPLY_TOO_LONG } from '../../keyspace/errors.ts';
@@ -14,7 +14,7 @@ import type { CommandService, Outcome } from './command-service.ts';
 import type { ReplySlot } from './reply-queue.ts';
 import { countedBytes } from './unread-replies.ts';
 
-/** Longer replies need room among the unread ones of all clients, so such a read takes the other way (session-reads.ts). */
+/** Reads with longer replies go through session-reads.ts, which first reserves memory for them. */
 const READ_REPLY_BYTES_MAX = 256 * 1024;
 
 const OVERTAKEN: Failure = { type: 'refused', code: 'LOADING', message: 'a later command of this connection was executed first' };

@@ -58,7 +58,7 @@ export class SnapshotTaker implements ReplicaComponent {
     return this.#running !== null;
   }
 
-  /** A snapshot is being taken, and the one before it did not fail. */
+  /** True while a snapshot is in progress, unless the previous attempt failed. */
   get mayFreeSpace(): boolean {
     return this.isRunning && !this.#hasFailed;
   }

@@ -64,7 +64,7 @@ export class Orphans {
 
   /** @param isGapless if so, an entry also rules out later ones of an earlier term */
   applied({ index, term }: Entry, state: StateMachine, isGapless: boolean): void {
-    // An entry of changes has no effect without the one before it, so the loss of one decides all later ones.
+    // Each entry of changes depends on its predecessor. If one is lost, so are all later entries of its term.
     const replaced = this.#open.filter(
       ({ round }) => round.index === index && round.term !== term && round.entry?.index === null,
     );

@@ -55,7 +55,7 @@ function refusalOf(thread: Thread): { readonly error: Value } | null {
   return run.nativeCalls >= NATIVE_CALLS_MAX ? { error: 'C stack overflow' } : null;
 }
 
-/** Returns what the coroutine goes on with. */
+/** Returns the coroutine's first call, or the values that its `yield` returns. */
 function enter(thread: Thread, values: Value[]): Results | PendingCall {
   const start = thread.body ? pendingCall(thread.body, DIRECT_DEPTH_MAX, values) : values;
   charge(1);
