@@ -264,7 +264,9 @@ test('--once runs the session of the README without losing a write, and leaves n
   const record = present(runningDevcluster({ TMPDIR: folder }), 'the devcluster has a record');
   const ports = [record.clientPort, apiPortOf(record)];
   const first = await podProcesses();
-  await until('the members were restarted', () => valuesOf('command-done', 'outcome').length === 6);
+  // The sixth command restarts the members. Each command has its own deadline.
+  for (let done = 1; done <= 6; done += 1)
+    await until(`command ${done} is done`, () => valuesOf('command-done', 'outcome').length >= done);
   const last = await podProcesses();
   expect({ code: await dev.ended, errors: dev.errors() }).toEqual({ code: 0, errors: '' });
 

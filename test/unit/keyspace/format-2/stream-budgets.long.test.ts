@@ -1,11 +1,10 @@
 /** Short commands can name a stream many times, or make it do much work. All of that counts for the limits (rules S15, S17). */
 import { expect, test } from '@jest/globals';
-import { ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED } from '../../../../src/keyspace/format-2/limits.ts';
+import { CALL_REPLY_TOO_LONG, ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED } from '../../../../src/keyspace/format-2/limits.ts';
 import { present } from '../../../../src/shared/assert.ts';
 import { parseMemberId } from '../../../../src/shared/ids.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { cut, Driver, show, stateAt } from '../driver.ts';
-import { REPLY_TOO_LONG } from '../../../../src/keyspace/errors.ts';
 
 /** Each stream has the group `g`, which hasn't read anything. */
 function withStreams(count: number, entries: number): { readonly driver: Driver; readonly keys: readonly string[] } {
@@ -35,7 +34,7 @@ test.each([
   driver.run(...readGroup('c', keys));
   driver.line(`XTRIM s0 MAXLEN ${keptEntries}`);
   driver.line('SADD set a');
-  expect(driver.exec({}, 'SRANDMEMBER set -524000', line)[1]).toBe(show(REPLY_TOO_LONG));
+  expect(driver.exec({}, 'SRANDMEMBER set -524000', line)[1]).toBe(show(CALL_REPLY_TOO_LONG));
   expect(driver.line('XPENDING s0 g')[0]).toBe(':1000');
 });
 
