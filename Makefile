@@ -66,7 +66,7 @@ format: install ## format the sources
 
 types: install ## check the types
 	npx tsc --noEmit -p .
-	npx tsc --noEmit -p src/cli/console/page
+	npx tsc --noEmit -p src/console/page
 
 redis:
 	@command -v redis-server >/dev/null && command -v redis-cli >/dev/null && command -v redis-benchmark >/dev/null || { \
@@ -75,12 +75,12 @@ redis:
   apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends redis-server redis-tools >/dev/null; }
 
 # Only these folders' own tests count: the simulator reaches many branches by chance.
-COVERED_BY := 'test/unit/(consensus|wal|hostile|recovery)/|test/transcripts/'
+COVERED_BY := 'test/unit/(consensus|disk|hostile|backup/recovery)/|test/transcripts/'
 .PHONY: coverage
-coverage: install node ## measure which branches of src/consensus and src/wal their tests reach; fails at 95% or less
+coverage: install node ## measure which branches of src/consensus and src/disk their tests reach; fails at 95% or less
 	$(JEST) --selectProjects unit -w 2 --testPathPatterns $(COVERED_BY) --coverage --coverageReporters text json-summary \
-	  --collectCoverageFrom 'src/consensus/**/*.ts' --collectCoverageFrom 'src/wal/**/*.ts' \
-	  --coverageThreshold '{"./src/consensus/":{"branches":95},"./src/wal/":{"branches":95}}'
+	  --collectCoverageFrom 'src/consensus/**/*.ts' --collectCoverageFrom 'src/disk/**/*.ts' \
+	  --coverageThreshold '{"./src/consensus/":{"branches":95},"./src/disk/":{"branches":95}}'
 
 # Debian's version of Go is enough.
 .PHONY: go
@@ -110,7 +110,7 @@ python: install
 s3-servers: python
 	@scripts/s3-servers.sh >/dev/null
 
-only: install node ## run the tests whose path matches, including long ones: make only FILES=test/unit/wal TEST='words of a title'
+only: install node ## run the tests whose path matches, including long ones: make only FILES=test/unit/disk TEST='words of a title'
 	$(JEST) --selectProjects unit integration scenarios pages -w 1 --testPathPatterns '$(or $(FILES),$(error FILES= is missing))' \
 	  $(if $(TEST),--testNamePattern '$(TEST)')
 
@@ -158,7 +158,7 @@ pages: install node ## run the commands of the docs on the development cluster; 
 
 test: install node ## check types and run the tests of every area (about 5 minutes on two cores)
 	npx tsc --noEmit -p .
-	npx tsc --noEmit -p src/cli/console/page
+	npx tsc --noEmit -p src/console/page
 	$(JEST) --selectProjects unit integration -w 2 $(SHORT) $(call report,test)
 
 check: style long processes ## run what `make test` leaves out: lint, format, long tests, scenarios and the commands of the docs

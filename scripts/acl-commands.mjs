@@ -1,5 +1,5 @@
 /**
- * Writes src/acl/commands.json, the categories of all Redis commands and their access to keys, from a running Redis 7.0.15:
+ * Writes src/users/commands.json, the categories of all Redis commands and their access to keys, from a running Redis 7.0.15:
  *
  *   redis-server --port 7000 & node scripts/acl-commands.mjs 7000
  */
@@ -29,4 +29,4 @@ for (const [name, , , , , , categories, , keys] of commands.flatMap((command) =>
 const lines = Object.keys(table)
   .sort()
   .map((name) => `  "${name}": ["${table[name].join('", "')}"]`);
-writeFileSync('src/acl/commands.json', `{\n${lines.join(',\n')}\n}\n`);
+writeFileSync('src/users/commands.json', `{\n${lines.join(',\n')}\n}\n`);

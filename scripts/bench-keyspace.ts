@@ -4,12 +4,12 @@
  * Times are CPU times, so that they are meaningful on a busy machine. A pause is the longest step, including garbage collection
  * on all threads: an entry with a hundred commands, or a chunk of a snapshot. A member does nothing else during a step.
  */
-import { encodeBatch } from '../src/keyspace/batch-codec.ts';
-import { Command } from '../src/keyspace/command.ts';
-import { commandTable } from '../src/keyspace/command-table.ts';
-import { StateMachineRestorer } from '../src/keyspace/restorer.ts';
-import { StateMachine } from '../src/keyspace/state-machine.ts';
-import { present } from '../src/shared/assert.ts';
+import { encodeBatch } from '../src/store/batch-codec.ts';
+import { Command } from '../src/store/command.ts';
+import { commandTable } from '../src/redis/command-table.ts';
+import { StateMachineRestorer } from '../src/store/restorer.ts';
+import { StateMachine } from '../src/store/state-machine.ts';
+import { present } from '../src/base/assert.ts';
 
 const keys = Number(process.argv[2] ?? 1_000_000);
 const COMMANDS_PER_ENTRY = 100;

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PROTOCOL_NAMES } from '../src/shared/protocol-name.ts';
+import { PROTOCOL_NAMES } from '../src/base/protocol-name.ts';
 import type { Case } from '../test/bench/cases.ts';
 import { protocolTables } from '../test/bench/protocols.ts';
 import { measureAll } from '../test/bench/run.ts';

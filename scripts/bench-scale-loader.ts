@@ -1,5 +1,5 @@
 /** The client of `make bench-scale` that loads a range of keys. Each connection has one MSET in flight. */
-import { assert } from '../src/shared/assert.ts';
+import { assert } from '../src/base/assert.ts';
 import { PASSWORD } from '../test/support/local-cluster.ts';
 import { RespClient } from '../test/support/resp-client.ts';
 

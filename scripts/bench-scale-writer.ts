@@ -2,7 +2,7 @@
  * The client of `make bench-scale` that writes all the time, one command after the other. It is a process of its own, so that the
  * rest of the benchmark doesn't delay it. It answers each message with the waits since the last one.
  */
-import { assert } from '../src/shared/assert.ts';
+import { assert } from '../src/base/assert.ts';
 import { PASSWORD } from '../test/support/local-cluster.ts';
 import { RespClient } from '../test/support/resp-client.ts';
 

@@ -13,7 +13,7 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../src/api/admin-calls.ts';
-import { assert, present } from '../src/shared/assert.ts';
+import { assert, present } from '../src/base/assert.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../test/support/local-cluster.ts';
 import type { LocalMember } from '../test/support/local-cluster.ts';
 import { RespClient } from '../test/support/resp-client.ts';

@@ -2,9 +2,9 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
-import { slotOf } from '../src/keyspace/key.ts';
-import { assert, present } from '../src/shared/assert.ts';
-import { rangeAround } from '../src/shared/slots.ts';
+import { slotOf } from '../src/store/key.ts';
+import { assert, present } from '../src/base/assert.ts';
+import { rangeAround } from '../src/base/slots.ts';
 import { LocalCluster, PASSWORD } from '../test/support/local-cluster.ts';
 import type { LocalMember } from '../test/support/local-cluster.ts';
 import { observeShards, useShards } from '../test/support/local-shards.ts';

@@ -1,6 +1,6 @@
 // Bundles the product (src/main.ts) as dist/quorate.cjs, and the development cluster (src/devcluster/main.ts) as
 // dist/quorate-dev.cjs. Both run without node_modules. The environment variables VERSION and FEATURE_LEVEL set the values in
-// src/shared/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
+// src/base/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -38,7 +38,7 @@ function asciiOf(source) {
 const started = performance.now();
 const { outputFiles } = await build({
   absWorkingDir: root,
-  entryPoints: ['src/cli/view/chart-script.ts'],
+  entryPoints: ['src/inspect/view/chart-script.ts'],
   bundle: true,
   minify: true,
   format: 'iife',

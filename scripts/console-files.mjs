@@ -23,7 +23,7 @@ const markdown = new Marked({
 });
 
 export async function consoleFiles(root) {
-  const folder = join(root, 'src/cli/console/page');
+  const folder = join(root, 'src/console/page');
   const bundle = async (file) => {
     const options = { bundle: true, minify: true, format: 'iife', target: 'es2022', write: false, logLevel: 'warning' };
     return (await build({ ...options, entryPoints: [join(folder, file)] })).outputFiles[0].text;

@@ -27,10 +27,10 @@ const BY_SEEDS_MIN = 25;
 /** The tests of each area. */
 const TESTS = {
   consensus: ['test/unit/consensus', 'test/transcripts'],
-  wal: ['test/unit/wal', 'test/unit/hostile'],
-  keyspace: ['test/unit/keyspace'],
+  wal: ['test/unit/disk', 'test/unit/hostile'],
+  keyspace: ['test/unit/store'],
   wire: ['test/unit/wire', 'test/unit/hostile'],
-  node: ['test/unit/node'],
+  node: ['test/unit/member'],
 };
 
 async function listOfMutants() {

@@ -11,7 +11,7 @@ const git = (...words) => execFileSync('git', words, { cwd: root, encoding: 'utf
 
 /** Stored results, by the code that was run. A commit that changes none of it reuses them. */
 function ledger() {
-  const folders = ['api', 'consensus', 'devcluster/model', 'keyspace', 'node', 'operator', 'shared', 'wal', 'wire'];
+  const folders = ['api', 'base', 'consensus', 'devcluster/model', 'disk', 'member', 'net', 'operator', 'server', 'store'];
   const parts = [
     ...folders.map((folder) => `src/${folder}`),
     'crds',

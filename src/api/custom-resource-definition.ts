@@ -3,7 +3,7 @@
  * there is no `$ref`, no `const`, and nothing that the API server would ignore.
  */
 import * as z from 'zod';
-import { assert } from '../shared/assert.ts';
+import { assert } from '../base/assert.ts';
 import { GROUP, KIND, NAME_LENGTH_MAX, PLURAL, SHORT_NAME, VERSION } from './constants.ts';
 import { CRD_WORDS } from './schema.ts';
 import type { CrdKeywords, ValidationRule } from './schema.ts';

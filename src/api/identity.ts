@@ -1,6 +1,6 @@
-/** Schemas of ids in documents; src/shared/ids.ts describes their meaning. */
+/** Schemas of ids in documents; src/base/ids.ts describes their meaning. */
 import * as z from 'zod';
-import { isClusterId, isMemberId } from '../shared/ids.ts';
+import { isClusterId, isMemberId } from '../base/ids.ts';
 
 const MEMBER_ID = 'must be 16 lower-case hex digits';
 const CLUSTER_ID = 'must be 1 to 63 letters, digits, ".", "_" or "-", beginning with a letter or digit';

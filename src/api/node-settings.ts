@@ -3,7 +3,7 @@
  * keys for the same limits.
  */
 import * as z from 'zod';
-import { PROTOCOL_NAMES } from '../shared/protocol-name.ts';
+import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';

@@ -3,8 +3,8 @@
  * operator and the node. Fields may be added but are never renamed; readers ignore unknown fields.
  */
 import * as z from 'zod';
-import { refuse, succeed } from '../shared/result.ts';
-import type { Result } from '../shared/result.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
 import { clusterId, generation, memberId } from './identity.ts';
 import type { DeepReadonly } from './schema.ts';
 import { shardReport } from './shards.ts';

@@ -1,5 +1,5 @@
 /** A one-word summary for people, derived only from the conditions. Programs should read the conditions. */
-import { assertNever } from '../shared/assert.ts';
+import { assertNever } from '../base/assert.ts';
 import type { ConditionReason, ConditionType, StorageClusterPhase } from './conditions.ts';
 import type { StorageClusterCondition } from './storage-cluster-status.ts';
 

@@ -1,7 +1,7 @@
 /** What members report about their shard, and the admin calls that change shards (docs/how-it-works/shards.md). */
 import * as z from 'zod';
-import { SLOTS } from '../shared/slots.ts';
-import type { SlotRange } from '../shared/slots.ts';
+import { SLOTS } from '../base/slots.ts';
+import type { SlotRange } from '../base/slots.ts';
 import { SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { boundedList, printableText } from './untrusted.ts';

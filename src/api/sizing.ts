@@ -3,7 +3,7 @@
  * data, so if there is too little space, all fail at the same time. That is why the CRD rejects such a spec, with the numbers in
  * this file.
  */
-import { assert } from '../shared/assert.ts';
+import { assert } from '../base/assert.ts';
 import { quantityToInteger } from './quantity.ts';
 
 const MIB = 1024 * 1024;

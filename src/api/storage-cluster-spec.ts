@@ -4,7 +4,7 @@
  * an older CRD or without validation. Features that this version does not support are rejected with a reason, never ignored.
  */
 import * as z from 'zod';
-import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../shared/protocol-name.ts';
+import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
 import { clusterId } from './identity.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';

@@ -3,7 +3,7 @@
  * `clusterId`, `generation` (S5) and `bootstrap` (S6) are records that must survive the operator.
  */
 import * as z from 'zod';
-import type { MemberId } from '../shared/ids.ts';
+import type { MemberId } from '../base/ids.ts';
 import { CONDITION_STATUSES, PHASES } from './conditions.ts';
 import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } from './conditions.ts';
 import { clusterId, memberId } from './identity.ts';

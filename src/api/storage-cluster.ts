@@ -1,8 +1,8 @@
 /** The StorageCluster resource (`kubectl get stc`): types, parsing and names. All other folders import them from here. */
 import * as z from 'zod';
-import { BUILD_VERSION } from '../shared/build.ts';
-import { refuse, succeed } from '../shared/result.ts';
-import type { Result } from '../shared/result.ts';
+import { BUILD_VERSION } from '../base/build.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
 import { autoscaledSpec } from './autoscale.ts';
 import { PHASES } from './conditions.ts';
 import { API_VERSION, KIND } from './constants.ts';

@@ -1,8 +1,8 @@
 /** The development cluster runs pods as processes. The file in `QUORATE_ADDRESS_BOOK` replaces DNS and routing for them. */
 import { readFileSync } from 'node:fs';
-import { addressIn, parseAddressBook, sameAddress } from '../shared/address-book.ts';
-import type { AddressBook, ResolveAddress } from '../shared/address-book.ts';
-import { errnoOf } from '../wal/errno.ts';
+import { addressIn, parseAddressBook, sameAddress } from '../base/address-book.ts';
+import type { AddressBook, ResolveAddress } from '../base/address-book.ts';
+import { errnoOf } from '../disk/errno.ts';
 import { UsageError } from './command.ts';
 
 export const ADDRESS_BOOK_VARIABLE = 'QUORATE_ADDRESS_BOOK';

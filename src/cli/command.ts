@@ -1,6 +1,6 @@
 /** What every command shares: exit codes, errors, and the process as a command sees it. */
 import type { Readable, Writable } from 'node:stream';
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 
 export const EXIT_DONE = 0;
 export const EXIT_FAILED = 1;

@@ -1,10 +1,10 @@
 /** The program `quorate` with its commands, in the order in which help lists them. */
 import { Help, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { addArchiveCommands } from './archive/archive-commands.ts';
+import { addArchiveCommands } from './backup/archive-commands.ts';
 import type { CommandContext } from './command.ts';
 import { addCompletionCommands } from './completion/completion-commands.ts';
-import { addConsoleCommand, addConsoleServerCommand } from './console/console-commands.ts';
+import { addConsoleCommand, addConsoleServerCommand } from './console-commands.ts';
 import { addDevAliases } from './dev-aliases.ts';
 import { addHelpCommand } from './help-command.ts';
 import { addNodeCommand } from './node-command.ts';
@@ -24,14 +24,14 @@ import { addRestoreCommand } from './plugin/restore-command.ts';
 import { addShardsCommand } from './plugin/shards-command.ts';
 import { addStatusCommand } from './plugin/status-command.ts';
 import { addProbeCommand } from './probe-command.ts';
-import { addRecoverCommand } from './recover-command.ts';
-import { addImportCommand } from './import/import-command.ts';
+import { addRecoverCommand } from './backup/recover-command.ts';
+import { addImportCommand } from './import-command.ts';
 import { addCliCommand } from './redis/cli-command.ts';
 import { createProgram } from './run.ts';
-import { addRemoveMemberCommand } from './serve/remove-member-command.ts';
-import { addServeCommand } from './serve/serve-command.ts';
-import { addSnapshotInspectCommand, addSnapshotRestoreCommand } from './snapshot-file-commands.ts';
-import { addSnapshotSaveCommand } from './snapshot-save-command.ts';
+import { addRemoveMemberCommand } from './remove-member-command.ts';
+import { addServeCommand } from './serve-command.ts';
+import { addSnapshotInspectCommand, addSnapshotRestoreCommand } from './backup/snapshot-file-commands.ts';
+import { addSnapshotSaveCommand } from './backup/snapshot-save-command.ts';
 import { addVersionCommand, VERSION_TEXT } from './version-command.ts';
 
 /** As `kubectl quorate`, the program has the same commands, but lists only those for a cluster in Kubernetes. */

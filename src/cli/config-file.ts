@@ -1,8 +1,8 @@
 /** The configuration file of a member. */
 import { readFileSync } from 'node:fs';
-import { parseNodeConfig } from '../node/node-config.ts';
-import type { NodeConfig } from '../node/node-config.ts';
-import type { Clock } from '../shared/clock.ts';
+import { parseNodeConfig } from '../member/node-config.ts';
+import type { NodeConfig } from '../member/node-config.ts';
+import type { Clock } from '../base/clock.ts';
 import { UsageError } from './command.ts';
 
 const PEERS_REUSE_MS = 200;

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { nodeConfigFromEnvironment } from '../node/node-config.ts';
-import type { NodeConfig } from '../node/node-config.ts';
+import { nodeConfigFromEnvironment } from '../member/node-config.ts';
+import type { NodeConfig } from '../member/node-config.ts';
 import { systemClock } from '../system/clock.ts';
 import { addressesFrom } from './address-book-file.ts';
 import { EXIT_DONE, EXIT_FAILED, UsageError } from './command.ts';
@@ -29,7 +29,7 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
       if (process.send && !process.connected) requestStop();
       process.once('disconnect', () => requestStop());
       for (const flag of v8Flags()) setFlagsFromString(flag);
-      const { runNode } = await import('../node/run-node.ts');
+      const { runNode } = await import('../server/run-node.ts');
       const running = await runNode({
         config,
         log,

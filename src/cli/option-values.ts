@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Option } from '@commander-js/extra-typings';
 import { quantityToInteger } from '../api/quantity.ts';
-import { errorMessage } from '../shared/error-message.ts';
+import { errorMessage } from '../base/error-message.ts';
 
 export function wholeNumber(least: number, most: number): (text: string) => number {
   return (text) => {

@@ -1,7 +1,7 @@
 import { get } from 'node:http';
 import type { RequestOptions } from 'node:http';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { ResolveAddress } from '../shared/address-book.ts';
+import type { ResolveAddress } from '../base/address-book.ts';
 import { addressesFrom } from './address-book-file.ts';
 import { CommandError, EXIT_FAILED, UsageError } from './command.ts';
 import type { CommandContext } from './command.ts';

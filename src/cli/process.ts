@@ -1,8 +1,8 @@
 /** The log and the graceful shutdown of the server commands. */
 import { pino } from 'pino';
 import type { Logger } from 'pino';
-import { errorMessage } from '../shared/error-message.ts';
-import { BUILD_VERSION } from '../shared/build.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { BUILD_VERSION } from '../base/build.ts';
 import { CommandError, EXIT_FAILED } from './command.ts';
 
 /** Writes synchronously, so that the last lines before an exit are not lost. */

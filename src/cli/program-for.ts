@@ -11,6 +11,6 @@ export async function programFor({ program: name, words }: Invocation, context: 
   if (command !== 'node' && command !== 'serve') return (await import('./commands.ts')).quorateProgram(name, context);
   const program = createProgram(name, context);
   if (command === 'node') addNodeCommand(program, context);
-  else (await import('./serve/serve-command.ts')).addServeCommand(program, context);
+  else (await import('./serve-command.ts')).addServeCommand(program, context);
   return program;
 }

@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../shared/build.ts';
+import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { CommandContext } from './command.ts';
 
 export const VERSION_TEXT = `${BUILD_VERSION} (feature level ${FEATURE_LEVEL_MAX})`;

@@ -2,12 +2,12 @@
  * Membership configurations: their encoding in the log, and the result of a change. Each change adds, promotes or removes one
  * member (thesis §4.1).
  */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../shared/bytes.ts';
-import { parseMemberId } from '../shared/ids.ts';
-import type { MemberId } from '../shared/ids.ts';
-import { PROTOCOL_NAMES } from '../shared/protocol-name.ts';
-import { refuse, succeed } from '../shared/result.ts';
-import type { Result } from '../shared/result.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../base/bytes.ts';
+import { parseMemberId } from '../base/ids.ts';
+import type { MemberId } from '../base/ids.ts';
+import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
 import { MEMBERS_MAX, REMOVALS_MAX } from './core.ts';
 import type { Configuration, ConfigurationChange, Member, ProtocolChoice, RefusalReason, Removal } from './core.ts';
 

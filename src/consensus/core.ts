@@ -14,9 +14,9 @@
  * - When a `persist` is durable, step `{ type: 'persisted', sequence }`. Only then does the core count its own copy.
  */
 import type { ConfigurationChange } from '../api/admin-calls.ts';
-import type { MemberId } from '../shared/ids.ts';
-import type { ProtocolName } from '../shared/protocol-name.ts';
-import type { Random } from '../shared/random.ts';
+import type { MemberId } from '../base/ids.ts';
+import type { ProtocolName } from '../base/protocol-name.ts';
+import type { Random } from '../base/random.ts';
 import type { Guarantees } from './guarantees.ts';
 import type { CoreOptions } from './options.ts';
 

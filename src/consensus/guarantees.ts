@@ -1,5 +1,5 @@
-import { LEASE_ASSUMPTION } from '../shared/lease-assumption.ts';
-import type { ProtocolName } from '../shared/protocol-name.ts';
+import { LEASE_ASSUMPTION } from '../base/lease-assumption.ts';
+import type { ProtocolName } from '../base/protocol-name.ts';
 
 /**
  * What a protocol guarantees, as data. The docs, the status and the tests use the same record, so that they can't contradict each

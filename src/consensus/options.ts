@@ -1,6 +1,6 @@
 /** Options shared by all protocols. Times are in ticks, whose length the host chooses. */
-import { assert } from '../shared/assert.ts';
-import type { MemberId } from '../shared/ids.ts';
+import { assert } from '../base/assert.ts';
+import type { MemberId } from '../base/ids.ts';
 import type { Member } from './core.ts';
 
 export interface CoreOptions {

@@ -1,6 +1,6 @@
 /** Quorum arithmetic, independent of the protocol. */
-import { assert } from '../shared/assert.ts';
-import type { MemberId } from '../shared/ids.ts';
+import { assert } from '../base/assert.ts';
+import type { MemberId } from '../base/ids.ts';
 import type { Configuration } from './core.ts';
 
 /** The smallest majority of `voters`: 1 of 1, 2 of 2, 2 of 3, 3 of 4, 3 of 5. */

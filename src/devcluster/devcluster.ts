@@ -5,11 +5,11 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { present } from '../shared/assert.ts';
+import { present } from '../base/assert.ts';
 import { systemClock } from '../system/clock.ts';
 import { systemRandom } from '../system/random.ts';
 import type { KubernetesTransport } from '../kubernetes/api.ts';
-import { lockFolder } from '../wal/folder-lock.ts';
+import { lockFolder } from '../disk/folder-lock.ts';
 import { ApiHttpServer } from './http/server.ts';
 import { API_HOST, Identity } from './identity/identity.ts';
 import { ModelCluster } from './model/cluster.ts';

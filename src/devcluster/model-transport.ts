@@ -8,7 +8,7 @@ import type { ModelApi } from './model/api.ts';
 import { ApiFailure } from './model/failure.ts';
 import { numberAt } from './model/json.ts';
 import type { User } from './model/request.ts';
-import { errorMessage } from '../shared/error-message.ts';
+import { errorMessage } from '../base/error-message.ts';
 
 export interface ModelTransportOptions {
   readonly api: ModelApi;

@@ -4,10 +4,10 @@
  * next reconcile reads the current state first.
  */
 import { apiVersionOf } from '../api/api-version.ts';
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
 import { FIELD_MANAGER } from '../api/constants.ts';
-import { backoffMs, deadline, pause } from '../shared/timing.ts';
+import { backoffMs, deadline, pause } from '../base/timing.ts';
 import { CONTENT_TYPES } from './api.ts';
 import type {
   AppliedObject,

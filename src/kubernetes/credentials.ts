@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { KubeConfig } from '@kubernetes/client-node';
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import { KubeConfigError } from './load-kube-config.ts';
 import type { LoadedCluster, LoadedUser } from './load-kube-config.ts';
 

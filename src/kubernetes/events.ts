@@ -3,9 +3,9 @@
  * kept here and written rarely, so a persistent condition causes almost no writes (S20). A lost event is not an error: it is
  * logged and counted.
  */
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
-import { BoundedQueue } from '../shared/bounded-queue.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import { BoundedQueue } from '../base/bounded-queue.ts';
 import type { KubernetesApi } from './api.ts';
 import type { KubernetesLog } from './log.ts';
 import { microTime } from './micro-time.ts';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { isatty } from 'node:tty';
 import * as z from 'zod';
 import type { Environment } from '../api/settings.ts';
-import { errorMessage } from '../shared/error-message.ts';
+import { errorMessage } from '../base/error-message.ts';
 
 export const execSettings = z.object({
   apiVersion: z.string(),

@@ -4,8 +4,8 @@
  */
 import { WebSocket, request as undiciRequest } from 'undici';
 import type { Dispatcher, buildConnector } from 'undici';
-import { errorMessage } from '../shared/error-message.ts';
-import type { Clock } from '../shared/clock.ts';
+import { errorMessage } from '../base/error-message.ts';
+import type { Clock } from '../base/clock.ts';
 import { agentThrough } from '../system/proxy.ts';
 import type { KubernetesObject } from './objects.ts';
 import type { KubernetesRequest, KubernetesTransport, RequestVerb, Resource, WatchEvent, WatchRequest } from './api.ts';

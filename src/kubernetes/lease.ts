@@ -6,15 +6,15 @@
  * A process that was suspended may still finish a call that it had started. Therefore every call that could do harm carries a
  * precondition (S8, S9): the lease avoids duplicate work, the preconditions protect data.
  */
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
 import type { KubernetesApi, Lease, ObjectKey } from './api.ts';
 import { isKubernetesApiError } from './errors.ts';
 import type { KubernetesLog } from './log.ts';
 import { microTime } from './micro-time.ts';
 import { LEASES } from './resources.ts';
-import { deadline, pause } from '../shared/timing.ts';
-import type { Deadline } from '../shared/timing.ts';
+import { deadline, pause } from '../base/timing.ts';
+import type { Deadline } from '../base/timing.ts';
 
 export const LEASE_LIMITS = {
   durationMs: 15_000,

@@ -5,7 +5,7 @@ import type { Cluster, KubeConfig, User } from '@kubernetes/client-node';
 import { load } from 'js-yaml';
 import * as z from 'zod';
 import type { Environment } from '../api/settings.ts';
-import { errorMessage } from '../shared/error-message.ts';
+import { errorMessage } from '../base/error-message.ts';
 import { proxyFor } from '../system/proxy.ts';
 import { ExecPlugin, execSettings } from './exec-plugin.ts';
 

@@ -1,5 +1,5 @@
 /** The log interface of this folder. The operator passes in its own log. */
-import type { StructuredLog } from '../shared/structured-log.ts';
+import type { StructuredLog } from '../base/structured-log.ts';
 
 export type KubernetesLog = StructuredLog<KubernetesLogEvent>;
 

@@ -3,10 +3,10 @@
  * stopped, a silent one is detected by a timeout, an expired history causes a new list, and repeated failures back
  * off. Only `run` drives this loop, so no error can start a second one.
  */
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
-import { backoffMs, deadline, pause } from '../shared/timing.ts';
-import type { Deadline } from '../shared/timing.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import { backoffMs, deadline, pause } from '../base/timing.ts';
+import type { Deadline } from '../base/timing.ts';
 import type { KubernetesApi, KubernetesTransport, Resource, WatchEvent } from './api.ts';
 import type { ObjectCache, StoredObject } from './cache.ts';
 import { KubernetesApiError, errorOfResponse, isKubernetesApiError } from './errors.ts';

@@ -3,12 +3,12 @@
  * added meanwhile, it is queued again afterwards. A worker reads the current state, not what changed, so merging or losing
  * notifications never loses a change. Each failing key backs off on its own.
  */
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
-import { assert } from '../shared/assert.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import { assert } from '../base/assert.ts';
 import { isKubernetesApiError } from './errors.ts';
-import { backoffMs, deadline } from '../shared/timing.ts';
-import type { Deadline } from '../shared/timing.ts';
+import { backoffMs, deadline } from '../base/timing.ts';
+import type { Deadline } from '../base/timing.ts';
 import type { KubernetesLog } from './log.ts';
 
 export const QUEUE_LIMITS = {

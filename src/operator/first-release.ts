@@ -6,7 +6,7 @@ import { ANNOTATIONS } from '../api/storage-cluster.ts';
 import type { StorageCluster } from '../api/storage-cluster.ts';
 import type { KubernetesApi, PodTemplateSpec } from '../kubernetes/api.ts';
 import { STATEFUL_SETS, VOLUMES } from '../kubernetes/resources.ts';
-import { BUILD_VERSION } from '../shared/build.ts';
+import { BUILD_VERSION } from '../base/build.ts';
 import { patchStatus, statusHolderOf } from './execute/status.ts';
 import type { ClusterObjects } from './observe/objects.ts';
 import { podsOf } from './observe/observe.ts';

@@ -1,5 +1,5 @@
 import type { KubernetesLogEvent } from '../kubernetes/log.ts';
-import type { StructuredLog } from '../shared/structured-log.ts';
+import type { StructuredLog } from '../base/structured-log.ts';
 
 export type OperatorLog = StructuredLog<KubernetesLogEvent | OperatorLogEvent>;
 

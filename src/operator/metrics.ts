@@ -1,7 +1,7 @@
 /** The operator's Prometheus metrics. Values that exist elsewhere are read when Prometheus scrapes them. */
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { Registry } from 'prom-client';
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import type { CallObservation } from '../kubernetes/client.ts';
 import type { ReflectorCounters } from '../kubernetes/reflector.ts';
 

@@ -8,7 +8,7 @@ import type { StorageCluster } from '../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { StoredStorageCluster } from '../kubernetes/objects.ts';
 import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
-import { errorMessage } from '../shared/error-message.ts';
+import { errorMessage } from '../base/error-message.ts';
 import { autoscale } from './execute/autoscale.ts';
 import { patchStatus } from './execute/status.ts';
 import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';

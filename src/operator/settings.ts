@@ -3,8 +3,8 @@ import * as z from 'zod';
 import { PORTS } from '../api/constants.ts';
 import { issuesText, logLevel, descriptionsOf, port, settingsIn, variableOf } from '../api/settings.ts';
 import type { Environment } from '../api/settings.ts';
-import { refuse, succeed } from '../shared/result.ts';
-import type { Result } from '../shared/result.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
 
 /** Each namespace needs watches of its own. */
 export const WATCH_NAMESPACES_MAX = 64;

@@ -2,8 +2,8 @@
 import type { StorageClusterStatus } from '../api/storage-cluster.ts';
 import type { KubernetesApi } from '../kubernetes/api.ts';
 import type { EventRecorder } from '../kubernetes/events.ts';
-import type { Clock } from '../shared/clock.ts';
-import type { Random } from '../shared/random.ts';
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
 import type { ApiOutage } from './observe/api-outage.ts';
 import type { ChildrenCache } from './observe/children.ts';
 import type { NodeClient } from './observe/node-client.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 
 /** A timer with a longer delay would fire at once. */
 const TIMER_DELAY_MS_MAX = 2_147_483_647;

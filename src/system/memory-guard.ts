@@ -4,7 +4,7 @@
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 
 const CHECK_MS = 50;
 /** Below this share of the limit, V8 decides alone. */

@@ -1,6 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { assert } from '../shared/assert.ts';
-import type { Random } from '../shared/random.ts';
+import { assert } from '../base/assert.ts';
+import type { Random } from '../base/random.ts';
 
 /** Random numbers from the operating system, used for the member ids (rule S2) and election timeouts of real members. */
 export const systemRandom: Random = {

@@ -1,6 +1,6 @@
 /** The two ends of a connection, as Redis shows them: `10.0.0.1:6379` or `[fd00::1]:6379`. */
 import type { Socket } from 'node:net';
-import { addressText } from '../shared/address-book.ts';
+import { addressText } from '../base/address-book.ts';
 
 export function remoteAddressOf({ remoteAddress, remotePort }: Socket): string {
   return textOf(remoteAddress, remotePort);

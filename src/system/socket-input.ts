@@ -6,7 +6,7 @@
  * fields that the option would set. If a release of Node.js lacks them, `data` events are used.
  */
 import { Socket } from 'node:net';
-import { BufferView } from '../shared/bytes.ts';
+import { BufferView } from '../base/bytes.ts';
 
 export const PIECE_BYTES_MAX = 64 * 1024;
 

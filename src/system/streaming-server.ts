@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, OutgoingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Address } from '../shared/address-book.ts';
+import type { Address } from '../base/address-book.ts';
 import { createHttpServer, trustedConnections } from './http-server.ts';
 import { countStreamed } from './memory-guard.ts';
 

@@ -2,7 +2,7 @@
  * Disconnects a client that sends or receives too slowly, because each request occupies one of a limited number of slots. A request has a
  * budget of time: waiting for the client uses it up, and every transferred byte adds to it. Time spent on the server doesn't count.
  */
-import type { Clock } from '../shared/clock.ts';
+import type { Clock } from '../base/clock.ts';
 
 export const TRANSFER_BYTES_PER_SECOND_MIN = 4096;
 /** The budget is capped at this multiple of the grace period, so that a fast start doesn't allow hours of slow transfer. */

@@ -1,5 +1,5 @@
 /** The tables of docs/how-it-works/protocols.md. */
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import type { Gaps } from '../endurance/failover.ts';
 import { digits, percentile, rate, table } from './report.ts';
 import type { CaseResult } from './report.ts';

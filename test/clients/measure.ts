@@ -8,7 +8,7 @@ import type { ChildProcess } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { LocalCluster, LocalMember } from '../support/local-cluster.ts';
 import { PASSWORD } from '../support/local-cluster.ts';
 import { readAll } from '../support/read-all.ts';

@@ -8,7 +8,7 @@
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import { useShards } from '../support/local-shards.ts';
 import { table, writeMeasured } from '../support/report-page.ts';

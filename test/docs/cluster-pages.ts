@@ -3,7 +3,7 @@
  * and checks the result. It uses the shell's current namespace and expects the plugin in the PATH.
  */
 import { expect } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { field } from '../support/model-api.ts';
 import { eventually } from '../support/system.ts';
 import { Reading } from './reading.ts';

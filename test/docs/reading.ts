@@ -1,7 +1,7 @@
 /** The blocks of a session, which a test runs one after the other. Between them, the test can do other things. */
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { devProgramOf } from '../support/program.ts';
 import type { Block } from './blocks.ts';
 import { blocksOfSession, SESSIONS } from './sessions.ts';

@@ -6,7 +6,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, jest, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { readChart, readCopies, readFiveMinutes, readRecovery, readTour, readInspectPage } from '../docs/cluster-pages.ts';
 import type { ClusterReader } from '../docs/cluster-pages.ts';
 import { readerHome } from '../docs/reader-home.ts';

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { MemberStatus } from '../../src/api/storage-cluster.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { sha256, startFiles, startWrites } from '../e2e/support/interface-load.ts';
 import type { Load } from '../e2e/support/interface-load.ts';
 import { command, installOperator, kubectl, TestCluster, waitFor } from '../e2e/support/kubernetes.ts';

@@ -3,7 +3,7 @@
  * permanent loss of a machine.
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { MemberStatus } from '../../src/api/storage-cluster.ts';
 import {
   command,

@@ -1,6 +1,6 @@
 /** Tests the operator itself: which clusters it manages, its upgrade, and what the API server rejects for it. */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import {
   command,
   createNamespace,

@@ -1,6 +1,6 @@
 /** Cuts a leader off from the other members with firewall rules on its machine, and checks both sides of the partition. */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { describeOutcome, RespClient } from '../support/resp-client.ts';
 import { command, createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../scenarios/load.ts';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import type { PersistentVolume, Pod, Secret } from '../../src/kubernetes/objects.ts';
 import { memberLabels, selectorLabels, selectorText, shardNamed } from '../../src/operator/render/names.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import {
   apply,
   command,

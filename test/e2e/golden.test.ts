@@ -3,7 +3,7 @@
  * GOLDEN=record, they are recorded instead (`make e2e-record`).
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { ApiServerOfCluster } from '../support/golden/api-server.ts';
 import { ModelServer } from '../support/golden/model-server.ts';
 import { goldenAnswers, play, writeGoldenAnswers } from '../support/golden/play.ts';

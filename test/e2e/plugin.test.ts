@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { buildProgram } from '../support/program.ts';
 import { describeOutcome, RespClient } from '../support/resp-client.ts';
 import { apply, createNamespace, installOperator, kubectl, TestCluster } from './support/kubernetes.ts';

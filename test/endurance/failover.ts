@@ -3,11 +3,11 @@
  * processes on loopback. For each member, a client increments its own counter, one command at a time, and tries another member after an
  * error.
  */
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { spawn } from 'node:child_process';
 import { cpus } from 'node:os';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
 import { RespClient } from '../support/resp-client.ts';

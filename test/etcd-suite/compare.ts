@@ -1,10 +1,10 @@
 /** Sends the same requests and etcdctl commands to Quorate and to etcd, and compares the results. */
-import { toJson } from '../../src/etcd/api/json.ts';
-import * as api from '../../src/etcd/api/messages.ts';
-import type { Draft, MessageType } from '../../src/etcd/api/schema.ts';
-import { checkTxn } from '../../src/etcd/checks.ts';
-import { errorMessage } from '../../src/shared/error-message.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { toJson } from '../../src/etcd/messages/json.ts';
+import * as api from '../../src/etcd/messages/messages.ts';
+import type { Draft, MessageType } from '../../src/etcd/messages/schema.ts';
+import { checkTxn } from '../../src/etcd/store/checks.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { EtcdClient } from '../support/etcd-client.ts';
 import { LEASES, RandomRequests } from '../support/etcd-requests.ts';
 import { PASSWORD } from '../support/local-cluster.ts';

@@ -1,7 +1,7 @@
 /** The most expensive requests that the limits allow. No member may exceed the smallest memory limit (rule S17). */
-import * as api from '../../src/etcd/api/messages.ts';
-import type { Draft } from '../../src/etcd/api/schema.ts';
-import { errorMessage } from '../../src/shared/error-message.ts';
+import * as api from '../../src/etcd/messages/messages.ts';
+import type { Draft } from '../../src/etcd/messages/schema.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
 import { EtcdClient } from '../support/etcd-client.ts';
 import { eventually } from '../support/system.ts';
 import { memoryBytesOf, txn } from './suite.ts';

@@ -1,7 +1,7 @@
 /** etcd's own benchmark against both systems, and what a key costs in memory. */
 import { loadavg } from 'node:os';
-import * as api from '../../src/etcd/api/messages.ts';
-import { errorMessage } from '../../src/shared/error-message.ts';
+import * as api from '../../src/etcd/messages/messages.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
 import { EtcdClient } from '../support/etcd-client.ts';
 import { addressesOf, memoryBytesOf, run, txn } from './suite.ts';
 import type { Suite } from './suite.ts';

@@ -8,7 +8,7 @@ import type { StorageClusterSpecInput } from '../../src/api/storage-cluster.ts';
 import type { Backup, ScheduledBackup } from '../../src/kubernetes/objects.ts';
 import { backupStatusOf, planSchedule } from '../../src/operator/status/backups.ts';
 import { PROGRESS_DEADLINE_MS } from '../../src/operator/status/convergence.ts';
-import { refuse, succeed } from '../../src/shared/result.ts';
+import { refuse, succeed } from '../../src/base/result.ts';
 import { GitOpsModel, ORDERS } from '../support/gitops-model.ts';
 import { field } from '../support/model-api.ts';
 import { clusters } from '../support/operator-model.ts';

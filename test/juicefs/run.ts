@@ -12,7 +12,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import { startRedisServer } from '../support/redis-server.ts';
 import { S3_KEYS } from '../support/s3-client.ts';

@@ -34,12 +34,12 @@ const discovery = 'src/consensus/three-phase-commit/discovery.ts';
 const synchronization = 'src/consensus/three-phase-commit/synchronization.ts';
 const failover = 'src/consensus/primary-replica/failover.ts';
 const streaming = 'src/consensus/primary-replica/streaming.ts';
-const logWriter = 'src/wal/log-writer.ts';
-const keyspace = 'src/keyspace/keyspace.ts';
-const stateMachine = 'src/keyspace/state-machine.ts';
-const changes = 'src/keyspace/changes/entry.ts';
-const leader = 'src/node/writes/leader.ts';
-const rounds = 'src/node/writes/rounds.ts';
+const logWriter = 'src/disk/log-writer.ts';
+const keyspace = 'src/store/keyspace.ts';
+const stateMachine = 'src/store/state-machine.ts';
+const changes = 'src/store/changes/entry.ts';
+const leader = 'src/member/writes/leader.ts';
+const rounds = 'src/member/writes/rounds.ts';
 
 /**
  * This guard never sends a message before its term is on disk. To plant a vote that is sent too early, the guard must be removed
@@ -91,7 +91,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M07', reads, 'return state.commitIndex >= leadership.noopIndex;', 'return leadership.noopIndex > 0;'),
   one('M08', reads, 'if (!isConfirmed) return;', 'if (!isConfirmed && readRound.round < 0) return;'),
   one('M09', reads, 'state.readRound += 1;', 'state.readRound = 1;'),
-  one('M10', 'src/node/reads/read-part.ts', ' || head.confirmation.index > appliedIndex', ''),
+  one('M10', 'src/member/reads/read-part.ts', ' || head.confirmation.index > appliedIndex', ''),
   one('M11', membership, "if (!hasCommittedInTerm(state, leadership)) return refuse('no-commit-in-term');", ''),
   one('M12', membership, "if (configuration.index > commitIndex) return refuse('change-in-flight');", ''),
   one('M13', log, 'while (this.#configurations.length > 1 && this.configuration.index >= index) this.#configurations.pop();', ''),
@@ -103,7 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M15',
-    'src/node/snapshots/taker.ts',
+    'src/member/snapshots/taker.ts',
     'configuration: replica.configurationAt(index)',
     'configuration: replica.status.configuration',
   ),
@@ -163,7 +163,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M30',
-    'src/node/writes/command-part.ts',
+    'src/member/writes/command-part.ts',
     "isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
     "this.#replica.network.send(leader, 'bulk', frame);\n      isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
   ),
@@ -172,18 +172,18 @@ export const MUTANTS: readonly Mutant[] = [
   one('M33', logWriter, 'file.writeDurably(this.#end', 'file.write(this.#end'),
   one(
     'M34',
-    'src/wal/durable-file.ts',
+    'src/disk/durable-file.ts',
     'await disk.rename(pathIn(folder, temporaryName), pathIn(folder, name));\n  await disk.syncFolder(folder);',
     'await disk.rename(pathIn(folder, temporaryName), pathIn(folder, name));',
   ),
   one(
     'M35',
-    'src/wal/segment-files.ts',
+    'src/disk/segment-files.ts',
     'await file.writeDurably(0, [header, ...batch.chunks]);',
     'await file.write(0, [header, ...batch.chunks]);',
   ),
-  one('M36', 'src/wal/recovery.ts', 'if (read < needed) return corrupt(', 'if (read < 0) return corrupt('),
-  one('M37', 'src/wal/batch.ts', "if (crc32(body, saltChecksum) !== bodyChecksum) return { type: 'torn-body', header };", ''),
+  one('M36', 'src/disk/recovery.ts', 'if (read < needed) return corrupt(', 'if (read < 0) return corrupt('),
+  one('M37', 'src/disk/batch.ts', "if (crc32(body, saltChecksum) !== bodyChecksum) return { type: 'torn-body', header };", ''),
   one(
     'M38',
     logWriter,
@@ -201,39 +201,39 @@ export const MUTANTS: readonly Mutant[] = [
     id: 'M41',
     edits: [
       {
-        file: 'src/node/membership/membership-watch.ts',
+        file: 'src/member/membership/membership-watch.ts',
         find: 'if (!(await this.#admin.confirmLeadership())) return;',
         replace: '',
       },
       {
-        file: 'src/node/membership/membership-watch.ts',
+        file: 'src/member/membership/membership-watch.ts',
         find: 'const { committedConfiguration } = this.#replica.status;',
         replace: 'const { configuration: committedConfiguration } = this.#replica.status;',
       },
     ],
   },
-  one('M42', 'src/wal/data-folder.ts', 'memberId: generateMemberId(this.#random),', 'memberId,'),
+  one('M42', 'src/disk/data-folder.ts', 'memberId: generateMemberId(this.#random),', 'memberId,'),
   one(
     'M43',
-    'src/wire/peer/handshake.ts',
+    'src/net/peer/handshake.ts',
     'if (!sameGeneration(own.generation, other.generation)) {',
     'if (own.generation.number < 0) {',
   ),
   one(
     'M44',
-    'src/wal/data-folder.ts',
+    'src/disk/data-folder.ts',
     'if (!wanted.bootstrap || sameBootstrap(current.bootstrap, wanted.bootstrap)) return null;',
     'if (wanted.clusterId === current.clusterId) return null;',
   ),
   one(
     'M45',
-    'src/node/serving.ts',
+    'src/member/running-member.ts',
     'if (!isOutdatedVolume({ term, termAtStart, last }, remembered)) return;',
     'if (term >= 0 && last.index >= 0) return;',
   ),
   one(
     'M46',
-    'src/node/replica.ts',
+    'src/member/replica.ts',
     'return this.#time.nowMs(this.#clock.wallMs(), this.#clock.monotonicMs());',
     'return Math.max(this.#state.timeMs, Math.floor(this.#clock.wallMs()));',
   ),
@@ -242,7 +242,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       { file: keyspace, find: 'this.#timeMs = Math.max(this.#timeMs, timeMs);', replace: 'this.#timeMs = timeMs;' },
       {
-        file: 'src/node/writes/log-time.ts',
+        file: 'src/member/writes/log-time.ts',
         find: 'if (timeMs <= this.#earliestMs(monotonicMs)) return;',
         replace: 'if (timeMs > 0) return;',
       },
@@ -251,36 +251,36 @@ export const MUTANTS: readonly Mutant[] = [
   one('M48', stateMachine, 'nextDeadlineMs > nowMs ||', 'nextDeadlineMs > 0 ||'),
   one(
     'M49',
-    'src/node/clients/session.ts',
+    'src/redis/clients/session.ts',
     "else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);",
     '',
   ),
   one('M50', keyspace, '?? this.databaseAt(key.database).tombstones.modRevision(key.position);', '?? 0;'),
   one(
     'M51',
-    'src/node/replica.ts',
+    'src/member/replica.ts',
     'this.stop();\n        this.#events.poisoned(entry.index, error);\n        return;',
     'void error;',
   ),
   one(
     'M52',
-    'src/node/storage-node.ts',
+    'src/member/storage-node.ts',
     "if (divergence.verdict === 'minority') await this.#fence('StateDiverged', message);",
     '',
   ),
   one(
     'M53',
-    'src/node/storage-node.ts',
+    'src/member/storage-node.ts',
     "if (!status.configuration.members.every((member) => supports(member.id))) return refuse('feature-level-unsupported');",
     'void supports;',
   ),
   one(
     'M54',
-    'src/wal/segment.ts',
+    'src/disk/segment.ts',
     "if (featureLevel < levels.min || featureLevel > levels.max) return { type: 'unknown-format', featureLevel };",
     '',
   ),
-  one('M55', 'src/keyspace/executor.ts', 'if (!this.hasRoomFor(command, action.grows))', 'if (false)'),
+  one('M55', 'src/store/executor.ts', 'if (!this.hasRoomFor(command, action.grows))', 'if (false)'),
   one(
     'M56',
     'src/consensus/common/transfer.ts',
@@ -289,13 +289,13 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M57',
-    'src/wal/snapshot-files.ts',
+    'src/disk/snapshot-files.ts',
     'await file.datasync();\n      return await this.#publish(temporaryName, header, fileBytes);',
     'return await this.#publish(temporaryName, header, fileBytes);',
   ),
   one(
     'M58',
-    'src/node/snapshots/taker.ts',
+    'src/member/snapshots/taker.ts',
     'const stored = await files.write(',
     "replica.note({ type: 'compact', through: index });\n      await log.compact(index);\n      const stored = await files.write(",
   ),
@@ -315,7 +315,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
   },
-  one('M60', 'src/node/core-host.ts', 'if (!this.isWriting) for', 'if (this.#lastSequence >= 0) for'),
+  one('M60', 'src/member/core-host.ts', 'if (!this.isWriting) for', 'if (this.#lastSequence >= 0) for'),
   one(
     'M61',
     'src/consensus/raft/codec.ts',
@@ -446,7 +446,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M93', 'src/consensus/primary-replica/state.ts', 'if (index < this.applyThrough) {', 'if (index < this.commitIndex) {'),
   one(
     'M94',
-    'src/node/reads/read-part.ts',
+    'src/member/reads/read-part.ts',
     'if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;',
     '',
   ),
@@ -470,7 +470,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ''),
   one(
     'M103',
-    'src/node/reads/read-part.ts',
+    'src/member/reads/read-part.ts',
     'if (this.#replica.state.drafts.isEmpty) done(outcome);',
     'if (outcome) done(outcome);',
   ),

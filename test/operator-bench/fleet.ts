@@ -11,7 +11,7 @@ import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest }
 import { NODE_CALL_LIMITS } from '../../src/operator/observe/http-node-client.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { Reconciler } from '../../src/operator/reconcile.ts';
-import type { Clock } from '../../src/shared/clock.ts';
+import type { Clock } from '../../src/base/clock.ts';
 import { field } from '../support/model-api.ts';
 import { OperatorModel } from '../support/operator-model.ts';
 import type { RunningOperator } from '../support/operator-model.ts';

@@ -1,5 +1,5 @@
 /** The table and the charts of docs/maintainers/reports/bench-growth.md. */
-import { lineChart } from '../../src/cli/view/charts.ts';
+import { lineChart } from '../../src/inspect/view/charts.ts';
 import { table } from '../support/report-page.ts';
 import type { Cost, Growth } from './growth.ts';
 

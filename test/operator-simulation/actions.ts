@@ -2,7 +2,7 @@
  * Translates each call of the operator into the action that the rules check. It reads the call itself and shares no code with the
  * operator.
  */
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import { field } from '../support/model-api.ts';
 import type { Call } from './wires.ts';
 

@@ -3,7 +3,7 @@
  * After a while, all faults stop, and the cluster must reach its desired state.
  */
 import { REFLECTOR_LIMITS } from '../../src/kubernetes/reflector.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Interference, OperatorSimulation } from './simulation.ts';
 import type { CallFate } from './wires.ts';
 

@@ -4,13 +4,13 @@
  */
 import type { ContainerExit, ContainerRequest } from '../../src/devcluster/model/kubelet/runtime.ts';
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
-import type { LogFields } from '../../src/node/log.ts';
-import type { NodeConfig } from '../../src/node/node-config.ts';
-import type { NodeHttpBackend } from '../../src/node/http-backend.ts';
-import type { NodeMetrics } from '../../src/node/metrics.ts';
-import type { StorageNode } from '../../src/node/storage-node.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { LogFields } from '../../src/member/log.ts';
+import type { NodeConfig } from '../../src/member/node-config.ts';
+import type { NodeHttpBackend } from '../../src/server/http-backend.ts';
+import type { NodeMetrics } from '../../src/server/metrics.ts';
+import type { StorageNode } from '../../src/member/storage-node.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { Random } from '../../src/base/random.ts';
 import { Machine } from '../simulation/machine.ts';
 import type { MachineWorld, NodeProcess } from '../simulation/machine.ts';
 import type { Network } from '../simulation/network.ts';
@@ -204,7 +204,7 @@ export class Members implements MachineWorld {
     };
   }
 
-  /** Does what `src/node/run-node.ts` does on SIGTERM. */
+  /** Does what `src/server/run-node.ts` does on SIGTERM. */
   #terminate(machine: Machine, process: NodeProcess | null, exit: (exit: ContainerExit) => void): void {
     process?.deliver(() => {
       const end = async (): Promise<void> => {

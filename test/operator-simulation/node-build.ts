@@ -1,4 +1,4 @@
 /** The production code that runs in a simulated pod: what the store's simulator runs, and the node's HTTP interface without its sockets. */
 export * from '../simulation/build.ts';
-export { NodeHttpBackend } from '../../src/node/http-backend.ts';
-export { NodeMetrics } from '../../src/node/metrics.ts';
+export { NodeHttpBackend } from '../../src/server/http-backend.ts';
+export { NodeMetrics } from '../../src/server/metrics.ts';

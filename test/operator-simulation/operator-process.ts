@@ -9,8 +9,8 @@ import { Operator } from '../../src/operator/main.ts';
 import type { KubernetesTransport } from '../../src/kubernetes/api.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';
-import type { Clock } from '../../src/shared/clock.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { Clock } from '../../src/base/clock.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Scheduler } from '../simulation/scheduler.ts';
 import { SimulatedClock } from './process-clock.ts';
 

@@ -1,5 +1,5 @@
 /** A `Clock` on virtual time, for the simulation or for one process. A process's timers end with it, and wait while it is suspended. */
-import type { Clock } from '../../src/shared/clock.ts';
+import type { Clock } from '../../src/base/clock.ts';
 import { EPOCH_MS } from '../simulation/machine-clock.ts';
 import type { Scheduler } from '../simulation/scheduler.ts';
 

@@ -1,6 +1,6 @@
 /** Tests each rule: it must report an invented violation and accept a similar action that is allowed. */
 import { describe, expect, test } from '@jest/globals';
-import type { ClusterId, MemberId } from '../../src/shared/ids.ts';
+import type { ClusterId, MemberId } from '../../src/base/ids.ts';
 import type { Action } from './actions.ts';
 import { checkAction } from './rules.ts';
 import type { Circumstances } from './rules.ts';

@@ -1,7 +1,7 @@
 /** Runs one scenario from an empty world to its verdict. */
 import { describeError } from '../simulation/world.ts';
 import type { NodeBuilds } from './builds.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { Faults } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 import { LONG_REST_MS, OperatorSimulation, SHORT_IDLE_MS } from './simulation.ts';

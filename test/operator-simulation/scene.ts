@@ -1,5 +1,5 @@
 /** The true state at one moment, for the checkers: the log, the volumes and Kubernetes, regardless of what the operator knows. */
-import type { ClusterId, Generation, MemberId } from '../../src/shared/ids.ts';
+import type { ClusterId, Generation, MemberId } from '../../src/base/ids.ts';
 
 export interface MemberScene {
   readonly id: MemberId;

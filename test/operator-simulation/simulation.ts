@@ -8,8 +8,8 @@ import { load } from 'js-yaml';
 import { ModelCluster } from '../../src/devcluster/model/cluster.ts';
 import type { JsonObject } from '../../src/devcluster/model/json.ts';
 import { SimulatedRuntime } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
-import { present } from '../../src/shared/assert.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { present } from '../../src/base/assert.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { field, ModelFixture } from '../support/model-api.ts';
 import { ClientConnection } from '../simulation/client-connection.ts';
 import { Network } from '../simulation/network.ts';
@@ -28,7 +28,7 @@ import { adminWire, ApiWire } from './wires.ts';
 import type { CallFate } from './wires.ts';
 import { checkWrites } from './world-rules.ts';
 import { Writer } from './writer.ts';
-import { countSlots, SLOTS } from '../../src/shared/slots.ts';
+import { countSlots, SLOTS } from '../../src/base/slots.ts';
 
 const STEP_MS = 50;
 /** For states that last only a moment. */

@@ -1,5 +1,5 @@
 /** Lists the runs: each scenario without faults, with the operator killed at each of its writes, and with random faults. */
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import type { Trial, TrialReport } from './run.ts';
 
 /** All scenarios use the same seed, so that a run with a crash makes the same writes as the undisturbed run until the crash. */

@@ -4,9 +4,9 @@
  * simulator's own watcher, one for each generation.
  */
 import type { CoreStatus } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { StorageNode } from '../../src/node/storage-node.ts';
-import type { Membership } from '../../src/wal/types.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { StorageNode } from '../../src/member/storage-node.ts';
+import type { Membership } from '../../src/disk/types.ts';
 import { field } from '../support/model-api.ts';
 import { Watcher } from '../simulation/watcher.ts';
 import type { Machine, NodeProcess } from '../simulation/machine.ts';

@@ -10,11 +10,11 @@ import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest }
 import { NODE_CALL_LIMITS, refusalFrom } from '../../src/operator/observe/http-node-client.ts';
 import type { NodeCallOptions, NodeClient, NodeFailure } from '../../src/operator/observe/node-client.ts';
 import { readNodeStatus } from '../../src/api/node-status.ts';
-import { errorMessage } from '../../src/shared/error-message.ts';
-import { refuse, succeed } from '../../src/shared/result.ts';
-import type { Result } from '../../src/shared/result.ts';
-import type { NodeHttpBackend } from '../../src/node/http-backend.ts';
-import type { AdminOutcome } from '../../src/wire/http/server.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
+import { refuse, succeed } from '../../src/base/result.ts';
+import type { Result } from '../../src/base/result.ts';
+import type { NodeHttpBackend } from '../../src/server/http-backend.ts';
+import type { AdminOutcome } from '../../src/server/http-server.ts';
 import type { NodeBuild } from './builds.ts';
 import type { Members, Volume } from './members.ts';
 import type { OperatorProcess } from './operator-process.ts';

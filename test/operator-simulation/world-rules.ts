@@ -1,6 +1,6 @@
 /** Rules for a whole run, and for stored changes by any client. */
 import type { ShardReport } from '../../src/api/shards.ts';
-import { otherSlots, slotsText } from '../../src/shared/slots.ts';
+import { otherSlots, slotsText } from '../../src/base/slots.ts';
 
 export interface RestWrite {
   readonly type: string;

@@ -1,7 +1,7 @@
 /** A small client that keeps writing, each key once, and records the acknowledged writes. None of them may ever be lost. */
 import { ClientConnection } from '../simulation/client-connection.ts';
 import type { Endpoint, Network } from '../simulation/network.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 
 const PAUSE_MS = 400;
 const TIMEOUT_MS = 2_000;

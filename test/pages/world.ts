@@ -1,6 +1,6 @@
 /** Starts a devcluster with the operator for a test file, and creates readers with their own namespaces in it. */
 import { afterAll, afterEach, beforeAll } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { ClusterReader } from '../docs/cluster-pages.ts';
 import { readerHome } from '../docs/reader-home.ts';
 import { operatedDevcluster } from '../support/operated-devcluster.ts';

@@ -1,6 +1,6 @@
 /** Writes data through the interfaces of a member, and reads all of it back in a form that can be stored and compared. */
 import { createHash } from 'node:crypto';
-import { assert } from '../../src/shared/assert.ts';
+import { assert } from '../../src/base/assert.ts';
 import { PASSWORD } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
 import { describeReply, RespClient } from '../support/resp-client.ts';

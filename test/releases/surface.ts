@@ -9,7 +9,7 @@ import { variableOf } from '../../src/api/settings.ts';
 import { quorateProgram } from '../../src/cli/commands.ts';
 import { FORMER_CHAOS_FLAGS } from '../../src/cli/dev-aliases.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
-import { catalogue } from '../../src/node/clients/local-commands.ts';
+import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
 import { OPERATOR_SETTINGS } from '../../src/operator/settings.ts';
 import { filesUnder } from '../tidy/source-files.ts';
 
@@ -36,7 +36,7 @@ export function currentSurface(): ReadonlySet<string> {
     redis: [...catalogue].flatMap(([name, { subcommands }]) => [name, ...subcommands.map((each) => each.name)]),
     route: [
       ...Object.values(ADMIN_PATHS).map((path) => `member ${path}`),
-      ...Object.entries({ member: 'src/wire/http', operator: 'src/operator', archiver: 'src/archive' }).flatMap(
+      ...Object.entries({ member: 'src/server', operator: 'src/operator', archiver: 'src/backup/archive' }).flatMap(
         ([server, folder]) => namesIn(folder, /(?<=app\.(?:get|post)\(')[^']+/g).map((path) => `${server} ${path}`),
       ),
     ],

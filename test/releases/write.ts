@@ -7,7 +7,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { assert, present } from '../../src/shared/assert.ts';
+import { assert, present } from '../../src/base/assert.ts';
 import { LocalCluster } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
 import { useShards } from '../support/local-shards.ts';

@@ -8,7 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { AwsClient } from 'aws4fetch';
-import { mapConcurrently } from '../../src/shared/semaphore.ts';
+import { mapConcurrently } from '../../src/base/semaphore.ts';
 import { table } from '../support/report-page.ts';
 import { S3_KEYS, S3Client } from '../support/s3-client.ts';
 import { BUCKET, S3_CREDENTIALS, startS3Server } from '../support/s3-server.ts';

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Agent, request } from 'undici';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { describeOutcome, RespClient } from '../support/resp-client.ts';
 import type { RespAddress } from '../support/resp-client.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';

@@ -5,7 +5,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../src/shared/error-message.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
 
 export interface Kubernetes {
   /** The provisioner for new volumes on the node of their pod. */

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { compareCheckers, deleteHistories, storeHistory, storedHistories } from '../support/history/porcupine.ts';
 import { Workload } from '../support/history/workload.ts';
 import { summarize, verifyWorkload } from '../support/history/verification.ts';

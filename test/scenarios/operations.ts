@@ -3,7 +3,7 @@
  * can't expand volumes, or only while a pod uses them, the tests do what the volume driver would do.
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { MemberStatus } from '../../src/api/storage-cluster.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';

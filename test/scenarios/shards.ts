@@ -1,7 +1,7 @@
 /** Adds a shard to a StorageCluster and removes it again, under a load from plain clients and cluster clients. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { StorageCluster } from '../../src/api/storage-cluster.ts';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { ClusterAccess } from '../support/history/cluster-connection.ts';
 import type { RespAddress } from '../support/resp-client.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';

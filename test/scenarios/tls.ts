@@ -1,6 +1,6 @@
 /** Tests that a running StorageCluster starts to use TLS and replaces its certificate authority, under load and without a restart. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { RespClient } from '../support/resp-client.ts';
 import { newTlsFiles, secretData } from '../support/tls.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';

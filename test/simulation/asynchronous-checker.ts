@@ -9,12 +9,12 @@
  * The committed log, replayed from the beginning, says which value a key had at each index.
  */
 import type { Entry } from '../../src/consensus/core.ts';
-import { Collection } from '../../src/keyspace/collection.ts';
-import type { Key } from '../../src/keyspace/key.ts';
-import { Keyspace } from '../../src/keyspace/keyspace.ts';
-import { StateMachine } from '../../src/keyspace/state-machine.ts';
-import { valueBytes } from '../../src/keyspace/value.ts';
-import type { Value } from '../../src/keyspace/value.ts';
+import { Collection } from '../../src/store/collection.ts';
+import type { Key } from '../../src/store/key.ts';
+import { Keyspace } from '../../src/store/keyspace.ts';
+import { StateMachine } from '../../src/store/state-machine.ts';
+import { valueBytes } from '../../src/store/value.ts';
+import type { Value } from '../../src/store/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 

@@ -2,8 +2,8 @@
  * Checks rule S6: a member accepts only one bootstrap, all initial members start with identical data, and a majority of them forms
  * the cluster.
  */
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { BootstrapRecord } from '../../src/wal/types.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { BootstrapRecord } from '../../src/disk/types.ts';
 import { hold } from '../support/core-checker.ts';
 
 export class BootstrapChecker {

@@ -2,7 +2,7 @@
  * The simulated clients. They send pipelines, time out, retry rejected commands, switch to other members, and record all replies
  * (rule S14). All written values are different, so that the checks can tell which command wrote a value.
  */
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { RecordedCall } from '../support/history/history.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import { ClientConnection } from './client-connection.ts';

@@ -1,4 +1,4 @@
-import { present } from '../../src/shared/assert.ts';
-import { parseClusterId } from '../../src/shared/ids.ts';
+import { present } from '../../src/base/assert.ts';
+import { parseClusterId } from '../../src/base/ids.ts';
 
 export const CLUSTER_ID = present(parseClusterId('orders'), 'a cluster id');

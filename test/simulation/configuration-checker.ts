@@ -3,7 +3,7 @@
  * never return.
  */
 import type { Configuration, CoreStatus, LogBase } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import { hold } from '../support/core-checker.ts';
 
 /** The parts of a member's log that matter for configurations. */

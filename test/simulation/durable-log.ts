@@ -4,7 +4,7 @@
  * contains.
  */
 import type { HardState } from '../../src/consensus/core.ts';
-import type { LogRecord } from '../../src/wal/batch.ts';
+import type { LogRecord } from '../../src/disk/batch.ts';
 import type { DurableView } from '../support/core-checker.ts';
 import type { DurableFile, SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';
@@ -14,7 +14,7 @@ const SNAPSHOTS_FOLDER = '/snapshots';
 
 /**
  * The files in the folder that would be used after a crash: `current`, or `next` while the rename to `current` is not durable
- * (src/wal/data-folder.ts).
+ * (src/disk/data-folder.ts).
  */
 export function durableFilesIn(disk: SimulatedDisk, folder: '' | '/wal' | '/snapshots'): readonly DurableFile[] {
   const name = disk.durableFiles('current').length > 0 ? 'current' : 'next';

@@ -1,8 +1,8 @@
 /**
  * Faults that consist of several steps, where each step waits for the previous one. Everything else continues in the meantime.
  */
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Faults, InjectFault } from './faults.ts';
 import type { Machine } from './machine.ts';
 

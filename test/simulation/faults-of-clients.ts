@@ -1,5 +1,5 @@
 /** Faults between clients and members: clients that only reach a minority or nobody, missing replies, slow and broken links. */
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Faults, InjectFault } from './faults.ts';
 
 type Pair = readonly [from: string, to: string];

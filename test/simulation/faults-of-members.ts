@@ -1,8 +1,8 @@
 /** Changes by users and the operator while other faults happen, and wrong clocks, one at a time. */
-import { present } from '../../src/shared/assert.ts';
-import { parseMemberId } from '../../src/shared/ids.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { Random } from '../../src/shared/random.ts';
+import { present } from '../../src/base/assert.ts';
+import { parseMemberId } from '../../src/base/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { InjectFault } from './faults.ts';
 import type { Machine } from './machine.ts';
 import { stopInOrder } from './faults-of-processes.ts';

@@ -1,7 +1,7 @@
 /**
  * Directions that are blocked or slow, and broken connections. Lost, duplicated and late frames are settings of the whole plan.
  */
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Faults, InjectFault } from './faults.ts';
 import type { Machine } from './machine.ts';
 

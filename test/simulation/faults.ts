@@ -1,9 +1,9 @@
 /** Executes the faults of a plan, within the limits that Quorate promises to survive, and repairs everything at the end. */
-import type { Random } from '../../src/shared/random.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import type { Configuration, Member } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { PeerFrame } from '../../src/wire/peer/frame.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { PeerFrame } from '../../src/net/peer/frame.ts';
 import type { Operation } from '../support/simulated-disk.ts';
 import { restorePast, scaleInAndBack } from './episodes.ts';
 import { clientFaults } from './faults-of-clients.ts';

@@ -2,7 +2,7 @@
  * Checks the final state, after all faults are repaired and clients have stopped: all members must be complete, equal and idle.
  */
 import type { Configuration, CoreStatus } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import { hold } from '../support/core-checker.ts';
 
 /** A member of the committed configuration in the final state. */

@@ -1,5 +1,5 @@
 /** Records the replies that the simulated clients received, and checks them. */
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { HistoryRecorder } from '../support/history/history.ts';
 import type { OpenOperation, RecordedCall, RecordedOperation, RecordedOutcome } from '../support/history/history.ts';
 import { answerOf } from '../support/history/history.ts';

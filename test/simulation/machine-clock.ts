@@ -1,5 +1,5 @@
 /** The clocks of one machine. They drift, the wall clock can jump, and timers end with the process that set them. */
-import type { Clock } from '../../src/shared/clock.ts';
+import type { Clock } from '../../src/base/clock.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** 2026-01-01T00:00:00Z. */

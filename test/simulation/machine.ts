@@ -4,13 +4,13 @@
  * there, missing or torn (test/support/simulated-disk.ts).
  */
 import { MEMBERS_MAX } from '../../src/consensus/core.ts';
-import type { Log, LogFields } from '../../src/node/log.ts';
-import type { NodeConfig } from '../../src/node/node-config.ts';
-import type { NodePorts, PeerNetwork } from '../../src/node/ports.ts';
-import type { StorageNode } from '../../src/node/storage-node.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { Random } from '../../src/shared/random.ts';
-import type { PeerFrame } from '../../src/wire/peer/frame.ts';
+import type { Log, LogFields } from '../../src/member/log.ts';
+import type { NodeConfig } from '../../src/member/node-config.ts';
+import type { NodePorts, PeerNetwork } from '../../src/member/ports.ts';
+import type { StorageNode } from '../../src/member/storage-node.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { Random } from '../../src/base/random.ts';
+import type { PeerFrame } from '../../src/net/peer/frame.ts';
 import { SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Operation, SimulatedDiskOptions } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';

@@ -3,8 +3,8 @@
  * breaks. If a direction is blocked or slow, its bytes wait until it works again or one end gives up the link.
  */
 import { crc32 } from 'node:zlib';
-import type { LinkEvents, PeerLink, PeerTransport } from '../../src/wire/peer/link.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { LinkEvents, PeerLink, PeerTransport } from '../../src/net/peer/link.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** One end of a connection: the process of a machine, or a client. */

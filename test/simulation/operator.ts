@@ -5,11 +5,11 @@
  * nodes' admin ports delays answers and, during faults, loses some.
  */
 import type { Configuration, ConfigurationChange, Member } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import { FIRST_GENERATION } from '../../src/shared/ids.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
-import type { Random } from '../../src/shared/random.ts';
-import type { StorageNode } from '../../src/node/storage-node.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import { FIRST_GENERATION } from '../../src/base/ids.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
+import type { Random } from '../../src/base/random.ts';
+import type { StorageNode } from '../../src/member/storage-node.ts';
 import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
 import { CLUSTER_ID } from './cluster-id.ts';

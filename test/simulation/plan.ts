@@ -3,11 +3,11 @@
  * only some types of faults, so that each type also occurs without the noise of the others (swarm testing). Some settings depend
  * on the seed's position in its block (strata.ts). A plan is plain data, so that it can be reduced step by step (shrink.ts).
  */
-import { PROTOCOL_NAMES } from '../../src/shared/protocol-name.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
-import { present } from '../../src/shared/assert.ts';
-import type { Random } from '../../src/shared/random.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { PROTOCOL_NAMES } from '../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
+import { present } from '../../src/base/assert.ts';
+import type { Random } from '../../src/base/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import type { ClientsOptions } from './clients.ts';
 import { FAULT_NAMES, faultClassOf } from './fault-table.ts';
 import type { FaultName } from './fault-table.ts';

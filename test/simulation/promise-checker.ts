@@ -6,7 +6,7 @@
  * matter here.
  */
 import type { LogPosition } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import { hold } from '../support/core-checker.ts';
 import type { ObservedCore } from '../support/core-checker.ts';
 

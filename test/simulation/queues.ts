@@ -2,7 +2,7 @@
  * Simulated workers on shared queues: some push numbers, others wait for them with BLPOP, BLMOVE or a script. Checks that nothing is
  * delivered twice, and that nothing is lost except what a client may have received without confirming it.
  */
-import type { Random } from '../../src/shared/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import { ClientConnection } from './client-connection.ts';
 import type { Connect, Connection } from './client-connection.ts';

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { Entry } from '../../src/consensus/core.ts';
-import { holdsChanges, isPart } from '../../src/keyspace/changes/entry.ts';
-import { StateMachine } from '../../src/keyspace/state-machine.ts';
+import { holdsChanges, isPart } from '../../src/store/changes/entry.ts';
+import { StateMachine } from '../../src/store/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
 
 interface Sample {

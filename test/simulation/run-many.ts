@@ -15,7 +15,7 @@ import { writePlan } from './saved-plan.ts';
 import type { SeedReport } from './run.ts';
 import { describeSize, failureClass, shrink } from './shrink.ts';
 import type { Shrunk } from './shrink.ts';
-import { errorMessage } from '../../src/shared/error-message.ts';
+import { errorMessage } from '../../src/base/error-message.ts';
 
 interface Options extends Provenance {
   readonly seeds: number;

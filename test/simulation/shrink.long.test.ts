@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
 import { planReport } from '../../scripts/seed-reports.mjs';
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import { MUTANTS } from '../mutants/mutants.ts';
 import { drawPlan } from './plan.ts';
 import type { Plan } from './plan.ts';

@@ -3,7 +3,7 @@
  * and Hildebrandt 2002), then clients and their commands, then network delays, and finally shortens the run. The rest is what
  * someone has to analyse.
  */
-import { present } from '../../src/shared/assert.ts';
+import { present } from '../../src/base/assert.ts';
 import type { ClientsOptions } from './clients.ts';
 import type { Plan } from './plan.ts';
 

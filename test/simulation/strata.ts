@@ -3,9 +3,9 @@
  * fixed share of the clusters has each size, network and kind of start. Which seeds get what is drawn again for each block, so
  * that the types occur in different combinations.
  */
-import { present } from '../../src/shared/assert.ts';
-import type { Random } from '../../src/shared/random.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { present } from '../../src/base/assert.ts';
+import type { Random } from '../../src/base/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { FAULT_NAMES, faultClassOf } from './fault-table.ts';
 import type { FaultName } from './fault-table.ts';
 

@@ -4,10 +4,10 @@
  */
 import type { Configuration, CoreStatus, Entry, LogBase } from '../../src/consensus/core.ts';
 import { isQuorum } from '../../src/consensus/quorum.ts';
-import type { StorageNode } from '../../src/node/storage-node.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import type { Identity } from '../../src/wal/types.ts';
-import type { PeerFrame } from '../../src/wire/peer/frame.ts';
+import type { StorageNode } from '../../src/member/storage-node.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import type { Identity } from '../../src/disk/types.ts';
+import type { PeerFrame } from '../../src/net/peer/frame.ts';
 import { hold, CoreChecker } from '../support/core-checker.ts';
 import type { DurableView, Observed, ObservedCore } from '../support/core-checker.ts';
 import { promisedBy } from '../support/promises.ts';

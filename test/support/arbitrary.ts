@@ -6,9 +6,9 @@ import type { PaxosMessage } from '../../src/consensus/multi-paxos/messages.ts';
 import type { ReplicationMessage } from '../../src/consensus/primary-replica/messages.ts';
 import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
 import type { ZabMessage } from '../../src/consensus/three-phase-commit/messages.ts';
-import { commandTable } from '../../src/keyspace/command-table.ts';
-import { Key } from '../../src/keyspace/key.ts';
-import type { Batch, Operation } from '../../src/keyspace/operation.ts';
+import { commandTable } from '../../src/redis/command-table.ts';
+import { Key } from '../../src/store/key.ts';
+import type { Batch, Operation } from '../../src/store/operation.ts';
 import { anyCommand } from './commands.ts';
 import { configurationOf, idOf } from './raft-member.ts';
 

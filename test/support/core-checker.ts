@@ -13,7 +13,7 @@ import type {
   Protocol,
   ReplicationCore,
 } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import { promisedBy } from './promises.ts';
 import type { AnyMessage } from './promises.ts';
 

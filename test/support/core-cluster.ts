@@ -6,9 +6,9 @@ import { EMPTY_CONFIGURATION, findMember, findRemoval } from '../../src/consensu
 import type { Configuration, Effects, Event, Member, Persist, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
 import { RAFT } from '../../src/consensus/raft/raft.ts';
 import type { CoreOptions } from '../../src/consensus/options.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
-import type { Random } from '../../src/shared/random.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import { SeededRandom } from '../../src/base/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import type { AnyMessage } from './promises.ts';
 import { durableView, hold, CoreChecker } from './core-checker.ts';
 import {

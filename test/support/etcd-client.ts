@@ -2,9 +2,9 @@
 import { connect } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
 import type { ConnectionOptions } from 'node:tls';
-import * as api from '../../src/etcd/api/messages.ts';
-import { decode, encode } from '../../src/etcd/api/protobuf.ts';
-import type { Draft, MessageType } from '../../src/etcd/api/schema.ts';
+import * as api from '../../src/etcd/messages/messages.ts';
+import { decode, encode } from '../../src/etcd/messages/protobuf.ts';
+import type { Draft, MessageType } from '../../src/etcd/messages/schema.ts';
 
 export class GrpcCall<Request extends object, Response extends object> {
   readonly stream: ClientHttp2Stream;

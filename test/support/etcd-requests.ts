@@ -1,6 +1,6 @@
 /** Random requests for the etcd API, on so few keys that they often overlap. */
-import * as api from '../../src/etcd/api/messages.ts';
-import type { Random } from '../../src/shared/random.ts';
+import * as api from '../../src/etcd/messages/messages.ts';
+import type { Random } from '../../src/base/random.ts';
 
 /** Some contain zero bytes or are prefixes of others, because the store appends revisions to keys. */
 const KEYS = ['\0', 'a', 'a\0', 'a\0\0', 'a\0\xff', 'a\x01', 'ab', 'b', 'b/1', 'b/2', 'c', '\xff'].map((key) =>

@@ -4,7 +4,7 @@
  */
 import type { Configuration } from '../../src/consensus/core.ts';
 import { isQuorum } from '../../src/consensus/quorum.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import type { InFlight } from '../transcripts/group.ts';
 import { Stage } from '../transcripts/verbs.ts';
 import { ordinalOf } from '../transcripts/words.ts';

@@ -1,14 +1,14 @@
 /** The parts of an archiver for a local cluster, which a test drives step by step. */
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { Archive } from '../../src/archive/archive.ts';
-import { LogShipper } from '../../src/archive/log-shipper.ts';
-import { MemberClient } from '../../src/archive/member-client.ts';
-import { sealedStore } from '../../src/archive/sealed-store.ts';
-import { folderStore } from '../../src/archive/store.ts';
-import { folderOf } from '../../src/archive/timeline.ts';
-import { Verifier } from '../../src/archive/verifier.ts';
-import { sameAddress } from '../../src/shared/address-book.ts';
+import { Archive } from '../../src/backup/archive/archive.ts';
+import { LogShipper } from '../../src/backup/archive/log-shipper.ts';
+import { MemberClient } from '../../src/backup/archive/member-client.ts';
+import { sealedStore } from '../../src/backup/archive/sealed-store.ts';
+import { folderStore } from '../../src/backup/archive/store.ts';
+import { folderOf } from '../../src/backup/archive/timeline.ts';
+import { Verifier } from '../../src/backup/archive/verifier.ts';
+import { sameAddress } from '../../src/base/address-book.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { systemRandom } from '../../src/system/random.ts';
 import { waitFor } from '../scenarios/kubernetes.ts';

@@ -13,12 +13,12 @@ import type { InterfaceName } from '../../src/api/interfaces.ts';
 import type { NodeStatus } from '../../src/api/node-status.ts';
 import { quantityToInteger } from '../../src/api/quantity.ts';
 import { environmentOfMemory } from '../../src/api/sizing.ts';
-import { METRICS_REUSE_MS } from '../../src/node/http-backend.ts';
-import { assert, present } from '../../src/shared/assert.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import { METRICS_REUSE_MS } from '../../src/server/http-backend.ts';
+import { assert, present } from '../../src/base/assert.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
-import type { TlsFiles } from '../../src/tls/files.ts';
+import type { TlsFiles } from '../../src/net/tls/files.ts';
 import { writeTlsFiles } from './tls.ts';
 
 export const PASSWORD = 'a password';

@@ -7,7 +7,7 @@ import { ADMIN, PATCH_TYPES } from '../../src/devcluster/model/request.ts';
 import type { ApiResponse, ApiRequest } from '../../src/devcluster/model/request.ts';
 import type { Metadata, StoredObject } from '../../src/devcluster/model/objects.ts';
 import type { WatchEvent } from '../../src/devcluster/model/watches.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 /** A response: an object, a list or a Status. Use `field` to read deeper fields. */

@@ -4,7 +4,7 @@ import type { ClusterOptions } from '../../src/devcluster/model/cluster.ts';
 import type { Pod } from '../../src/devcluster/model/kinds.ts';
 import type { ContainerRequest } from '../../src/devcluster/model/kubelet/runtime.ts';
 import { SimulatedRuntime } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { field, ModelFixture } from './model-api.ts';
 import type { Wire } from './model-api.ts';
 import { VirtualTime } from './virtual-time.ts';

@@ -2,32 +2,32 @@
  * Runs the real storage nodes in one process, on virtual time, each with a simulated disk. Tests can observe and cut the network between
  * them. The other parts of a node's process (sockets, HTTP) are left out.
  */
-import { openDataFolder } from '../../src/wal/data-folder.ts';
-import type { CommandService, Outcome } from '../../src/node/clients/command-service.ts';
-import { defaultLimits } from '../../src/node/limits.ts';
-import type { LogEvent, LogFields } from '../../src/node/log.ts';
+import { openDataFolder } from '../../src/disk/data-folder.ts';
+import type { CommandService, Outcome } from '../../src/member/calls/command-service.ts';
+import { defaultLimits } from '../../src/member/limits.ts';
+import type { LogEvent, LogFields } from '../../src/member/log.ts';
 import type { NodeLimits } from '../../src/api/node-settings.ts';
-import { NodeService } from '../../src/node/node-service.ts';
-import type { PeerAddress, PeerHandler, PeerNetwork } from '../../src/node/ports.ts';
-import type { RunningMember } from '../../src/node/serving.ts';
-import { StorageNode } from '../../src/node/storage-node.ts';
-import { assert, present } from '../../src/shared/assert.ts';
-import { MalformedBytesError } from '../../src/shared/bytes.ts';
-import { FIRST_GENERATION, parseClusterId } from '../../src/shared/ids.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
-import type { Reply } from '../../src/shared/reply.ts';
-import { decodeFrame, encodeFrame } from '../../src/wire/peer/frame.ts';
-import type { Lane, PeerFrame } from '../../src/wire/peer/frame.ts';
+import { NodeService } from '../../src/member/calls/node-service.ts';
+import type { PeerAddress, PeerHandler, PeerNetwork } from '../../src/member/ports.ts';
+import type { RunningMember } from '../../src/member/running-member.ts';
+import { StorageNode } from '../../src/member/storage-node.ts';
+import { assert, present } from '../../src/base/assert.ts';
+import { MalformedBytesError } from '../../src/base/bytes.ts';
+import { FIRST_GENERATION, parseClusterId } from '../../src/base/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import { SeededRandom } from '../../src/base/random.ts';
+import type { Reply } from '../../src/base/reply.ts';
+import { decodeFrame, encodeFrame } from '../../src/net/peer/frame.ts';
+import type { Lane, PeerFrame } from '../../src/net/peer/frame.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedDiskOptions } from './simulated-disk.ts';
-import type { Clock } from '../../src/shared/clock.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import type { Clock } from '../../src/base/clock.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { commandOf } from './commands.ts';
-import type { OutgoingFrame } from '../../src/wire/peer/peer-network.ts';
-import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/shared/build.ts';
-import type { Replica } from '../../src/node/replica.ts';
+import type { OutgoingFrame } from '../../src/net/peer/peer-network.ts';
+import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/base/build.ts';
+import type { Replica } from '../../src/member/replica.ts';
 
 const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
@@ -302,7 +302,7 @@ export class NodeGroup {
   }
 
   /**
-   * Starts a command, without the retries that clients get from src/node/clients/client-calls.ts. The returned function gives the outcome,
+   * Starts a command, without the retries that clients get from src/member/calls/client-calls.ts. The returned function gives the outcome,
    * or null while there is none.
    */
   begin(member: GroupMember, ...words: string[]): () => Outcome | null {

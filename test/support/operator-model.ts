@@ -19,7 +19,7 @@ import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { RenderSettings } from '../../src/operator/render/settings.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';
 import type { Reconciler } from '../../src/operator/reconcile.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { field, ModelFixture } from './model-api.ts';
 import { FakeNodes } from './operator-nodes.ts';
 import type { Disk } from './operator-nodes.ts';

@@ -3,14 +3,14 @@
  * (one leader, compare-and-set on the configuration's index, a list of removed members). Replication is not simulated, because the
  * protocols have their own tests.
  */
-import { PROTOCOLS } from '../../src/protocols/protocols.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import type { ChangeConfigurationRequest, BootstrapRequest, JoinRequest } from '../../src/api/admin-calls.ts';
 import type { NodeMember, NodeStatus } from '../../src/api/node-status.ts';
-import { sameGeneration } from '../../src/shared/ids.ts';
-import type { ClusterId, Generation, MemberId } from '../../src/shared/ids.ts';
-import { refuse, succeed } from '../../src/shared/result.ts';
-import type { Result } from '../../src/shared/result.ts';
+import { sameGeneration } from '../../src/base/ids.ts';
+import type { ClusterId, Generation, MemberId } from '../../src/base/ids.ts';
+import { refuse, succeed } from '../../src/base/result.ts';
+import type { Result } from '../../src/base/result.ts';
 import type { NodeClient, NodeFailure } from '../../src/operator/observe/node-client.ts';
 import { FakeShards, shardInName } from './operator-shards.ts';
 

@@ -3,8 +3,8 @@ import { RAFT } from '../../src/consensus/raft/raft.ts';
 import { API_VERSION, defaultSpec, KIND } from '../../src/api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterSpecInput, StorageClusterStatus } from '../../src/api/storage-cluster.ts';
 import type { NodeMember, NodeReplication, NodeStatus } from '../../src/api/node-status.ts';
-import { FIRST_GENERATION } from '../../src/shared/ids.ts';
-import type { ClusterId, MemberId } from '../../src/shared/ids.ts';
+import { FIRST_GENERATION } from '../../src/base/ids.ts';
+import type { ClusterId, MemberId } from '../../src/base/ids.ts';
 import type {
   ClaimObservation,
   ConfirmedLeader,

@@ -7,7 +7,7 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { API_VERSION, KIND } from '../../src/api/storage-cluster.ts';
 import type { StorageClusterSpecInput, StorageClusterStatus } from '../../src/api/storage-cluster.ts';
-import type { Clock } from '../../src/shared/clock.ts';
+import type { Clock } from '../../src/base/clock.ts';
 import type {
   KubernetesObject,
   PersistentVolume,

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { FEATURE_LEVEL_MAX } from '../../src/shared/build.ts';
+import { FEATURE_LEVEL_MAX } from '../../src/base/build.ts';
 import { NEXT_VERSION, VERSION } from './versions.ts';
 
 const root = resolve(import.meta.dirname, '../..');

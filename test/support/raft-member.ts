@@ -16,8 +16,8 @@ import type {
 import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
 import { RAFT } from '../../src/consensus/raft/raft.ts';
 import type { CoreOptions } from '../../src/consensus/options.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import type { MemberId } from '../../src/base/ids.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 
 export const OPTIONS: Omit<CoreOptions, 'id' | 'name'> = {
   heartbeatTicks: 2,

@@ -5,7 +5,7 @@
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { startTls } from '../../src/tls/connect.ts';
+import { startTls } from '../../src/net/tls/connect.ts';
 
 /** Longer replies are treated as invalid. */
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
-import { passwordHash } from '../../src/acl/users-file.ts';
+import { passwordHash } from '../../src/users/users-file.ts';
 import { PASSWORD } from './local-cluster.ts';
 import type { LocalMember } from './local-cluster.ts';
 

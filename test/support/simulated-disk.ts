@@ -1,5 +1,5 @@
 /**
- * A disk in memory that loses data in a crash as described in `src/wal/disk.ts`. Besides what a process sees, it tracks what is durable:
+ * A disk in memory that loses data in a crash as described in `src/disk/disk.ts`. Besides what a process sees, it tracks what is durable:
  * the synced bytes of files and the synced names in folders.
  * `afterCrash` returns the disk after a power failure. Unsynced writes may be there, missing, or torn in units of 512 bytes, and unsynced
  * names may be there or not. `fork` returns the disk after a process was killed, with everything that the process saw. Both return a new
@@ -7,10 +7,10 @@
  * The same calls with the same random numbers produce the same disk.
  */
 import { crc32 } from 'node:zlib';
-import { assert, present } from '../../src/shared/assert.ts';
-import type { Random } from '../../src/shared/random.ts';
-import { DiskError } from '../../src/wal/disk.ts';
-import type { Disk, DiskFile } from '../../src/wal/disk.ts';
+import { assert, present } from '../../src/base/assert.ts';
+import type { Random } from '../../src/base/random.ts';
+import { DiskError } from '../../src/disk/disk.ts';
+import type { Disk, DiskFile } from '../../src/disk/disk.ts';
 
 export const TEAR_UNIT_BYTES = 512;
 
@@ -585,7 +585,7 @@ function listFolder(folder: FolderNode, prefix: string): { readonly path: string
   });
 }
 
-/** The innermost stack frame in src/wal, as `file function:line`. */
+/** The innermost stack frame in src/disk, as `file function:line`. */
 function callSite(): string {
   for (const line of (new Error('site').stack ?? '').split('\n')) {
     const match = /at (?:async )?(?:(\S+) )?.*\/src\/wal\/([a-z-]+)\.ts:(\d+):(\d+)/.exec(line);

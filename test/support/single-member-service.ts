@@ -2,18 +2,18 @@
  * The real keyspace behind the interface that client sessions use, without a log or peers. Commands are applied in the next turn of the
  * event loop.
  */
-import { encodeBatch } from '../../src/keyspace/batch-codec.ts';
-import { BLOCKED, mayWait, waitOf } from '../../src/keyspace/command.ts';
-import type { Command } from '../../src/keyspace/command.ts';
-import type { Key } from '../../src/keyspace/key.ts';
-import { REPLY_BYTES_MAX } from '../../src/keyspace/limits.ts';
-import type { Operation } from '../../src/keyspace/operation.ts';
-import { StateMachine } from '../../src/keyspace/state-machine.ts';
-import { answerCall } from '../../src/node/channels/channel-call.ts';
-import type { ChannelCall } from '../../src/node/channels/channel-call.ts';
-import type { ChannelCallback } from '../../src/node/channels/channel-part.ts';
-import { Subscriptions } from '../../src/node/channels/subscriptions.ts';
-import { outcomeOfRead } from '../../src/node/clients/command-service.ts';
+import { encodeBatch } from '../../src/store/batch-codec.ts';
+import { BLOCKED, mayWait, waitOf } from '../../src/store/command.ts';
+import type { Command } from '../../src/store/command.ts';
+import type { Key } from '../../src/store/key.ts';
+import { REPLY_BYTES_MAX } from '../../src/store/limits.ts';
+import type { Operation } from '../../src/store/operation.ts';
+import { StateMachine } from '../../src/store/state-machine.ts';
+import { answerCall } from '../../src/member/channels/channel-call.ts';
+import type { ChannelCall } from '../../src/member/channels/channel-call.ts';
+import type { ChannelCallback } from '../../src/member/channels/channel-part.ts';
+import { Subscriptions } from '../../src/member/channels/subscriptions.ts';
+import { outcomeOfRead } from '../../src/member/calls/command-service.ts';
 import type {
   CommandService,
   NodeFacts,
@@ -21,10 +21,10 @@ import type {
   OutcomeCallback,
   ReadAfterWrite,
   Write,
-} from '../../src/node/clients/command-service.ts';
-import { assert } from '../../src/shared/assert.ts';
-import { arrayReply, integerReply } from '../../src/shared/reply.ts';
-import type { Reply } from '../../src/shared/reply.ts';
+} from '../../src/member/calls/command-service.ts';
+import { assert } from '../../src/base/assert.ts';
+import { arrayReply, integerReply } from '../../src/base/reply.ts';
+import type { Reply } from '../../src/base/reply.ts';
 
 type Call = () => void;
 

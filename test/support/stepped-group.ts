@@ -2,8 +2,8 @@
 import type { Answer, CoreStatus, Event, Member, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../src/consensus/options.ts';
 import type { CoreOptions } from '../../src/consensus/options.ts';
-import { present } from '../../src/shared/assert.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { present } from '../../src/base/assert.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { writeToDisk } from './core-machine.ts';
 import type { ClusterNode } from './core-machine.ts';
 import { configurationOf } from './raft-member.ts';

@@ -1,12 +1,12 @@
 /**
- * Cores on continuous virtual time, with constant delays and random failures, as the models in src/models assume. There are no other
+ * Cores on continuous virtual time, with constant delays and random failures, as the models in src/advisor assume. There are no other
  * faults: test/support/core-cluster.ts has those.
  */
 import type { Effects, Entry, Event, Member, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../src/consensus/options.ts';
 import type { CoreOptions } from '../../src/consensus/options.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
-import type { Random } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
+import type { Random } from '../../src/base/random.ts';
 import { memberOf } from './core-cluster.ts';
 import { releaseDurable, writeToDisk } from './core-machine.ts';
 import type { ClusterNode } from './core-machine.ts';

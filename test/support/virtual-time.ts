@@ -1,7 +1,7 @@
 /**
  * A clock that advances only when a test says so. Timers fire in order, and everything that one triggers runs before the next one fires.
  */
-import type { Clock } from '../../src/shared/clock.ts';
+import type { Clock } from '../../src/base/clock.ts';
 
 interface Timer {
   readonly dueMs: number;

@@ -135,7 +135,7 @@ function importsOf(file: SourceFile): readonly Import[] {
 /** Subfolders with their own row in the table. */
 const INNER_FOLDERS: Readonly<Record<string, readonly string[]>> = { consensus: PROTOCOLS, devcluster: ['model'] };
 
-/** For example, `src/consensus/raft/raft.ts` belongs to `consensus/raft`, and `src/wire/resp/parser.ts` to `wire`. */
+/** For example, `src/consensus/raft/raft.ts` belongs to `consensus/raft`, and `src/redis/resp/parser.ts` to `wire`. */
 function folderOf(path: string): string {
   const [, folder = '', inner = ''] = path.split('/');
   return INNER_FOLDERS[folder]?.includes(inner) === true ? `${folder}/${inner}` : folder;
@@ -171,12 +171,12 @@ describe('the table of allowed imports', () => {
 
   test.each([
     ['src/operator/reconcile.ts', '../node/run-node.ts'],
-    ['src/node/run-node.ts', '../operator/main.ts'],
-    ['src/shared/assert.ts', '../api/constants.ts'],
+    ['src/server/run-node.ts', '../operator/main.ts'],
+    ['src/base/assert.ts', '../api/constants.ts'],
     ['src/consensus/raft/raft.ts', '../multi-paxos/paxos.ts'],
     ['src/consensus/core.ts', './raft/raft.ts'],
-    ['src/wal/disk.ts', '../consensus/raft/raft.ts'],
-    ['src/keyspace/keyspace.ts', '../wire/resp/parser.ts'],
+    ['src/disk/disk.ts', '../consensus/raft/raft.ts'],
+    ['src/store/keyspace.ts', '../wire/resp/parser.ts'],
     ['src/devcluster/model/api.ts', '../../operator/main.ts'],
     ['src/operator/main.ts', '../devcluster/model/api.ts'],
   ])('does not allow %s to import %s', (path, specifier) => {

@@ -2,7 +2,7 @@
  * Draws a transcript as a Mermaid sequence diagram, with messages, lost messages, disk writes, leaders and replies to clients. A
  * client gets the reply to a write when the member that it asked has applied the entry.
  */
-import { assertNever } from '../../src/shared/assert.ts';
+import { assertNever } from '../../src/base/assert.ts';
 import type { Happening, Recorded } from './happenings.ts';
 import { describeAnswer, describeEntries, describeParcel, describePersist, describePosition, describeRole } from './words.ts';
 

@@ -1,8 +1,8 @@
 /** Finds, reads and writes the transcripts. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PROTOCOL_NAMES } from '../../src/shared/protocol-name.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
+import { PROTOCOL_NAMES } from '../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
 
 export const TRANSCRIPT_FOLDERS: Readonly<Record<ProtocolName, string>> = {
   Raft: 'test/transcripts/raft',

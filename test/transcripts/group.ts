@@ -4,9 +4,9 @@
  */
 import { EMPTY_CONFIGURATION } from '../../src/consensus/configuration.ts';
 import type { Configuration, CoreStatus, Effects, Event, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
-import type { MemberId } from '../../src/shared/ids.ts';
+import type { MemberId } from '../../src/base/ids.ts';
 import type { CoreOptions } from '../../src/consensus/options.ts';
-import { SeededRandom } from '../../src/shared/random.ts';
+import { SeededRandom } from '../../src/base/random.ts';
 import { durableView, hold, CoreChecker } from '../support/core-checker.ts';
 import type { DurableView } from '../support/core-checker.ts';
 import type { AnyMessage } from '../support/promises.ts';

@@ -3,9 +3,9 @@
  * other pages.
  */
 import { readdirSync } from 'node:fs';
-import { PROTOCOL_NAMES } from '../../src/shared/protocol-name.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
-import { present } from '../../src/shared/assert.ts';
+import { PROTOCOL_NAMES } from '../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
+import { present } from '../../src/base/assert.ts';
 import { drawSequence } from './diagram.ts';
 import type { TranscriptFile } from './files.ts';
 import { play } from './transcript.ts';

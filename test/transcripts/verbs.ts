@@ -25,9 +25,9 @@
  *     quietly …                              runs a command without recording its events
  */
 import type { ConfigurationChange, CoreStatus, Protocol } from '../../src/consensus/core.ts';
-import type { ProtocolName } from '../../src/shared/protocol-name.ts';
-import { PROTOCOLS } from '../../src/protocols/protocols.ts';
-import { present } from '../../src/shared/assert.ts';
+import type { ProtocolName } from '../../src/base/protocol-name.ts';
+import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import { present } from '../../src/base/assert.ts';
 import type { AnyMessage } from '../support/promises.ts';
 import { configurationOf, idOf, OPTIONS } from '../support/raft-member.ts';
 import { Group } from './group.ts';

@@ -3,7 +3,7 @@
  */
 import { decodeConfiguration } from '../../src/consensus/configuration.ts';
 import type { Answer, Configuration, Entry, LogPosition, Persist } from '../../src/consensus/core.ts';
-import { assertNever, present } from '../../src/shared/assert.ts';
+import { assertNever, present } from '../../src/base/assert.ts';
 import type { AnyMessage } from '../support/promises.ts';
 import type { Happening, Parcel, Recorded } from './happenings.ts';
 

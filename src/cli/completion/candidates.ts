@@ -1,6 +1,6 @@
 /** Finds what can be completed at the cursor, from the commands and options of the program. */
 import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import type { AccessOptions } from '../kubernetes/access.ts';
+import type { AccessOptions } from '../../inspect/access.ts';
 
 export interface Candidate {
   readonly word: string;

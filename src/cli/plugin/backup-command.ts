@@ -1,12 +1,12 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommandError, EXIT_FAILED } from '../command.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import { queryMembers } from '../kubernetes/look.ts';
-import { forwardPort } from '../kubernetes/port-forwarder.ts';
-import { openMemberPort } from '../kubernetes/tunnel.ts';
-import { outputFile, saveSnapshot } from '../snapshot-save-command.ts';
-import { WITHOUT_OBJECTS } from '../without-objects.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import { queryMembers } from '../../inspect/look.ts';
+import { forwardPort } from '../../inspect/port-forwarder.ts';
+import { openMemberPort } from '../../inspect/tunnel.ts';
+import { outputFile, saveSnapshot } from '../backup/snapshot-save-command.ts';
+import { WITHOUT_OBJECTS } from '../backup/without-objects.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import { hasShards } from '../../operator/render/shards.ts';

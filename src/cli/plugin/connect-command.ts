@@ -3,18 +3,18 @@ import { parseSpec } from '../../api/storage-cluster.ts';
 import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, UsageError } from '../command.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { MissingPermissionError } from '../kubernetes/rights.ts';
-import { forwardPort } from '../kubernetes/port-forwarder.ts';
-import type { OpenTarget } from '../kubernetes/port-forwarder.ts';
-import { errorMessage } from '../../shared/error-message.ts';
-import { openMemberPort } from '../kubernetes/tunnel.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import type { Access } from '../../inspect/access.ts';
+import { MissingPermissionError } from '../../inspect/rights.ts';
+import { forwardPort } from '../../inspect/port-forwarder.ts';
+import type { OpenTarget } from '../../inspect/port-forwarder.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { openMemberPort } from '../../inspect/tunnel.ts';
 import { portNumber } from '../option-values.ts';
 import { runSession, NO_RAW, PASSWORD, RAW, RESP3, sessionOptionsOf, USER } from '../redis/cli-command.ts';
-import { clusterView } from '../view/cluster-view.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
-import { DEFAULT_USER } from '../../acl/users-file.ts';
+import { DEFAULT_USER } from '../../users/users-file.ts';
 import { bindingName } from '../../operator/render/users.ts';
 
 export function addConnectCommand(program: CommandUnknownOpts, context: CommandContext): void {

@@ -1,8 +1,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { EVENTS } from '../../kubernetes/resources.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import { eventRows, eventsTable } from '../view/events-table.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import { eventRows, eventsTable } from '../../inspect/view/events-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 
 export function addEventsCommand(program: CommandUnknownOpts, context: CommandContext): void {

@@ -2,12 +2,12 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { NodeStatus } from '../../api/node-status.ts';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { queryShards } from '../kubernetes/look.ts';
-import { clusterView } from '../view/cluster-view.ts';
-import { memberRow, membersTable } from '../view/members-table.ts';
-import type { MemberRow } from '../view/members-table.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import type { Access } from '../../inspect/access.ts';
+import { queryShards } from '../../inspect/look.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
+import { memberRow, membersTable } from '../../inspect/view/members-table.ts';
+import type { MemberRow } from '../../inspect/view/members-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 import { shardOfMember } from '../../operator/render/names.ts';
 

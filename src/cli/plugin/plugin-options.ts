@@ -1,13 +1,13 @@
 /** Shared options and output of the commands for a cluster in Kubernetes. */
 import { Option } from '@commander-js/extra-typings';
-import { pause } from '../../shared/timing.ts';
+import { pause } from '../../base/timing.ts';
 import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../command.ts';
 import { withEqualSign } from '../option-values.ts';
-import { machineText, OUTPUTS } from '../view/machine.ts';
-import type { Output } from '../view/machine.ts';
-import { paintFor } from '../view/paint.ts';
-import type { Paint } from '../view/paint.ts';
+import { machineText, OUTPUTS } from '../../inspect/view/machine.ts';
+import type { Output } from '../../inspect/view/machine.ts';
+import { paintFor } from '../../inspect/view/paint.ts';
+import type { Paint } from '../../inspect/view/paint.ts';
 
 export const NAMESPACE = withEqualSign(
   new Option('-n, --namespace <NAMESPACE>', "namespace of the StorageCluster (default: the context's)"),

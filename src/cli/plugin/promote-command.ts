@@ -3,9 +3,9 @@ import type { ConfirmedLeader } from '../../operator/plan/observation.ts';
 import type { NodeFailure } from '../../operator/observe/node-client.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, EXIT_UNREACHABLE, UsageError } from '../command.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { queryMembers } from '../kubernetes/look.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import type { Access } from '../../inspect/access.ts';
+import { queryMembers } from '../../inspect/look.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { shardOfMember } from '../../operator/render/names.ts';
 

@@ -3,13 +3,13 @@ import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import { systemClock } from '../../system/clock.ts';
-import { pause } from '../../shared/timing.ts';
+import { pause } from '../../base/timing.ts';
 import { CommandError, EXIT_FAILED } from '../command.ts';
 import type { CommandContext } from '../command.ts';
 import { wholeNumber } from '../option-values.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { clusterView } from '../view/cluster-view.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import type { Access } from '../../inspect/access.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, WATCH_INTERVAL_MS } from './plugin-options.ts';
 
 /** `kubectl rollout restart` sets the same annotation. */

@@ -2,12 +2,12 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { parseSpec } from '../../api/storage-cluster.ts';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { CommandContext } from '../command.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { queryShards } from '../kubernetes/look.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import { clusterView } from '../view/cluster-view.ts';
-import { shardRow, shardsTable, shardsView } from '../view/shards-table.ts';
-import type { ShardsView } from '../view/shards-table.ts';
+import type { Access } from '../../inspect/access.ts';
+import { queryShards } from '../../inspect/look.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
+import { shardRow, shardsTable, shardsView } from '../../inspect/view/shards-table.ts';
+import type { ShardsView } from '../../inspect/view/shards-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 
 export function addShardsCommand(program: CommandUnknownOpts, context: CommandContext): void {

@@ -2,10 +2,10 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { CommandError, EXIT_NOT_FOUND, UsageError } from '../command.ts';
 import type { CommandContext } from '../command.ts';
-import { withAccess } from '../kubernetes/with-access.ts';
-import type { Access } from '../kubernetes/access.ts';
-import { clusterView } from '../view/cluster-view.ts';
-import { statusTrees } from '../view/status-tree.ts';
+import { withAccess } from '../../inspect/with-access.ts';
+import type { Access } from '../../inspect/access.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
+import { statusTrees } from '../../inspect/view/status-tree.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 
 export function addStatusCommand(program: CommandUnknownOpts, context: CommandContext): void {

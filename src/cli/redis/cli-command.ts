@@ -4,7 +4,7 @@ import { PORTS } from '../../api/constants.ts';
 import { CommandError, EXIT_DONE, UsageError } from '../command.ts';
 import type { CommandContext } from '../command.ts';
 import { certificateFile, portNumber } from '../option-values.ts';
-import { tcpServer } from './server.ts';
+import { tcpServer } from '../../redis/client/server.ts';
 import { interactive, oneShot } from './session.ts';
 import type { SessionOptions } from './session.ts';
 

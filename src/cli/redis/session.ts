@@ -2,17 +2,17 @@
 import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
 import { systemClock } from '../../system/clock.ts';
-import { splitInline } from '../../shared/inline.ts';
-import type { ReceivedReply } from '../../wire/resp/reply-parser.ts';
+import { splitInline } from '../../base/inline.ts';
+import type { ReceivedReply } from '../../redis/client/reply-parser.ts';
 import { CommandError, EXIT_DONE, EXIT_FAILED } from '../command.ts';
 import type { CommandContext, ExitCode } from '../command.ts';
-import type { Paint } from '../view/paint.ts';
-import { paintFor } from '../view/paint.ts';
-import { errorHint, rawReply, replyText } from '../view/reply-text.ts';
-import { ConnectionLostError } from './connection.ts';
-import type { RespConnection } from './connection.ts';
-import { connectAndAuthenticate } from './server.ts';
-import type { HandshakeOptions, RedisServer } from './server.ts';
+import type { Paint } from '../../inspect/view/paint.ts';
+import { paintFor } from '../../inspect/view/paint.ts';
+import { errorHint, rawReply, replyText } from '../../inspect/view/reply-text.ts';
+import { ConnectionLostError } from '../../redis/client/connection.ts';
+import type { RespConnection } from '../../redis/client/connection.ts';
+import { connectAndAuthenticate } from '../../redis/client/server.ts';
+import type { HandshakeOptions, RedisServer } from '../../redis/client/server.ts';
 
 export interface SessionOptions extends HandshakeOptions {
   readonly server: RedisServer;

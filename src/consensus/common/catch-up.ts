@@ -9,7 +9,7 @@
  * one, writes are not throttled at all. Throttling ends after a few transfers, and starts again for the same member only after a
  * pause ten times as long.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { WriteThrottle } from '../core.ts';
 import type { CoreOptions } from '../options.ts';
 

@@ -2,7 +2,7 @@
  * Which writes are pending and which are on disk (rule S10). An entry can be replaced before its first write completes, so only the last
  * write of an index counts. Otherwise, a late completion would confirm an entry that it didn't write.
  */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import type { Entry, HardState } from '../core.ts';
 import { totalBytes } from './log.ts';
 

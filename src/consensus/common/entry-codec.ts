@@ -1,6 +1,6 @@
 /** Log entries in messages between members. */
-import { MalformedBytesError } from '../../shared/bytes.ts';
-import type { ByteReader, ByteWriter } from '../../shared/bytes.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { decodeConfiguration } from '../configuration.ts';
 import type { Entry, EntryKind, LogPosition } from '../core.ts';
 

@@ -2,7 +2,7 @@
  * Consecutive entries in memory. All but the newest are packed into blocks, because a log can hold millions of short entries. As three
  * objects each, the garbage collector would have to move and visit them all, which pauses the member.
  */
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import type { Entry } from '../core.ts';
 
 export const BLOCK_ENTRIES = 128;

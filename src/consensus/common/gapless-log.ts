@@ -4,7 +4,7 @@
  * A configuration is active as soon as it is appended (rule S1, thesis §4.1). They are kept in a stack, so that truncation
  * restores the previous one. Every operation takes constant time, or time proportional to the entries that it handles.
  */
-import { assert, present } from '../../shared/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { EntryList } from './entry-list.ts';
 import { configurationOf, entryBytes, memoryBytes } from './log.ts';
 import type { Log } from './log.ts';

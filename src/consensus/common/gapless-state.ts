@@ -2,8 +2,8 @@
  * The state of a member whose log has no gaps. Then the position of an entry identifies the entry and everything before it (log
  * matching, Raft paper §5.3).
  */
-import { assert } from '../../shared/assert.ts';
-import type { Random } from '../../shared/random.ts';
+import { assert } from '../../base/assert.ts';
+import type { Random } from '../../base/random.ts';
 import type { DurableState, Entry, LogPosition, Progress } from '../core.ts';
 import type { CoreOptions } from '../options.ts';
 import { GaplessLog } from './gapless-log.ts';

@@ -5,7 +5,7 @@
  * election would only interrupt the clients. So members wait longer than the longest recent silence, within fixed bounds. Their own pauses
  * don't count, because time is counted in ticks.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { CoreOptions } from '../options.ts';
 
 /** A silence is remembered for one to two of these periods: 10 to 20 s with the default ticks. */

@@ -1,5 +1,5 @@
 /** What the logs of all protocols have in common, and the size of their entries. */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { decodeConfiguration } from '../configuration.ts';
 import { ENTRY_MEMORY_BYTES } from '../core.ts';
 import type { Configuration, Entry, LogBase } from '../core.ts';

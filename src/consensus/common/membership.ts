@@ -7,9 +7,9 @@
  *
  * The leader notifies removed members before it stops tracking them.
  */
-import type { MemberId } from '../../shared/ids.ts';
-import { refuse } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
+import type { MemberId } from '../../base/ids.ts';
+import { refuse } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import { changeConfiguration, encodeConfiguration, findMember } from '../configuration.ts';
 import type { Configuration, ConfigurationChange, RefusalReason } from '../core.ts';
 import { isQuorum } from '../quorum.ts';

@@ -1,5 +1,5 @@
 /** What a leader knows about the other members, and its own state while it leads. */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { Member } from '../core.ts';
 import { CatchUp } from './catch-up.ts';
 

@@ -3,7 +3,7 @@
  * leadership, and the host reads once it has applied the log up to that index. Reads that arrive during a round share the next one.
  * A leader that holds a lease (lease.ts) needs no round.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { isQuorum } from '../quorum.ts';
 import { holdsLease } from './lease.ts';
 import type { Leadership } from './peer.ts';

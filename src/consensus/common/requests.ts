@@ -1,5 +1,5 @@
 /** Requests from the host. Only a leader carries them out. */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import type { Event } from '../core.ts';
 import { changeMembers } from './membership.ts';
 import type { Leadership } from './peer.ts';

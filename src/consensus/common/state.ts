@@ -2,9 +2,9 @@
  * The state that every member keeps, regardless of protocol, and the effects of the current step. The other files in this folder
  * operate on it for all protocols. Each protocol extends it with its own log and leader election.
  */
-import { assert } from '../../shared/assert.ts';
-import type { MemberId } from '../../shared/ids.ts';
-import type { Random } from '../../shared/random.ts';
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { Random } from '../../base/random.ts';
 import { findMember } from '../configuration.ts';
 import type {
   Answer,

@@ -1,5 +1,5 @@
 /** One tick of a member, which is the same for all protocols except for elections and heartbeats. */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { hasActiveQuorum, tickPeers } from './membership.ts';
 import type { MemberState } from './state.ts';
 import { tickStall, tickTransfer } from './transfer.ts';

@@ -3,9 +3,9 @@
  * start an election. Also rule S18: a leader that makes no progress or whose disk hangs transfers leadership by itself, or steps
  * down if no member can take over.
  */
-import type { MemberId } from '../../shared/ids.ts';
-import { refuse, succeed } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
+import type { MemberId } from '../../base/ids.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import { findMember } from '../configuration.ts';
 import type { Member, RefusalReason } from '../core.ts';
 import type { Leadership } from './peer.ts';

@@ -2,7 +2,7 @@
  * The acceptor's part of phase 2, and learning which values are chosen. Values are accepted in any order, so gaps don't block
  * progress.
  */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { answerRound } from '../common/lease.ts';
 import type { Event, Member } from '../core.ts';
 import type { Accept, Heartbeat, Chosen } from './messages.ts';

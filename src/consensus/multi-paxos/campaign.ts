@@ -8,8 +8,8 @@
  * always overlaps with a majority of the next, and sees every value that the other one chose. It also sees all earlier values, because
  * the majority that chooses a configuration has them (docs/how-it-works/safety.md, S1).
  */
-import { assert } from '../../shared/assert.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { entryBytes } from '../common/log.ts';
 import { findMember } from '../configuration.ts';
 import type { Configuration, Entry, Member } from '../core.ts';

@@ -1,5 +1,5 @@
 /** Multi-Paxos messages as bytes: a format version, a type, the round, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import { encodedBytes, readEntry, readMany, writeEntry } from '../common/entry-codec.ts';
 import type { Entry, MessageCodec } from '../core.ts';
 import type { PaxosMessage } from './messages.ts';

@@ -6,7 +6,7 @@
  * Differences from Raft: any voter can lead, because the promises report the values that older ballots left open. Values are
  * accepted in any order, and each slot needs its own majority. A new leader re-proposes open values and fills gaps with no-ops.
  */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';

@@ -2,7 +2,7 @@
  * The slots in memory: a base, and the values accepted after it, in any order and with gaps. A slot can get another value in a later
  * ballot until its value is chosen. After that, every ballot proposes the same value.
  */
-import { assert, present } from '../../shared/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { configurationOf, memoryBytes } from '../common/log.ts';
 import type { Log } from '../common/log.ts';
 import type { Configuration, Entry, LogBase } from '../core.ts';

@@ -2,7 +2,7 @@
  * Chooses the member that a candidate asks for a snapshot. A member that has dropped values can't promise anything to a candidate that
  * doesn't know them yet. Usually it then leads itself, but it can't if it has missed a change of members that the candidate knows.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 
 /** After this many polls without another offer, the source may be dead. */
 export const UNANSWERED_POLLS_MAX = 3;

@@ -2,9 +2,9 @@
  * The state of a Multi-Paxos member, in addition to what all protocols share. Each of the other files in this folder implements a
  * part of the protocol on it. `multi-paxos.ts` decides in which order they run. A term is a round: the number of a ballot.
  */
-import { assert } from '../../shared/assert.ts';
-import type { MemberId } from '../../shared/ids.ts';
-import type { Random } from '../../shared/random.ts';
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { Random } from '../../base/random.ts';
 import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';
 import { MemberState } from '../common/state.ts';

@@ -1,5 +1,5 @@
 /** The messages as bytes: a format version, a type, the epoch, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { LogPosition, MessageCodec } from '../core.ts';
 import { EPOCHS_MAX } from './epochs.ts';

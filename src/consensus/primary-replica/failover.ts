@@ -4,7 +4,7 @@
  * is at least as up to date as their own. So a new primary has everything that a majority had, and an empty member can't replace existing
  * data.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { comparePositions } from '../core.ts';
 import type { Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';

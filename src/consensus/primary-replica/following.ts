@@ -3,7 +3,7 @@
  * resynchronization). If not, the replica discards what the primary doesn't have. The replica needs a snapshot (full resynchronization)
  * only if the primary no longer has the next entry in memory.
  */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import type { Event, Member } from '../core.ts';
 import { answerReads } from './freshness.ts';
 import type { Ping, Stream } from './messages.ts';

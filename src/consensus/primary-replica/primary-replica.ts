@@ -6,7 +6,7 @@
  * Differences from Redis: the members choose the next primary themselves. A member accepts writes only while a majority supports it, so
  * an isolated primary soon stops accepting them. A write is on disk when it is acknowledged.
  */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';
 import { advanceReads, onCommitAwaited } from '../common/reads.ts';

@@ -5,9 +5,9 @@
  * Two indexes divide the log. A majority has everything up to `commitIndex`, so no failover can discard it. Everything up to
  * `applyThrough` is acknowledged and applied. Entries in between are lost if a member without them becomes primary.
  */
-import { assert } from '../../shared/assert.ts';
-import type { MemberId } from '../../shared/ids.ts';
-import type { Random } from '../../shared/random.ts';
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { Random } from '../../base/random.ts';
 import { GaplessState } from '../common/gapless-state.ts';
 import type { Leadership } from '../common/peer.ts';
 import type { DurableState, Entry, HardState, LogBase, LogPosition, Member } from '../core.ts';

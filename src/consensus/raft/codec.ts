@@ -2,7 +2,7 @@
  * Encodes Raft messages: format version, type, term, then the fields of the type. The error for an unknown version names it (rule
  * S16). Decoded messages are well-formed: entries have no gaps, and terms never decrease.
  */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { AppendRequest, AppendResponse, RaftMessage } from './messages.ts';
 

@@ -3,7 +3,7 @@
  * active (thesis §4.2.3). Pre-vote alone is not enough: a member that can send to the others but not receive from the leader
  * could still replace the leader.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { comparePositions } from '../core.ts';
 import type { LogPosition, Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';

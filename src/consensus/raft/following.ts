@@ -1,5 +1,5 @@
 /** The follower's part of replication: appends, heartbeats and snapshots from the leader (Raft paper §5.3, §7). */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { answerRound } from '../common/lease.ts';
 import type { Entry, Event, LogPosition, Member } from '../core.ts';
 import type { AppendRequest, HeartbeatRequest } from './messages.ts';

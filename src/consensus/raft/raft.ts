@@ -6,7 +6,7 @@
  * Deliberate differences from the paper: a vote request is sent only when the candidate's log and term are durable; heartbeats
  * send the commit index if there is no append; a removed leader names its successor.
  */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';

@@ -2,7 +2,7 @@
  * The state of a Raft member, in addition to what all protocols share. Each of the other files in this folder implements a part
  * of the protocol on it. `raft.ts` decides in which order they run.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { GaplessState } from '../common/gapless-state.ts';
 import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';

@@ -1,6 +1,6 @@
 /** ZAB messages as bytes: a format version, a type, the epoch, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../shared/bytes.ts';
-import { parseMemberId } from '../../shared/ids.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
+import { parseMemberId } from '../../base/ids.ts';
 import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { MessageCodec } from '../core.ts';
 import { endOf } from './history.ts';

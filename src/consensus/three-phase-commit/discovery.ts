@@ -2,8 +2,8 @@
  * Phase 1, discovery. The elected member asks for promises to accept nothing from older epochs. It needs them from a quorum, and
  * only from members whose history isn't newer than its own. So its history contains everything that was ever committed.
  */
-import { assert } from '../../shared/assert.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { comparePositions } from '../core.ts';
 import type { Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';

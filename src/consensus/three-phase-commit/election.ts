@@ -5,7 +5,7 @@
  * This changes no epoch and promises nothing, so it needs no disk writes and doesn't disturb an active leader. Safety depends on
  * the next phase only.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { comparePositions } from '../core.ts';
 import type { LogPosition, Member } from '../core.ts';
 import { isQuorum } from '../quorum.ts';

@@ -3,7 +3,7 @@
  * entry, they are equal up to that entry. For each epoch, the log with more entries from that epoch contains all of those in the other
  * log.
  */
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import type { GaplessLog } from '../common/gapless-log.ts';
 import type { LogPosition } from '../core.ts';
 import type { History } from './messages.ts';

@@ -5,7 +5,7 @@
  * `term` is an epoch: in a notification, the newest one that the sender has accepted, otherwise the one that the message is
  * about.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { Entry, LogPosition } from '../core.ts';
 
 /**

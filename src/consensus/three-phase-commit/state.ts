@@ -6,7 +6,7 @@
  * current epoch is the term of the last entry, because the first entry of an epoch is appended when the member has synchronized.
  * So the current epoch and the history can't differ after a crash.
  */
-import type { Random } from '../../shared/random.ts';
+import type { Random } from '../../base/random.ts';
 import { GaplessState } from '../common/gapless-state.ts';
 import { askedRound } from '../common/lease.ts';
 import type { Leadership } from '../common/peer.ts';

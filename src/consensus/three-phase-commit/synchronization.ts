@@ -5,7 +5,7 @@
  *
  * A member that missed a proposal is synchronized again.
  */
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { findMember } from '../configuration.ts';
 import type { Entry, Event, Member } from '../core.ts';
 import { agreementWith, endOf, historyOf, isSame } from './history.ts';

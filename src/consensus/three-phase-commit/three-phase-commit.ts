@@ -6,7 +6,7 @@
  * Differences from Zab 1.0: notifications contain the accepted epochs, so discovery takes one round trip; the first entry of an
  * epoch serves as the message NEWLEADER; and messages may be lost, because a member that missed one is synchronized again.
  */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import { onClock } from '../common/lease.ts';
 import { MemberCore } from '../common/member-core.ts';
 import { stepDownIfRemoved } from '../common/membership.ts';

@@ -4,7 +4,7 @@ import { load } from 'js-yaml';
 import { ApiFailure, badRequest } from '../model/failure.ts';
 import { decodeObject, ProtobufError } from './protobuf/decode.ts';
 import { WireError } from './protobuf/wire.ts';
-import { errorMessage } from '../../shared/error-message.ts';
+import { errorMessage } from '../../base/error-message.ts';
 
 export const BODY_LIMITS = {
   /** The API server's limit for request bodies. */

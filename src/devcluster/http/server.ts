@@ -8,7 +8,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { apiVersionOf } from '../../api/api-version.ts';
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { ModelApi } from '../model/api.ts';
 import { ADMINISTRATORS, isAllowed, notAllowed } from '../model/authorization.ts';
 import { ApiFailure, badRequest, noSuchPath, unauthorized } from '../model/failure.ts';

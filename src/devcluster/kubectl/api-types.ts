@@ -3,7 +3,7 @@
  * `storageclusters.quorate.io`.
  */
 import { apiVersionOf } from '../../api/api-version.ts';
-import type { ApiServer } from '../../cli/kubernetes/api-server.ts';
+import type { ApiServer } from '../../inspect/api-server.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
 
 export interface ApiType {

@@ -4,7 +4,7 @@ import { extname, join } from 'node:path';
 import { loadAll } from 'js-yaml';
 import { KubectlError } from './refusal.ts';
 import type { StoredObject } from './session.ts';
-import { errorMessage } from '../../shared/error-message.ts';
+import { errorMessage } from '../../base/error-message.ts';
 
 export interface ReadObject {
   /** The file name or `STDIN`, for error messages. */

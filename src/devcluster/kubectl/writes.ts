@@ -2,8 +2,8 @@
 import { Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { load } from 'js-yaml';
-import { errorMessage } from '../../shared/error-message.ts';
-import { pause } from '../../shared/timing.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { pause } from '../../base/timing.ts';
 import { wholeNumber, withEqualSign } from '../../cli/option-values.ts';
 import { shownType } from './api-types.ts';
 import type { ApiType, Place } from './api-types.ts';

@@ -1,14 +1,14 @@
 /** Formats the sections of the live view. A small terminal shows only the first lines of each section. */
-import { assertNever } from '../../shared/assert.ts';
-import type { ConditionView } from '../../cli/view/cluster-view.ts';
-import { summary } from '../../cli/view/explain-text.ts';
-import type { EventRow } from '../../cli/view/events-table.ts';
-import { grid, widthOf } from '../../cli/view/layout.ts';
-import type { Cell, Line } from '../../cli/view/layout.ts';
-import type { Meaning } from '../../cli/view/paint.ts';
-import { sparkline } from '../../cli/view/sparkline.ts';
-import { meaningOfCondition, meaningOfPhase } from '../../cli/view/status-tree.ts';
-import { countText, shortTime, since } from '../../cli/view/time.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { ConditionView } from '../../inspect/view/cluster-view.ts';
+import { summary } from '../../inspect/view/explain-text.ts';
+import type { EventRow } from '../../inspect/view/events-table.ts';
+import { grid, widthOf } from '../../inspect/view/layout.ts';
+import type { Cell, Line } from '../../inspect/view/layout.ts';
+import type { Meaning } from '../../inspect/view/paint.ts';
+import { sparkline } from '../../inspect/view/sparkline.ts';
+import { meaningOfCondition, meaningOfPhase } from '../../inspect/view/status-tree.ts';
+import { countText, shortTime, since } from '../../inspect/view/time.ts';
 import { GAP_MS } from './scene.ts';
 import type { Scene, StartStep, WritesView } from './scene.ts';
 

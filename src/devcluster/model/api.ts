@@ -2,9 +2,9 @@
  * The model's API: synchronous calls and watches. It is used by the operator's transport, the HTTP server and the controllers
  * in `controllers/`.
  */
-import { assertNever } from '../../shared/assert.ts';
-import type { Clock } from '../../shared/clock.ts';
-import type { Random } from '../../shared/random.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
 import { BUILTIN_PLUGINS } from './admission/builtin-plugins.ts';
 import { admissionPolicies } from './admission/policies.ts';
 import { Deletion, deleteOptionsOf } from './deletion.ts';

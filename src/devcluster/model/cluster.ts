@@ -2,10 +2,10 @@
  * Simulates a whole cluster: the API, its controllers, and nodes whose pods run in the given runtime. The caller provides time
  * and randomness, and code runs only in calls, timers and runtime callbacks.
  */
-import type { Clock } from '../../shared/clock.ts';
-import { assert, present } from '../../shared/assert.ts';
-import { SeededRandom } from '../../shared/random.ts';
-import type { Random } from '../../shared/random.ts';
+import type { Clock } from '../../base/clock.ts';
+import { assert, present } from '../../base/assert.ts';
+import { SeededRandom } from '../../base/random.ts';
+import type { Random } from '../../base/random.ts';
 import { ModelApi } from './api.ts';
 import type { PodConnector } from './api.ts';
 import { ModelClient } from './controllers/client.ts';

@@ -2,7 +2,7 @@
  * Stores all objects and their history, like etcd. Each write gets the next revision and is recorded as an event. Old events
  * are dropped by compaction, or when there are too many. The store does not validate objects.
  */
-import { assert, present } from '../../shared/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { deepFreeze } from './json.ts';
 import { keyText } from './objects.ts';
 import type { Metadata, ObjectKey, StoredObject } from './objects.ts';

@@ -4,7 +4,7 @@
  * Clients can request a bookmark every minute, so that they can resume from a recent revision after a quiet period.
  */
 import { apiVersionOf } from '../../api/api-version.ts';
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { expired } from './failure.ts';
 import type { JsonObject } from './json.ts';
 import type { StoredObject } from './objects.ts';

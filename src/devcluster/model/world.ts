@@ -1,6 +1,6 @@
 /** Provides the API with time, ids and addresses. The same seed always gives the same ids. */
-import type { Clock } from '../../shared/clock.ts';
-import type { Random } from '../../shared/random.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
 import { ApiFailure } from './failure.ts';
 import { listAt, numberAt, stringAt } from './json.ts';
 import { timeText } from './objects.ts';

@@ -3,7 +3,7 @@
  * validation, field ownership, and finally the store. An update that changes nothing is not stored.
  */
 import { apiVersionOf } from '../../api/api-version.ts';
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { rejectUnknown, decodeBuiltin } from './types/fields.ts';
 import { ApiFailure, alreadyExists, badRequest, OBJECT_MODIFIED, conflict, fieldError, invalid, notFound } from './failure.ts';
 import type { FieldError } from './failure.ts';

@@ -1,7 +1,7 @@
 /** Stores the output of a container as lines with timestamps. The file is rotated, and one old file is kept. */
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { microTimeText } from '../model/objects.ts';
 
 export const LOG_LIMITS = {

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import type { ContainerExit } from '../model/kubelet/runtime.ts';
 import { signalGroup } from '../supervision/process-identity.ts';
 import type { Supervisor } from '../supervision/supervisor.ts';

@@ -1,7 +1,7 @@
 /** Runs commands alongside a container, in its environment and folder, for `kubectl exec` and exec probes. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess, ChildProcessWithoutNullStreams } from 'node:child_process';
-import { assert } from '../../shared/assert.ts';
+import { assert } from '../../base/assert.ts';
 import { signalGroup } from '../supervision/process-identity.ts';
 import type { Supervisor } from '../supervision/supervisor.ts';
 import type { ProcessSpec } from './container-process.ts';

@@ -5,9 +5,9 @@
  */
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
-import { assert } from '../../shared/assert.ts';
-import { addressIn, addressText } from '../../shared/address-book.ts';
-import type { Address, AddressBook } from '../../shared/address-book.ts';
+import { assert } from '../../base/assert.ts';
+import { addressIn, addressText } from '../../base/address-book.ts';
+import type { Address, AddressBook } from '../../base/address-book.ts';
 import { NODE_PORT_FIRST, NODE_PORTS } from '../model/world.ts';
 
 export type AddressMode = 'own-addresses' | 'own-ports';

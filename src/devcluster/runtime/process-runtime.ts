@@ -4,8 +4,8 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { present } from '../../shared/assert.ts';
-import type { Clock } from '../../shared/clock.ts';
+import { present } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { PodAccess } from '../http/pods/pod-access.ts';
 import type { Pod, Probe } from '../model/kinds.ts';
 import type {

@@ -1,7 +1,7 @@
 /** Updates the address book and the listeners of Services when the API changes. */
 import { renameSync, writeFileSync } from 'node:fs';
-import type { AddressBook } from '../../shared/address-book.ts';
-import type { Clock } from '../../shared/clock.ts';
+import type { AddressBook } from '../../base/address-book.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { ModelClient } from '../model/controllers/client.ts';
 import { collectionAt, SERVICES, SLICES } from '../model/controllers/kind-places.ts';
 import { sameJson } from '../model/json.ts';

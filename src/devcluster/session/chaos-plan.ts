@@ -1,7 +1,7 @@
 /** Chooses the next fault of `quorate-dev chaos` at random. A majority always stays up, so that writes continue. */
-import { assertNever } from '../../shared/assert.ts';
-import type { Random } from '../../shared/random.ts';
-import type { MemberRow } from '../../cli/view/members-table.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { Random } from '../../base/random.ts';
+import type { MemberRow } from '../../inspect/view/members-table.ts';
 
 export const FAULT_KINDS = ['member', 'leader', 'node'] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];

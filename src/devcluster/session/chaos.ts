@@ -1,12 +1,12 @@
 /** Causes faults at a fixed interval and reports how they affected the writes, for `quorate-dev chaos`. */
-import { pause } from '../../shared/timing.ts';
-import type { Clock } from '../../shared/clock.ts';
-import type { Random } from '../../shared/random.ts';
-import type { Access } from '../../cli/kubernetes/access.ts';
-import { errorMessage } from '../../shared/error-message.ts';
+import { pause } from '../../base/timing.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import type { Access } from '../../inspect/access.ts';
+import { errorMessage } from '../../base/error-message.ts';
 import type { ChangeEvent } from '../live-view/happenings.ts';
 import type { WritesView } from '../live-view/scene.ts';
-import { counted, countText, shortTime } from '../../cli/view/time.ts';
+import { counted, countText, shortTime } from '../../inspect/view/time.ts';
 import { nextFault } from './chaos-plan.ts';
 import type { Fault, FaultKind } from './chaos-plan.ts';
 import type { ClusterSnapshot } from './look.ts';

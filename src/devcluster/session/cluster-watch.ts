@@ -1,9 +1,9 @@
 /** Polls the state of a cluster and runs the built-in writer. It needs only a kubeconfig. */
-import { pause } from '../../shared/timing.ts';
-import { BUILD_VERSION } from '../../shared/build.ts';
-import type { Clock } from '../../shared/clock.ts';
-import type { Access } from '../../cli/kubernetes/access.ts';
-import { errorMessage } from '../../shared/error-message.ts';
+import { pause } from '../../base/timing.ts';
+import { BUILD_VERSION } from '../../base/build.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Access } from '../../inspect/access.ts';
+import { errorMessage } from '../../base/error-message.ts';
 import type { Scene } from '../live-view/scene.ts';
 import { readSnapshot } from './look.ts';
 import type { ClusterSnapshot } from './look.ts';

@@ -6,7 +6,7 @@ import type { Command } from '@commander-js/extra-typings';
 import { REPLICA_COUNTS } from '../../api/storage-cluster-spec.ts';
 import type { ImageProgram } from '../runtime/process-runtime.ts';
 import { systemClock } from '../../system/clock.ts';
-import { BUILD_VERSION } from '../../shared/build.ts';
+import { BUILD_VERSION } from '../../base/build.ts';
 import { UsageError } from '../../cli/command.ts';
 import type { CommandContext } from '../../cli/command.ts';
 import { portNumber, wholeNumber } from '../../cli/option-values.ts';

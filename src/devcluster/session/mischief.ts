@@ -2,7 +2,7 @@
 import { signalGroup } from '../supervision/process-identity.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { NODES, PODS } from '../../kubernetes/resources.ts';
-import type { Access } from '../../cli/kubernetes/access.ts';
+import type { Access } from '../../inspect/access.ts';
 import { POWER_ANNOTATION, POWER_OFF } from './node-power.ts';
 
 /** Containers of the development cluster are local processes, and their container ids contain the process id. */

@@ -4,7 +4,7 @@
  */
 import type { ModelCluster } from '../model/cluster.ts';
 import { NODES } from '../../kubernetes/resources.ts';
-import type { Access } from '../../cli/kubernetes/access.ts';
+import type { Access } from '../../inspect/access.ts';
 
 export const POWER_ANNOTATION = 'dev.quorate.io/power';
 export const POWER_OFF = 'off';

@@ -3,13 +3,13 @@
  * writes, but never writes that may have been executed. This way, the tally can distinguish lost writes from duplicates.
  */
 import type { Duplex } from 'node:stream';
-import type { Clock } from '../../shared/clock.ts';
-import { pause } from '../../shared/timing.ts';
+import type { Clock } from '../../base/clock.ts';
+import { pause } from '../../base/timing.ts';
 import { CommandError } from '../../cli/command.ts';
-import { ConnectionLostError } from '../../cli/redis/connection.ts';
-import type { RespConnection } from '../../cli/redis/connection.ts';
-import { connectAndAuthenticate } from '../../cli/redis/server.ts';
-import type { RedisServer } from '../../cli/redis/server.ts';
+import { ConnectionLostError } from '../../redis/client/connection.ts';
+import type { RespConnection } from '../../redis/client/connection.ts';
+import { connectAndAuthenticate } from '../../redis/client/server.ts';
+import type { RedisServer } from '../../redis/client/server.ts';
 import type { WriteTally } from './write-tally.ts';
 
 export const WRITER_LIMITS = {

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { findLockHolder, LOCK_FILE } from '../../wal/folder-lock.ts';
+import { findLockHolder, LOCK_FILE } from '../../disk/folder-lock.ts';
 import { ClusterFolders } from '../runtime/folders.ts';
 import { killRecorded } from './supervisor.ts';
 

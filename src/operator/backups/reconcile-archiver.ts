@@ -4,7 +4,7 @@ import { NO_VERSION } from '../../kubernetes/api.ts';
 import type { KubernetesObject, PodTemplateSpec, Resource, StatefulSet } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { DEPLOYMENTS, NETWORK_POLICIES } from '../../kubernetes/resources.ts';
-import { errorMessage } from '../../shared/error-message.ts';
+import { errorMessage } from '../../base/error-message.ts';
 import { eventSubject } from '../execute/execute.ts';
 import { templateOfRevision } from '../execute/rolled-back.ts';
 import { updateRevisionOf } from '../observe/objects.ts';

@@ -1,7 +1,7 @@
 /** The steps that create a Kubernetes event, and its reason; docs/reference/events.md lists them. */
 import { EVENT_REASONS } from '../../api/storage-cluster.ts';
 import type { EventReason } from '../../api/storage-cluster.ts';
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import { isDisruptive } from '../plan/step.ts';
 import type { Action, ActionType } from '../plan/step.ts';
 

@@ -5,8 +5,8 @@
  */
 import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
-import { assertNever, present } from '../../shared/assert.ts';
-import type { Result } from '../../shared/result.ts';
+import { assertNever, present } from '../../base/assert.ts';
+import type { Result } from '../../base/result.ts';
 import { NO_VERSION } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject } from '../../kubernetes/api.ts';

@@ -1,7 +1,7 @@
 /** Writes the Secrets of users. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import type { UserAction } from '../plan/step.ts';
 import { childLabels, ownerReference } from '../render/names.ts';
 import { ownersOfSecret, secret } from '../render/secrets.ts';

@@ -1,10 +1,10 @@
 /** Steps that change claims and volumes, each identified by UID (S4, S9). */
 import { ANNOTATIONS, compareQuantities, LABELS } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
-import { assertNever } from '../../shared/assert.ts';
-import type { Clock } from '../../shared/clock.ts';
-import { FIRST_GENERATION } from '../../shared/ids.ts';
-import { pause } from '../../shared/timing.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { FIRST_GENERATION } from '../../base/ids.ts';
+import { pause } from '../../base/timing.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { PersistentVolume } from '../../kubernetes/objects.ts';
 import { CLAIMS, NAMESPACES, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';

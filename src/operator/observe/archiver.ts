@@ -12,12 +12,12 @@ import type { ArchiverReport, BackupRequest } from '../../api/archiver-calls.ts'
 import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
-import { addressText } from '../../shared/address-book.ts';
-import type { ResolveAddress } from '../../shared/address-book.ts';
-import type { Clock } from '../../shared/clock.ts';
-import { errorMessage } from '../../shared/error-message.ts';
-import { refuse, succeed } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
+import { addressText } from '../../base/address-book.ts';
+import type { ResolveAddress } from '../../base/address-book.ts';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render/archiver.ts';
 import { podObservation } from './objects.ts';
 

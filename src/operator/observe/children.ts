@@ -21,7 +21,7 @@ import { ownersOfSecret } from '../render/secrets.ts';
 import type { RenderSettings } from '../render/settings.ts';
 import { statefulSet as renderStatefulSet } from '../render/stateful-set.ts';
 import type { StoredClaimTemplate } from '../render/stateful-set.ts';
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import { millisecondsOf, updateRevisionOf } from './objects.ts';
 import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
 import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';

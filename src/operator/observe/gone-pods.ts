@@ -4,7 +4,7 @@
  * not depend on the operator.
  */
 import { LABEL_VALUES, LABELS } from '../../api/constants.ts';
-import { parseMemberId } from '../../shared/ids.ts';
+import { parseMemberId } from '../../base/ids.ts';
 import type { OperatorLog } from '../log.ts';
 import { adminToken } from './admin-token.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';

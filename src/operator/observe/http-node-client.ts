@@ -14,15 +14,15 @@ import type {
 import { readNodeStatus } from '../../api/node-status.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { printable } from '../../api/untrusted.ts';
-import { errorMessage } from '../../shared/error-message.ts';
-import { addressText, sameAddress } from '../../shared/address-book.ts';
-import type { ResolveAddress } from '../../shared/address-book.ts';
-import type { Clock } from '../../shared/clock.ts';
-import { refuse, succeed } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { addressText, sameAddress } from '../../base/address-book.ts';
+import type { ResolveAddress } from '../../base/address-book.ts';
+import type { Clock } from '../../base/clock.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import type { NodeAddress, NodeCallOptions, NodeClient, NodeFailure, NodeRefusal, NodeUnreachable } from './node-client.ts';
-import { DeadlineExceededError, deadline } from '../../shared/timing.ts';
-import type { ShardCall } from '../../sharding/plan.ts';
+import { DeadlineExceededError, deadline } from '../../base/timing.ts';
+import type { ShardCall } from '../sharding/plan.ts';
 
 export const NODE_CALL_LIMITS = {
   statusMs: 1_000,

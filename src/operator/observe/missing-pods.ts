@@ -2,14 +2,14 @@
  * Finds out why Kubernetes does not create a pod, such as a quota or a webhook. Only the events of its StatefulSet contain the
  * reason.
  */
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { KubernetesEvent } from '../../kubernetes/objects.ts';
 import { EVENTS } from '../../kubernetes/resources.ts';
 import type { OperatorLog } from '../log.ts';
 import type { ClusterObjects } from './objects.ts';
 import type { ReadOnlyApi } from './volumes.ts';
-import { deadline } from '../../shared/timing.ts';
+import { deadline } from '../../base/timing.ts';
 
 /** Short timeout: this message is only informational and must not delay the reconcile. */
 const EVENTS_DEADLINE_MS = 2_000;

@@ -14,10 +14,10 @@ import type {
 } from '../../api/admin-calls.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { LABELS, PORTS } from '../../api/constants.ts';
-import type { Result } from '../../shared/result.ts';
+import type { Result } from '../../base/result.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
 import { memberHost } from '../render/tls.ts';
-import type { ShardCall } from '../../sharding/plan.ts';
+import type { ShardCall } from '../sharding/plan.ts';
 
 export interface NodeAddress {
   readonly host: string;

@@ -2,7 +2,7 @@
  * Reads the objects of a cluster from the caches or the API server, and extracts what the planner needs. Steps are always based
  * on live objects.
  */
-import { FIRST_GENERATION } from '../../shared/ids.ts';
+import { FIRST_GENERATION } from '../../base/ids.ts';
 import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';

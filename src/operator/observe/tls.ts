@@ -2,12 +2,12 @@
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Secret } from '../../kubernetes/objects.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';
-import type { Clock } from '../../shared/clock.ts';
-import { refuse, succeed } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
-import { handshakeProblem } from '../../tls/connect.ts';
-import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../../tls/files.ts';
-import type { TlsSettings } from '../../tls/files.ts';
+import type { Clock } from '../../base/clock.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
+import { handshakeProblem } from '../../net/tls/connect.ts';
+import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../../net/tls/files.ts';
+import type { TlsSettings } from '../../net/tls/files.ts';
 import type { CertificateChange, DeployedTls, TlsObservation } from '../plan/tls.ts';
 import { memberName } from '../render/names.ts';
 import { certificateHosts, memberHost, tlsSecretName, tlsSourceOf } from '../render/tls.ts';

@@ -1,5 +1,5 @@
 /** Reads the Secrets that concern users. The operator may not watch Secrets, so it reads them again at intervals. */
-import { DEFAULT_USER } from '../../acl/users-file.ts';
+import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Secret } from '../../kubernetes/objects.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';

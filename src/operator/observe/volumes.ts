@@ -5,7 +5,7 @@
  */
 import { compareQuantities } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Clock } from '../../shared/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { Node, NodeSelectorRequirement, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/objects.ts';

@@ -1,8 +1,8 @@
 /** Requests that users make with annotations: replace a member (S9), leave it alone, or don't let it lead. */
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { ConfigurationStatus, ReplaceRequest, StorageCluster } from '../../api/storage-cluster.ts';
-import { isMemberId } from '../../shared/ids.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import { isMemberId } from '../../base/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { Observation } from './observation.ts';
 
 /**

@@ -2,10 +2,10 @@
  * Forms a new cluster (S6), or restores one whose status was lost or whose volumes were kept (S5). The list of initial members is
  * recorded in status before any member receives it. If anything is unknown or foreign, nothing is formed, and a gate names it.
  */
-import { FIRST_GENERATION, sameGeneration } from '../../shared/ids.ts';
-import type { ClusterId } from '../../shared/ids.ts';
-import { parseClusterId } from '../../shared/ids.ts';
-import { present } from '../../shared/assert.ts';
+import { FIRST_GENERATION, sameGeneration } from '../../base/ids.ts';
+import type { ClusterId } from '../../base/ids.ts';
+import { parseClusterId } from '../../base/ids.ts';
+import { present } from '../../base/assert.ts';
 import { EMPTY_ARCHIVE } from '../../api/archiver-calls.ts';
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { NodeStatus } from '../../api/node-status.ts';

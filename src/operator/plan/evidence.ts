@@ -3,7 +3,7 @@
  * or Node proves nothing about a member that still participates.
  */
 import type { NodeMember } from '../../api/node-status.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { claimName } from '../render/names.ts';
 import { losesVolume } from './claim-deletion.ts';
 import { takesPart, votersOf } from './facts.ts';

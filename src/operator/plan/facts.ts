@@ -4,9 +4,9 @@
  */
 import { MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { ConfigurationStatus, StorageCluster } from '../../api/storage-cluster.ts';
-import { sameGeneration } from '../../shared/ids.ts';
-import type { ClusterId, Generation, MemberId } from '../../shared/ids.ts';
-import { isAsynchronous } from '../../shared/protocol-name.ts';
+import { sameGeneration } from '../../base/ids.ts';
+import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
+import { isAsynchronous } from '../../base/protocol-name.ts';
 import { ordinalOf } from '../render/names.ts';
 import { maintenanceOf, requestedReplacements } from './annotations.ts';
 import type { MaintenanceMode } from './annotations.ts';

@@ -3,7 +3,7 @@
  * higher generation. Members of a lower one are notified, permanently stops serving, and are replaced (replacing.ts). Reports from a
  * lower generation are ignored.
  */
-import { FIRST_GENERATION, parseClusterId, sameGeneration } from '../../shared/ids.ts';
+import { FIRST_GENERATION, parseClusterId, sameGeneration } from '../../base/ids.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
 import type { MemberObservation } from './observation.ts';

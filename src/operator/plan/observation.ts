@@ -9,7 +9,7 @@ import type { SecretPurpose } from '../render/names.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import type { TlsObservation } from './tls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
-import type { Result } from '../../shared/result.ts';
+import type { Result } from '../../base/result.ts';
 
 export interface Observation {
   readonly cluster: StorageCluster;

@@ -1,7 +1,7 @@
 /** The result of one concern of the planner: steps, gates that block steps, the current activity, and events. */
 import type { BlockingGate, ConditionReason, EventReason } from '../../api/storage-cluster.ts';
 import type { Step } from './step.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 
 export interface Gate {
   readonly gate: BlockingGate;

@@ -2,8 +2,8 @@
  * Switches a running cluster to the protocol in `spec.replication.protocol` (rule S23). All members must be up to date, because a member
  * that misses the switch has to copy all data.
  */
-import { isAsynchronous, PROTOCOL_NAMES } from '../../shared/protocol-name.ts';
-import type { ProtocolName } from '../../shared/protocol-name.ts';
+import { isAsynchronous, PROTOCOL_NAMES } from '../../base/protocol-name.ts';
+import type { ProtocolName } from '../../base/protocol-name.ts';
 import { isBecomingSynchronous } from '../render/pod-template.ts';
 import { votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';

@@ -4,8 +4,8 @@
  * caught-up voter, the old volume is released.
  */
 import { ANNOTATIONS, REPLACE_REQUESTS_MAX } from '../../api/storage-cluster.ts';
-import { isMemberId } from '../../shared/ids.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import { isMemberId } from '../../base/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import { ordinalOf } from '../render/names.ts';
 import { memberInRequest, replaceRequestsOf } from './annotations.ts';
 import { countsForPeers, lossOf } from './evidence.ts';

@@ -1,7 +1,7 @@
 /** Volumes that outlive their claims (S9), recorded in status until they are released. */
 import type { RetainedVolume } from '../../api/storage-cluster.ts';
-import { isMemberId } from '../../shared/ids.ts';
-import type { MemberId } from '../../shared/ids.ts';
+import { isMemberId } from '../../base/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
 import type { ClaimObservation, MemberObservation } from './observation.ts';

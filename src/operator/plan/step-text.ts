@@ -1,5 +1,5 @@
 /** Descriptions of plan steps, for `kubectl quorate explain` and for failed steps in status. */
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import type { Action } from './step.ts';
 
 /** An imperative phrase without the reason, which is in `step.because`. */

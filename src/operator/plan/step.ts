@@ -2,10 +2,10 @@
  * Steps of a plan, as data. A step contains everything needed to execute it, including the preconditions under which it was
  * planned, and its reason (`because`, for logs and events).
  */
-import type { ClusterId, Generation, MemberId } from '../../shared/ids.ts';
-import type { ProtocolName } from '../../shared/protocol-name.ts';
+import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
+import type { ProtocolName } from '../../base/protocol-name.ts';
 import type { RetainedVolume, ReplaceRequest } from '../../api/storage-cluster.ts';
-import { assertNever } from '../../shared/assert.ts';
+import { assertNever } from '../../base/assert.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import type { RolledBack } from './observation.ts';
 import type { TlsAction } from './tls.ts';

@@ -2,7 +2,7 @@
  * Chooses the next leader for a transfer: a voter that is caught up, ready and not in maintenance, with the lowest ordinal among
  * the eligible ones.
  */
-import type { MemberId } from '../../shared/ids.ts';
+import type { MemberId } from '../../base/ids.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation } from './observation.ts';

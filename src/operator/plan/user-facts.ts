@@ -1,6 +1,6 @@
 /** What each user should be, and which members have it. Both the plan and the status are based on this. */
-import { ALL_PERMISSIONS, parseRules } from '../../acl/rules.ts';
-import { DEFAULT_USER, passwordHash, revisionOf } from '../../acl/users-file.ts';
+import { ALL_PERMISSIONS, parseRules } from '../../users/rules.ts';
+import { DEFAULT_USER, passwordHash, revisionOf } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { PREVIOUS_PASSWORD_SECONDS } from '../../api/user-fields.ts';
 import { aclSecretName, bindingName, generatedPasswordName, lineOf, passwordSource, recordsIn } from '../render/users.ts';

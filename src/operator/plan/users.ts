@@ -2,7 +2,7 @@
  * Users reach the members through a mounted Secret, so no pod restarts. A binding gets a new password only after the members have
  * it, so that an application that starts in between can still connect.
  */
-import { DEFAULT_USER } from '../../acl/users-file.ts';
+import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { hashOf } from '../render/applied.ts';
 import { ownersOfSecret } from '../render/secrets.ts';

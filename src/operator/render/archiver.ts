@@ -6,7 +6,7 @@ import type { ArchiveStorage } from '../../api/archive-fields.ts';
 import { environmentOfMemory, LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
-import { present } from '../../shared/assert.ts';
+import { present } from '../../base/assert.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { JsonObject, RenderedObject } from './applied.ts';
 import { archiverLabels, memberName, SECRET_KEYS, secretName } from './names.ts';

@@ -1,4 +1,4 @@
-import { mapConcurrently } from '../../shared/semaphore.ts';
+import { mapConcurrently } from '../../base/semaphore.ts';
 
 /** Maximum number of shards that are observed or changed at the same time. Each has up to seven members to ask. */
 export const SHARDS_AT_ONCE = 64;

@@ -5,8 +5,8 @@
 import { ANNOTATIONS, LABELS, parseStatus } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesObject, PersistentVolumeClaim, StorageShard } from '../../kubernetes/objects.ts';
-import { isMemberId } from '../../shared/ids.ts';
-import { countSlots, SLOTS } from '../../shared/slots.ts';
+import { isMemberId } from '../../base/ids.ts';
+import { countSlots, SLOTS } from '../../base/slots.ts';
 import { ownershipOf } from '../observe/children.ts';
 import { memberInRequest, replaceRequestsOf } from '../plan/annotations.ts';
 import { ownClusterId } from '../plan/facts.ts';

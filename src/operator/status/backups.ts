@@ -4,9 +4,9 @@ import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import { backupResultSchema } from '../../api/backup.ts';
 import type { BackupStatus, ScheduledBackupStatus } from '../../api/backup.ts';
 import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
-import { errorMessage } from '../../shared/error-message.ts';
-import { refuse, succeed } from '../../shared/result.ts';
-import type { Result } from '../../shared/result.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import { timestampOf, truncate } from './text.ts';
 
 const FAILED_BACKUPS_KEPT = 3;

@@ -1,5 +1,5 @@
 /** The status of users. It is based on what the members report, not on what the operator wrote (S20). */
-import { DEFAULT_USER } from '../../acl/users-file.ts';
+import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { USER_STATUSES_MAX } from '../../api/user-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';

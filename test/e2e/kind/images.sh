@@ -9,7 +9,7 @@ export PATH=$bin:$PATH
 repository=${IMAGE_REPOSITORY:-quorate}
 first_version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$root/package.json")
 second_version=${SECOND_VERSION:-$(awk -F. '{ print $1 "." $2 + 1 ".0" }' <<<"$first_version")}
-feature_level=$(sed -n "s/.*typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : \([0-9]*\);.*/\1/p" "$root/src/shared/build.ts")
+feature_level=$(sed -n "s/.*typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : \([0-9]*\);.*/\1/p" "$root/src/base/build.ts")
 base=${NODE_IMAGE:-}
 if [ -z "$base" ]; then
   if have_image $local_base_image; then base=$local_base_image; else base=$stock_base_image; fi

@@ -4,7 +4,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../../src/shared/error-message.ts';
+import { errorMessage } from '../../../src/base/error-message.ts';
 import { waitFor } from './kubernetes.ts';
 
 const PAUSE_MS = 100;

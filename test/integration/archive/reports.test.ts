@@ -3,7 +3,7 @@ import type { Server } from 'node:http';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { serveReports } from '../../../src/archive/server.ts';
+import { serveReports } from '../../../src/backup/archive/server.ts';
 import { ArchiverClient } from '../../../src/operator/observe/archiver.ts';
 import { ARCHIVE_ANNOTATION, archiveSettingsHash } from '../../../src/operator/render/archiver.ts';
 import { systemClock } from '../../../src/system/clock.ts';

@@ -14,7 +14,7 @@ import { isAlive, runningDevcluster } from '../../../src/devcluster/session/reco
 import type { DevclusterRecord } from '../../../src/devcluster/session/record.ts';
 import type { ChaosResult } from '../../../src/devcluster/session/chaos.ts';
 import type { SceneChange, ChangeEvent } from '../../../src/devcluster/live-view/happenings.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { buildProgram, devProgramOf } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
 import type { ProgramRun } from '../../support/run-program.ts';

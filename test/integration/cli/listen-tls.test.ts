@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
 import { certificateHosts } from '../../../src/operator/render/tls.ts';
-import { assert } from '../../../src/shared/assert.ts';
+import { assert } from '../../../src/base/assert.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import { FakeApiServer } from '../../support/fake-api-server.ts';
 import { buildProgram } from '../../support/program.ts';

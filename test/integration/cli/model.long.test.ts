@@ -3,7 +3,7 @@
  */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { scheduledBackupDefinition } from '../../../src/api/backup-definitions.ts';
-import type { ClusterView } from '../../../src/cli/view/cluster-view.ts';
+import type { ClusterView } from '../../../src/inspect/view/cluster-view.ts';
 import { ApiHttpServer } from '../../../src/devcluster/http/server.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';

@@ -7,12 +7,12 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import type { V1PolicyRule } from '@kubernetes/client-node';
 import { load } from 'js-yaml';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
-import type { Advice } from '../../../src/cli/view/advice-text.ts';
-import type { ExplainView } from '../../../src/cli/view/explain-text.ts';
+import type { Advice } from '../../../src/inspect/view/advice-text.ts';
+import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
 import type { StoredStorageCluster } from '../../../src/kubernetes/objects.ts';
 import { renderedChildren } from '../../../src/operator/render/children.ts';
 import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { FakeApiServer } from '../../support/fake-api-server.ts';

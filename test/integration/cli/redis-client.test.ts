@@ -1,6 +1,6 @@
 /** `quorate cli` against a real member: one command, a script on stdin, and a terminal. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { LEASE_ASSUMPTION } from '../../../src/shared/lease-assumption.ts';
+import { LEASE_ASSUMPTION } from '../../../src/base/lease-assumption.ts';
 import { PASSWORD } from '../../support/local-cluster.ts';
 import { freePorts } from '../../support/ports.ts';
 import { buildProgram } from '../../support/program.ts';

@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
 import { dataBytesMaxOfMemory, MEMORY_LIMIT_MIN } from '../../../src/api/sizing.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalClusterOptions, LocalMember } from '../../support/local-cluster.ts';
 import { compareCheckers } from '../../support/history/porcupine.ts';

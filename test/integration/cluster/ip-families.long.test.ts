@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { addressText } from '../../../src/shared/address-book.ts';
+import { addressText } from '../../../src/base/address-book.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { describeReply, RespClient } from '../../support/resp-client.ts';

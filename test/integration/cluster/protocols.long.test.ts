@@ -3,8 +3,8 @@
  * linearizable.
  */
 import { expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import { verifyWorkload } from '../../support/history/verification.ts';
 import { Workload } from '../../support/history/workload.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';

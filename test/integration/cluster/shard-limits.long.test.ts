@@ -2,8 +2,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { slotOf } from '../../../src/keyspace/key.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { slotOf } from '../../../src/store/key.ts';
+import { present } from '../../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalClusterOptions, LocalMember } from '../../support/local-cluster.ts';
 import { observeShards, useShards } from '../../support/local-shards.ts';

@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Cluster, Redis } from 'ioredis';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { slotOf } from '../../../src/keyspace/key.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { rangeAround } from '../../../src/shared/slots.ts';
+import { slotOf } from '../../../src/store/key.ts';
+import { present } from '../../../src/base/assert.ts';
+import { rangeAround } from '../../../src/base/slots.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { observeShards, useShards } from '../../support/local-shards.ts';
 import { buildProgram } from '../../support/program.ts';

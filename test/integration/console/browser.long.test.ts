@@ -15,7 +15,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { Identity } from '../../../src/devcluster/identity/identity.ts';
 import type { KubernetesObject, Resource } from '../../../src/kubernetes/api.ts';
 import { BACKUPS, CLAIMS, PODS, SCHEDULED_BACKUPS, SECRETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';
 import type { OperatedDevcluster } from '../../support/operated-devcluster.ts';

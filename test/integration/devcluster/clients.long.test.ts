@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, test } from '@jest/globals';
 import { LABELS } from '../../../src/api/constants.ts';
 import { PODS, SECRETS, SERVICES, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { field } from '../../support/model-api.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';
 import type { OperatedDevcluster } from '../../support/operated-devcluster.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, afterEach, describe, expect, test } from '@jest/globals';
 import { operatorManifests } from '../../../src/devcluster/session/manifests.ts';
 import type { DevclusterOptions } from '../../../src/devcluster/devcluster.ts';
-import { addressIn, parseAddressBook } from '../../../src/shared/address-book.ts';
+import { addressIn, parseAddressBook } from '../../../src/base/address-book.ts';
 import { DevclusterFixture, PODS } from '../../support/devcluster.ts';
 import { field } from '../../support/model-api.ts';
 import { buildProgram } from '../../support/program.ts';

@@ -12,7 +12,7 @@ import { HttpTransport } from '../../../src/kubernetes/http-transport.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import { CONFIG_MAPS, STATEFUL_SETS } from '../../../src/kubernetes/resources.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { field, statefulSet } from '../../support/model-api.ts';
 import { ClusterFixture } from '../../support/model-cluster.ts';
 import { eventually } from '../../support/virtual-time.ts';

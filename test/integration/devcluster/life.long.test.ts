@@ -10,7 +10,7 @@ import { startDevcluster } from '../../../src/devcluster/devcluster.ts';
 import { startTimeOf } from '../../../src/devcluster/supervision/process-identity.ts';
 import { removeLeftovers } from '../../../src/devcluster/supervision/leftovers.ts';
 import { killRecorded, recordedProcesses } from '../../../src/devcluster/supervision/supervisor.ts';
-import { lockFolder } from '../../../src/wal/folder-lock.ts';
+import { lockFolder } from '../../../src/disk/folder-lock.ts';
 import { DevclusterFixture, isAlive, PODS, temporaryFolder } from '../../support/devcluster.ts';
 import { field } from '../../support/model-api.ts';
 import { eventually } from '../../support/system.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';

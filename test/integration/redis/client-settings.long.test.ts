@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { ServiceAddress } from '../../clients/service-address.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { pythonWithRedis } from '../../support/python-redis.ts';

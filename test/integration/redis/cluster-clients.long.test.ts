@@ -1,6 +1,6 @@
 /** Popular client libraries against three real processes; one client keeps writing while the leader and the member it uses are lost. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';

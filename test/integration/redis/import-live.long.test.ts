@@ -1,6 +1,6 @@
 /** `quorate import` from a running Redis server into our keyspace. */
 import { expect, test } from '@jest/globals';
-import type { Clock } from '../../../src/shared/clock.ts';
+import type { Clock } from '../../../src/base/clock.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { freePort } from '../../support/redis-server.ts';

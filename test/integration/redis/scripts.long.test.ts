@@ -1,11 +1,11 @@
-/** The script engine (src/scripting) replies as Redis does. */
+/** The script engine (src/lua) replies as Redis does. */
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ScriptEngine } from '../../../src/scripting/engine.ts';
-import type { ScriptHost } from '../../../src/scripting/engine.ts';
-import { OK, NULL, arrayReply, bulkReply, errorReply, integerReply } from '../../../src/shared/reply.ts';
-import type { Reply } from '../../../src/shared/reply.ts';
-import { encodeReply } from '../../../src/wire/resp/encoder.ts';
+import { ScriptEngine } from '../../../src/lua/engine.ts';
+import type { ScriptHost } from '../../../src/lua/engine.ts';
+import { OK, NULL, arrayReply, bulkReply, errorReply, integerReply } from '../../../src/base/reply.ts';
+import type { Reply } from '../../../src/base/reply.ts';
+import { encodeReply } from '../../../src/redis/resp/encoder.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { luaProgram } from '../../support/lua-programs.ts';
 import { startRedisServer } from '../../support/redis-server.ts';

@@ -5,11 +5,11 @@
  */
 import { afterAll, beforeAll } from '@jest/globals';
 import { OPERATOR_NAME, operatorManifests } from '../../../src/devcluster/session/manifests.ts';
-import { Access } from '../../../src/cli/kubernetes/access.ts';
-import { userKubeConfig } from '../../../src/cli/kubernetes/user-config.ts';
+import { Access } from '../../../src/inspect/access.ts';
+import { userKubeConfig } from '../../../src/inspect/user-config.ts';
 import { LOCAL_PROVISIONER } from '../../../src/devcluster/model/cluster.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { OPERATOR_NAMESPACE, waitFor } from '../kubernetes.ts';
 import type { Kubernetes } from '../kubernetes.ts';
 import { runQuorateDev } from '../../support/command-line.ts';

@@ -1,6 +1,6 @@
 /** All runs by name. A name and a seed decide everything that happens. */
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import type { ProtocolName } from '../../../src/shared/protocol-name.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { MOMENTS } from './cluster.ts';
 import type { ShardedCluster } from './cluster.ts';
 import { FAULTS, restartGracefully } from './faults.ts';

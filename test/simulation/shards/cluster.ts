@@ -1,15 +1,15 @@
 /** Several shards of simulated machines on one network. A script drives them, and the ownership of slots is checked after every event. */
-import type { ShardStep } from '../../../src/keyspace/shard/steps.ts';
-import { NodeHttpBackend } from '../../../src/node/http-backend.ts';
-import { defaultLimits } from '../../../src/node/limits.ts';
-import type { LogFields } from '../../../src/node/log.ts';
-import { NodeMetrics } from '../../../src/node/metrics.ts';
-import { CLIENT_DRAIN_MS_MAX } from '../../../src/node/run-node.ts';
-import type { RunningMember } from '../../../src/node/serving.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { FIRST_GENERATION, parseClusterId } from '../../../src/shared/ids.ts';
-import type { ProtocolName } from '../../../src/shared/protocol-name.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import type { ShardStep } from '../../../src/store/shard/steps.ts';
+import { NodeHttpBackend } from '../../../src/server/http-backend.ts';
+import { defaultLimits } from '../../../src/member/limits.ts';
+import type { LogFields } from '../../../src/member/log.ts';
+import { NodeMetrics } from '../../../src/server/metrics.ts';
+import { CLIENT_DRAIN_MS_MAX } from '../../../src/server/run-node.ts';
+import type { RunningMember } from '../../../src/member/running-member.ts';
+import { present } from '../../../src/base/assert.ts';
+import { FIRST_GENERATION, parseClusterId } from '../../../src/base/ids.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { hold } from '../../support/core-checker.ts';
 import * as build from '../build.ts';
 import { Machine } from '../machine.ts';

@@ -1,8 +1,8 @@
 /** The applications of a sharded cluster, half of them with cluster clients, and the checks of what they saw. */
-import { slotOf } from '../../../src/keyspace/key.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { SLOTS } from '../../../src/shared/slots.ts';
+import { slotOf } from '../../../src/store/key.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { present } from '../../../src/base/assert.ts';
+import { SLOTS } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';
 import { answerOf } from '../../support/history/history.ts';
 import type { Words } from '../../support/history/history.ts';

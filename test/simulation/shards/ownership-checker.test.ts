@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ShardState } from '../../../src/keyspace/shard/shard-state.ts';
-import { SlotMap } from '../../../src/shared/slots.ts';
+import { ShardState } from '../../../src/store/shard/shard-state.ts';
+import { SlotMap } from '../../../src/base/slots.ts';
 import { OwnershipChecker } from './ownership-checker.ts';
 
 const SLOTS = { first: 100, last: 199 };

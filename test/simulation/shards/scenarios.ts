@@ -1,9 +1,9 @@
 /** What happens in a run, and what must be true at its end. */
-import { SlotWrites } from '../../../src/keyspace/shard/slot-writes.ts';
-import { keysIn } from '../../../src/keyspace/shard/steps.ts';
-import type { ShardStep } from '../../../src/keyspace/shard/steps.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { countSlots, otherSlots, SLOTS, slotsText, slotsWithout } from '../../../src/shared/slots.ts';
+import { SlotWrites } from '../../../src/store/shard/slot-writes.ts';
+import { keysIn } from '../../../src/store/shard/steps.ts';
+import type { ShardStep } from '../../../src/store/shard/steps.ts';
+import { present } from '../../../src/base/assert.ts';
+import { countSlots, otherSlots, SLOTS, slotsText, slotsWithout } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';
 import { checkRest } from '../final-state-checker.ts';
 import { digestOf } from '../replay-checker.ts';

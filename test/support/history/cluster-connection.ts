@@ -1,6 +1,6 @@
 /** A client for Redis Cluster in a workload: an unmodified ioredis, which follows redirections by itself. */
 import { Cluster } from 'ioredis';
-import { errorMessage } from '../../../src/shared/error-message.ts';
+import { errorMessage } from '../../../src/base/error-message.ts';
 import type { CallOutcome, RespAddress, RespReply } from '../resp-client.ts';
 
 export interface ClusterAccess {

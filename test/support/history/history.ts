@@ -4,8 +4,8 @@
  * so that other checkers can read them.
  */
 import { performance } from 'node:perf_hooks';
-import { assertNever } from '../../../src/shared/assert.ts';
-import type { Reply } from '../../../src/shared/reply.ts';
+import { assertNever } from '../../../src/base/assert.ts';
+import type { Reply } from '../../../src/base/reply.ts';
 
 /**
  * A command as a client sends it, such as `['SET', 'k', 'v', 'PX', '100']`, in ASCII. The checker supports the commands in store-model.ts.

@@ -3,7 +3,7 @@
  * the store in store-model.ts gives the same answers when it runs the calls in that order. Linearizability is local (Herlihy and Wing 1990,
  * theorem 1), so keys can be checked separately unless a call or transaction uses them together.
  */
-import { AssertionError, assertNever } from '../../../src/shared/assert.ts';
+import { AssertionError, assertNever } from '../../../src/base/assert.ts';
 import { answered, minimalContradiction, shortestBeginning } from './contradiction.ts';
 import type { RecordedAnswer, RecordedCall, RecordedHistory, RecordedOperation } from './history.ts';
 import { partitionsOf } from './partitions.ts';

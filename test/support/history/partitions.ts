@@ -2,7 +2,7 @@
  * Splits a history into parts that can be checked separately. Keys that are used together in a call, transaction or WATCH belong to the
  * same part. Calls that can't matter are left out: rejected calls, aborted EXECs, and calls with an unknown outcome that change nothing.
  */
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import type { CheckOptions } from './linearizability.ts';
 import type { RecordedAnswer, RecordedOperation } from './history.ts';
 import { CompiledCall, keyWithValue, NO_KEY } from './store-model.ts';

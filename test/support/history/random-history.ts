@@ -3,13 +3,13 @@
  * production state machine and with a log time that drifts. Some calls can then be falsified: they get a wrong answer, or count as rejected
  * although they took effect.
  */
-import { encodeBatch } from '../../../src/keyspace/batch-codec.ts';
-import { Key } from '../../../src/keyspace/key.ts';
-import type { Operation, WatchedKey } from '../../../src/keyspace/operation.ts';
-import { StateMachine } from '../../../src/keyspace/state-machine.ts';
-import { assert, assertNever, present } from '../../../src/shared/assert.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
-import type { Random } from '../../../src/shared/random.ts';
+import { encodeBatch } from '../../../src/store/batch-codec.ts';
+import { Key } from '../../../src/store/key.ts';
+import type { Operation, WatchedKey } from '../../../src/store/operation.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
+import { assert, assertNever, present } from '../../../src/base/assert.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import type { Random } from '../../../src/base/random.ts';
 import { answerOf, HistoryRecorder } from './history.ts';
 import type { OpenOperation, RecordedAnswer, RecordedCall, RecordedHistory, RecordedOperation, Words } from './history.ts';
 import { commandOf } from '../commands.ts';

@@ -6,7 +6,7 @@
  * return by the recorder's clock, within a known error. A deadline is therefore an interval. A call may still find a key if log time may
  * have been before the deadline, and may find it expired if log time may have been past it. An expired key stays expired.
  */
-import { assertNever, present } from '../../../src/shared/assert.ts';
+import { assertNever, present } from '../../../src/base/assert.ts';
 import type { RecordedAnswer, RecordedCall, Words } from './history.ts';
 
 export interface KeyState {

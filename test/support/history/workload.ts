@@ -5,8 +5,8 @@
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '../../../src/shared/random.ts';
-import type { Random } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import type { Random } from '../../../src/base/random.ts';
 import { describeOutcome, RespClient } from '../resp-client.ts';
 import type { CallOutcome, RespAddress } from '../resp-client.ts';
 import { ClusterConnection } from './cluster-connection.ts';

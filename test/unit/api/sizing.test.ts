@@ -11,7 +11,7 @@ import {
   volumeBytesMin,
 } from '../../../src/api/sizing.ts';
 import { defaultSpec } from '../../../src/api/storage-cluster.ts';
-import { defaultLimits } from '../../../src/node/limits.ts';
+import { defaultLimits } from '../../../src/member/limits.ts';
 
 const MIB = 1024 * 1024;
 

@@ -1,7 +1,7 @@
 /** Rule S18: a member that runs a slow command gets no ticks and sends nothing. The others excuse its silence. */
 import { describe, expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import { SteppedGroup } from '../../support/stepped-group.ts';
 import type { SteppedMember } from '../../support/stepped-group.ts';
 

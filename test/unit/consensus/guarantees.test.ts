@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { underLease } from '../../../src/consensus/guarantees.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { isAsynchronous } from '../../../src/shared/protocol-name.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { isAsynchronous } from '../../../src/base/protocol-name.ts';
 
 const ALL = Object.entries(PROTOCOLS).map(([name, { guarantees }]) => ({ name, ...guarantees }));
 const page = readFileSync('docs/how-it-works/guarantees.md', 'utf8');

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { Protocol } from '../../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../../src/consensus/options.ts';
-import { TICK_MS } from '../../../src/node/limits.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
-import type { ProtocolName } from '../../../src/shared/protocol-name.ts';
+import { TICK_MS } from '../../../src/member/limits.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { present } from '../../../src/base/assert.ts';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import type { AnyMessage } from '../../support/promises.ts';
 import { TimedGroup } from '../../support/timed-group.ts';
 

@@ -3,10 +3,10 @@ import { describe, expect, test } from '@jest/globals';
 import { LeaderSilence } from '../../../src/consensus/common/leader-silence.ts';
 import type { Protocol } from '../../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../../src/consensus/options.ts';
-import { TICK_MS } from '../../../src/node/limits.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { parseMemberId } from '../../../src/shared/ids.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { TICK_MS } from '../../../src/member/limits.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { parseMemberId } from '../../../src/base/ids.ts';
+import { present } from '../../../src/base/assert.ts';
 import type { AnyMessage } from '../../support/promises.ts';
 import { TimedGroup } from '../../support/timed-group.ts';
 

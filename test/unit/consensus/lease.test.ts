@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ConfigurationChange } from '../../../src/consensus/core.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
 import { SteppedGroup } from '../../support/stepped-group.ts';
 import type { Letter } from '../../support/stepped-group.ts';
 

@@ -4,11 +4,11 @@ import fc from 'fast-check';
 import { BLOCK_ENTRIES, EntryList, SHORT_PAYLOAD_BYTES_MAX } from '../../../src/consensus/common/entry-list.ts';
 import type { Configuration, Entry, Event } from '../../../src/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../../src/consensus/options.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { present } from '../../../src/shared/assert.ts';
-import { parseMemberId } from '../../../src/shared/ids.ts';
-import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { present } from '../../../src/base/assert.ts';
+import { parseMemberId } from '../../../src/base/ids.ts';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 
 test.each(PROTOCOL_NAMES)('%s restarts with 300,000 committed entries, and applies them all', (name) => {
   const count = 300_000;

@@ -7,9 +7,9 @@ import { paxosCodec } from '../../../src/consensus/multi-paxos/codec.ts';
 import type { PaxosMessage } from '../../../src/consensus/multi-paxos/messages.ts';
 import { MULTI_PAXOS } from '../../../src/consensus/multi-paxos/multi-paxos.ts';
 import { SlotSet } from '../../../src/consensus/multi-paxos/slot-set.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
-import { MalformedBytesError } from '../../../src/shared/bytes.ts';
-import { Replay } from '../../../src/wal/replay.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { MalformedBytesError } from '../../../src/base/bytes.ts';
+import { Replay } from '../../../src/disk/replay.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 
 function value(index: number, term: number, ballot = term): Entry {

@@ -7,8 +7,8 @@ import { replicationCodec } from '../../../src/consensus/primary-replica/codec.t
 import { Epochs, EPOCHS_MAX } from '../../../src/consensus/primary-replica/epochs.ts';
 import type { Ping, ReplicationMessage } from '../../../src/consensus/primary-replica/messages.ts';
 import { PRIMARY_REPLICA } from '../../../src/consensus/primary-replica/primary-replica.ts';
-import { MalformedBytesError } from '../../../src/shared/bytes.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { MalformedBytesError } from '../../../src/base/bytes.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 
 const PING: Omit<Ping, 'term'> = { type: 'primary-ping', commit: 0, acknowledged: 0, round: 0, sentAt: 1, echo: 0, epochs: [] };

@@ -4,7 +4,7 @@ import { decodeConfiguration, encodeConfiguration } from '../../../src/consensus
 import type { Entry } from '../../../src/consensus/core.ts';
 import { decodeRaftMessage, encodeRaftMessage, raftMessageLane } from '../../../src/consensus/raft/codec.ts';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
-import { MalformedBytesError } from '../../../src/shared/bytes.ts';
+import { MalformedBytesError } from '../../../src/base/bytes.ts';
 import { raftMessages } from '../../support/arbitrary.ts';
 import { configurationOf, entry } from '../../support/raft-member.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { AssertionError } from '../../../src/shared/assert.ts';
+import { AssertionError } from '../../../src/base/assert.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember, refusal } from '../../support/raft-member.ts';
 
 describe('a follower’s log (Raft paper §5.3)', () => {

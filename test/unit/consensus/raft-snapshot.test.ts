@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { AssertionError } from '../../../src/shared/assert.ts';
+import { AssertionError } from '../../../src/base/assert.ts';
 import type { LogBase } from '../../../src/consensus/core.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember } from '../../support/raft-member.ts';
 

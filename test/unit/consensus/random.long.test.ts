@@ -1,11 +1,11 @@
 /** Random histories generated from seeds. A failure prints its seed, which `CoreCluster` can replay. */
 import { describe, expect, test } from '@jest/globals';
 import type { Protocol } from '../../../src/consensus/core.ts';
-import { PROTOCOLS } from '../../../src/protocols/protocols.ts';
-import { PROTOCOL_NAMES } from '../../../src/shared/protocol-name.ts';
-import type { ProtocolName } from '../../../src/shared/protocol-name.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
-import type { Random } from '../../../src/shared/random.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import type { Random } from '../../../src/base/random.ts';
 import { CoreCluster } from '../../support/core-cluster.ts';
 import type { Faults } from '../../support/core-cluster.ts';
 import type { AnyMessage } from '../../support/promises.ts';

@@ -8,8 +8,8 @@ import { zabCodec } from '../../../src/consensus/three-phase-commit/codec.ts';
 import { agreementWith, historyOf } from '../../../src/consensus/three-phase-commit/history.ts';
 import type { ZabMessage } from '../../../src/consensus/three-phase-commit/messages.ts';
 import { THREE_PHASE_COMMIT } from '../../../src/consensus/three-phase-commit/three-phase-commit.ts';
-import { MalformedBytesError } from '../../../src/shared/bytes.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { MalformedBytesError } from '../../../src/base/bytes.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 
 type Sent<Type extends ZabMessage['type']> = Extract<ZabMessage, { type: Type }> & { readonly to: string };

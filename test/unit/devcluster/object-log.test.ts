@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { afterPowerCut } from '../../../src/devcluster/storage/after-power-cut.ts';
 import { ObjectLog } from '../../../src/devcluster/storage/object-log.ts';
 import type { Store } from '../../../src/devcluster/model/store.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { temporaryFolder } from '../../support/devcluster.ts';
 import { field } from '../../support/model-api.ts';
 

@@ -7,7 +7,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { CommandContext } from '../../../src/cli/command.ts';
 import { quorateProgram } from '../../../src/cli/commands.ts';
 import { devProgram } from '../../../src/devcluster/commands.ts';
-import { present } from '../../../src/shared/assert.ts';
+import { present } from '../../../src/base/assert.ts';
 import { runProgram } from '../../support/command-line.ts';
 import { filesUnder } from '../../tidy/source-files.ts';
 

@@ -12,12 +12,12 @@ import {
   EXIT_UNREACHABLE,
   EXIT_USAGE,
 } from '../../../src/cli/command.ts';
-import { REFUSAL_EXPLANATIONS } from '../../../src/node/http-backend.ts';
-import { defaultLimits } from '../../../src/node/limits.ts';
+import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
+import { defaultLimits } from '../../../src/member/limits.ts';
 import { announcementOf } from '../../../src/operator/execute/announcement.ts';
 import type { Action, ActionType } from '../../../src/operator/plan/step.ts';
-import { NodeHttpServer } from '../../../src/wire/http/server.ts';
-import type { HttpBackend } from '../../../src/wire/http/server.ts';
+import { NodeHttpServer } from '../../../src/server/http-server.ts';
+import type { HttpBackend } from '../../../src/server/http-server.ts';
 import { filesUnder } from '../../tidy/source-files.ts';
 
 function pageOf(name: string): string {
@@ -141,7 +141,7 @@ describe('docs/reference/errors.md', () => {
   const page = pageOf('errors.md');
 
   test('explains every error code for clients, and no others', () => {
-    const sources = filesUnder('src', ['.ts']).filter(({ path }) => /^src\/(node|keyspace)\//.test(path));
+    const sources = filesUnder('src', ['.ts']).filter(({ path }) => /^src\/(member|store|redis|server)\//.test(path));
     const said = sources.flatMap(({ text }) => [
       ...[...text.matchAll(/errorReply\(\s*['`"]([A-Z]+) /g)].map(([, code = '']) => code),
       ...[...text.matchAll(/type: 'refused',?;? (?:readonly )?code: '([A-Z]+)'/g)].map(([, code = '']) => code),
@@ -154,12 +154,12 @@ describe('docs/reference/errors.md', () => {
     const text = (path: string): string => filesUnder('src', ['.ts']).find((file) => file.path === path)?.text ?? '';
     const said = [
       ...Object.keys(REFUSAL_EXPLANATIONS),
-      ...[...text('src/wire/http/server.ts').matchAll(/refuseCall\(\s*response,\s*[\w.]+,\s*'([a-z-]+)'/g)].map(
+      ...[...text('src/server/http-server.ts').matchAll(/refuseCall\(\s*response,\s*[\w.]+,\s*'([a-z-]+)'/g)].map(
         ([, code = '']) => code,
       ),
-      ...[...text('src/node/http-backend.ts').matchAll(/(?:code|reason): '([a-z-]+)'/g)].map(([, code = '']) => code),
-      ...[...text('src/wal/data-folder.ts').matchAll(/reason: '([a-z-]+)', message/g)].map(([, code = '']) => code),
-      ...(/readonly reason: ((?:'[a-z-]+'(?: \| )?)+)/.exec(text('src/wal/data-folder.ts'))?.[1]?.match(/[a-z-]+/g) ?? []),
+      ...[...text('src/server/http-backend.ts').matchAll(/(?:code|reason): '([a-z-]+)'/g)].map(([, code = '']) => code),
+      ...[...text('src/disk/data-folder.ts').matchAll(/reason: '([a-z-]+)', message/g)].map(([, code = '']) => code),
+      ...(/readonly reason: ((?:'[a-z-]+'(?: \| )?)+)/.exec(text('src/disk/data-folder.ts'))?.[1]?.match(/[a-z-]+/g) ?? []),
     ];
     expect(sorted(wordsUnder(page, 'Errors of admin calls'))).toEqual(sorted(new Set(said)));
   });

@@ -6,21 +6,21 @@ import { paxosCodec } from '../../../src/consensus/multi-paxos/codec.ts';
 import { zabCodec } from '../../../src/consensus/three-phase-commit/codec.ts';
 import { replicationCodec } from '../../../src/consensus/primary-replica/codec.ts';
 import { decodeRaftMessage, encodeRaftMessage } from '../../../src/consensus/raft/codec.ts';
-import { decodeBatch, encodeBatch } from '../../../src/keyspace/batch-codec.ts';
-import { StateMachine } from '../../../src/keyspace/state-machine.ts';
+import { decodeBatch, encodeBatch } from '../../../src/store/batch-codec.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
 import {
   decodeForwardAnswers,
   decodeForwardRequests,
   encodeForwardAnswers,
   encodeForwardRequests,
-} from '../../../src/node/writes/forwarding.ts';
-import type { ForwardedAnswer } from '../../../src/node/writes/forwarding.ts';
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../../src/shared/bytes.ts';
-import { FIRST_GENERATION } from '../../../src/shared/ids.ts';
-import type { Reply } from '../../../src/shared/reply.ts';
-import { decodeFrame, encodeFrame } from '../../../src/wire/peer/frame.ts';
-import { FrameSplitter } from '../../../src/wire/peer/length-prefix.ts';
-import type { PeerFrame } from '../../../src/wire/peer/frame.ts';
+} from '../../../src/member/writes/forwarding.ts';
+import type { ForwardedAnswer } from '../../../src/member/writes/forwarding.ts';
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../../src/base/bytes.ts';
+import { FIRST_GENERATION } from '../../../src/base/ids.ts';
+import type { Reply } from '../../../src/base/reply.ts';
+import { decodeFrame, encodeFrame } from '../../../src/net/peer/frame.ts';
+import { FrameSplitter } from '../../../src/net/peer/length-prefix.ts';
+import type { PeerFrame } from '../../../src/net/peer/frame.ts';
 import {
   decodeHello,
   decodeHelloAnswer,
@@ -28,11 +28,11 @@ import {
   encodeHello,
   encodeHelloAnswer,
   encodeProof,
-} from '../../../src/wire/peer/handshake.ts';
-import type { PeerIdentity } from '../../../src/wire/peer/handshake.ts';
-import { readReply, writeReply } from '../../../src/shared/reply-codec.ts';
-import { splitInline } from '../../../src/shared/inline.ts';
-import { RespParser } from '../../../src/wire/resp/parser.ts';
+} from '../../../src/net/peer/handshake.ts';
+import type { PeerIdentity } from '../../../src/net/peer/handshake.ts';
+import { readReply, writeReply } from '../../../src/base/reply-codec.ts';
+import { splitInline } from '../../../src/base/inline.ts';
+import { RespParser } from '../../../src/redis/resp/parser.ts';
 import {
   batches,
   commands,
@@ -44,8 +44,8 @@ import {
 } from '../../support/arbitrary.ts';
 import { assertForHostile, readHostile } from '../../support/hostile-bytes.ts';
 import { configurationOf, idOf } from '../../support/raft-member.ts';
-import { Driver, restore, snapshotOf } from '../keyspace/driver.ts';
-import { CLUSTER } from '../wal/member.ts';
+import { Driver, restore, snapshotOf } from '../store/driver.ts';
+import { CLUSTER } from '../disk/member.ts';
 
 const number = fc.maxSafeNat();
 const bytes = fc.uint8Array({ maxLength: 30 }).map((each) => Buffer.from(each));

@@ -4,7 +4,7 @@ import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
 import { ApiEventRecorder, EVENT_LIMITS } from '../../../src/kubernetes/events.ts';
 import type { EventFields } from '../../../src/kubernetes/events.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { VirtualTime, settle } from '../../support/virtual-time.ts';
 import { silentLog } from '../operator/runtime/fixture.ts';
 

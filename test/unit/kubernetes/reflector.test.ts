@@ -4,7 +4,7 @@ import { ObjectStore, joinedCache } from '../../../src/kubernetes/object-store.t
 import { REFLECTOR_LIMITS, Reflector } from '../../../src/kubernetes/reflector.ts';
 import { PODS } from '../../../src/kubernetes/resources.ts';
 import type { Pod } from '../../../src/kubernetes/objects.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { eventually, settle } from '../../support/virtual-time.ts';
 import { openFixture, silentLog } from '../operator/runtime/fixture.ts';
 import type { Fixture } from '../operator/runtime/fixture.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
 import { QUEUE_LIMITS, WorkQueue } from '../../../src/kubernetes/work-queue.ts';
 import type { WorkOutcome } from '../../../src/kubernetes/work-queue.ts';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { VirtualTime, settle } from '../../support/virtual-time.ts';
 import { silentLog } from '../operator/runtime/fixture.ts';
 

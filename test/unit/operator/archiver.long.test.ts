@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
-import { refuse, succeed } from '../../../src/shared/result.ts';
-import type { Result } from '../../../src/shared/result.ts';
+import { refuse, succeed } from '../../../src/base/result.ts';
+import type { Result } from '../../../src/base/result.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 

@@ -1,6 +1,6 @@
 /** The operator crashes before or after each write, and the next operator finishes the work. */
 import { describe, expect, test } from '@jest/globals';
-import type { MemberId } from '../../../src/shared/ids.ts';
+import type { MemberId } from '../../../src/base/ids.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const base = { version: '0.1.0', storage: { size: '10Gi' }, update: { canary: { steadySeconds: 1 } } } as const;

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { archiverReport } from '../../../src/api/archiver-calls.ts';
 import { readNodeStatus } from '../../../src/api/node-status.ts';
-import { FILE_USERS_MAX } from '../../../src/acl/users-file.ts';
+import { FILE_USERS_MAX } from '../../../src/users/users-file.ts';
 import { MEMBERS_MAX, REMOVALS_MAX } from '../../../src/consensus/core.ts';
 import { NODE_CALL_LIMITS, refusalFrom } from '../../../src/operator/observe/http-node-client.ts';
 import { healthy, idOf, leaderOf, nameOf, nodeStatus, planOf, voter } from '../../support/operator-observation.ts';

@@ -5,10 +5,10 @@ import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
 import { failureOf } from '../../../src/operator/execute/step-failure.ts';
 import { CERTIFICATES, SECRETS } from '../../../src/kubernetes/resources.ts';
 import { settingsIn, TLS_CHECK_INTERVAL_MS } from '../../../src/operator/observe/tls.ts';
-import { assert } from '../../../src/shared/assert.ts';
-import { isIssuedBy, isValidFor } from '../../../src/tls/files.ts';
-import type { TlsFiles, TlsSettings } from '../../../src/tls/files.ts';
-import { issueAuthority, issueCertificate } from '../../../src/tls/issue.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { isIssuedBy, isValidFor } from '../../../src/net/tls/files.ts';
+import type { TlsFiles, TlsSettings } from '../../../src/net/tls/files.ts';
+import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
 import { NAMESPACE, OperatorWorld } from '../../support/operator-world.ts';
 import { newTlsFiles, secretData } from '../../support/tls.ts';
 

@@ -1,6 +1,6 @@
 /** How the operator gives users to members and applications. The tests decide when a member loads the file. */
 import { beforeEach, expect, test } from '@jest/globals';
-import { passwordHash, revisionOf } from '../../../src/acl/users-file.ts';
+import { passwordHash, revisionOf } from '../../../src/users/users-file.ts';
 import { SECRETS } from '../../../src/kubernetes/resources.ts';
 import { PASSWORDS_CHECK_INTERVAL_MS } from '../../../src/operator/observe/users.ts';
 import { PREVIOUS_PASSWORDS_MAX } from '../../../src/operator/plan/user-facts.ts';

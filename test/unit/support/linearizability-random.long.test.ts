@@ -1,6 +1,6 @@
 /** Random histories: the checker agrees with an exhaustive search, and with the production state machine. */
 import { describe, expect, test } from '@jest/globals';
-import { SeededRandom } from '../../../src/shared/random.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
 import { encodeHistory } from '../../support/history/history.ts';
 import type { RecordedHistory, RecordedOperation } from '../../support/history/history.ts';
 import { checkHistory } from '../../support/history/linearizability.ts';

@@ -1,8 +1,8 @@
 /** Serves the calls that a pod answers instead of the API: logs, proxied requests, forwarded ports and commands. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { Address } from '../../../shared/address-book.ts';
-import type { Clock } from '../../../shared/clock.ts';
+import type { Address } from '../../../base/address-book.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure, badRequest, notFound } from '../../model/failure.ts';
 import { numberAt, stringAt } from '../../model/json.ts';
 import type { Pod, Service } from '../../model/kinds.ts';

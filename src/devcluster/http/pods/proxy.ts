@@ -2,7 +2,7 @@
 import { request as httpRequest } from 'node:http';
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { connect } from 'node:tls';
-import type { Address } from '../../../shared/address-book.ts';
+import type { Address } from '../../../base/address-book.ts';
 import { ApiFailure } from '../../model/failure.ts';
 import type { PodAccess } from './pod-access.ts';
 

@@ -8,7 +8,7 @@ import { celValue, compiled } from '../schema/cel.ts';
 import type { CelOutcome } from '../schema/cel.ts';
 import { labelSelectorOf, selects } from '../selectors.ts';
 import type { AdmissionAttributes, AdmissionPlugin, AdmissionWorld } from './admission.ts';
-import { errorMessage } from '../../../shared/error-message.ts';
+import { errorMessage } from '../../../base/error-message.ts';
 
 const GROUP = 'admissionregistration.k8s.io';
 const POLICIES = `${GROUP}/validatingadmissionpolicies`;

@@ -7,7 +7,7 @@ import { microTimeText, timeText } from '../objects.ts';
 import type { ObjectKey, StoredObject } from '../objects.ts';
 import { PATCH_TYPES } from '../request.ts';
 import type { ApiRequest, Verb } from '../request.ts';
-import type { Clock } from '../../../shared/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { collectionOf } from '../resource-type.ts';
 import { collectionAt, EVENTS } from './kind-places.ts';
 import type { ResourceRef } from './kind-places.ts';

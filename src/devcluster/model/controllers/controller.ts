@@ -3,8 +3,8 @@
  * meantime are combined into one reconcile. If the API rejects a call, the key is retried with exponential back-off. Each
  * controller has one timer on the given clock.
  */
-import { assert } from '../../../shared/assert.ts';
-import type { Clock } from '../../../shared/clock.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure } from '../failure.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';

@@ -3,7 +3,7 @@
  * (kubernetes, pkg/controller/statefulset, stateful_set_control.go). With `Parallel`, scaling does not wait for other pods.
  * With `OnDelete`, the controller never deletes a pod to update it, and never changes `status.currentRevision`.
  */
-import { present } from '../../../shared/assert.ts';
+import { present } from '../../../base/assert.ts';
 import { ApiFailure } from '../failure.ts';
 import { sameJson } from '../json.ts';
 import type { ControllerRevision, Pod, StatefulSet } from '../kinds.ts';

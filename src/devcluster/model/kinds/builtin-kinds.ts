@@ -1,5 +1,5 @@
 /** The built-in kinds that the operator, the chart, kubectl and Helm use. */
-import { present } from '../../../shared/assert.ts';
+import { present } from '../../../base/assert.ts';
 import type { KindRules, ResourceType, ScalePaths } from '../resource-type.ts';
 import { builtinShape } from '../types/builtin.ts';
 import { decodeBuiltin } from '../types/fields.ts';

@@ -13,7 +13,7 @@ import type { SchemaNode } from '../schema/schema-node.ts';
 import { schemaErrors } from '../schema/validate.ts';
 import { shapeNamed } from '../types/builtin.ts';
 import { mapItems, withDefaultsAt } from './defaulting.ts';
-import { errorMessage } from '../../../shared/error-message.ts';
+import { errorMessage } from '../../../base/error-message.ts';
 
 /** The finalizer that keeps a deleted definition until its objects are gone. */
 export const CLEANUP = 'customresourcecleanup.apiextensions.k8s.io';

@@ -1,6 +1,6 @@
 /** Manages one container of a pod: pulls its image, starts, probes and stops it, and restarts it with back-off. */
-import { assert } from '../../../shared/assert.ts';
-import type { Clock } from '../../../shared/clock.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Container, ContainerState, ContainerStatus, Probe } from '../kinds.ts';
 import { timeText } from '../objects.ts';
 import { MissingDependencyError } from './container-request.ts';

@@ -2,7 +2,7 @@
  * The agent of a node. It reports that the node is alive, runs the pods that are bound to it, and stops pods that are deleted.
  * Tests can cut the node's power, or only its connection, in which case its pods keep running.
  */
-import type { Clock } from '../../../shared/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure } from '../failure.ts';
 import { objectAt } from '../json.ts';
 import type { Condition, Node, Pod } from '../kinds.ts';

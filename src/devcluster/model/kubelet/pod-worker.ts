@@ -2,7 +2,7 @@
  * Runs one pod on its node: waits for its volumes, runs its containers, reports their status, and stops them within the grace
  * period.
  */
-import type { Clock } from '../../../shared/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure } from '../failure.ts';
 import { sameJson } from '../json.ts';
 import type { Container, ContainerStatus, Pod } from '../kinds.ts';

@@ -1,5 +1,5 @@
 /** Runs one probe of a container repeatedly, and applies its success and failure thresholds. */
-import type { Clock } from '../../../shared/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Probe } from '../kinds.ts';
 import type { ProbeOutcome, RunningContainer } from './runtime.ts';
 

@@ -1,6 +1,6 @@
 /** Simulates containers on a given clock. Their programs define how they respond to probes and signals. */
-import { assert } from '../../../shared/assert.ts';
-import type { Clock } from '../../../shared/clock.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Pod, Probe } from '../kinds.ts';
 import type {
   ContainerExit,

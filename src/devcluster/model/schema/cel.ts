@@ -7,7 +7,7 @@ import { parseQuantity } from '../../../api/quantity.ts';
 import { isJsonObject } from '../json.ts';
 import type { JsonObject } from '../json.ts';
 import type { SchemaNode } from './schema-node.ts';
-import { errorMessage } from '../../../shared/error-message.ts';
+import { errorMessage } from '../../../base/error-message.ts';
 
 /** A Kubernetes quantity, in billionths. */
 class Quantity {

@@ -3,7 +3,7 @@
  * OpenAPI documents of an API server. A type in the table is `string`, the name of another type, `{}T` for a map, or `[…]T` for a
  * list with its type in the brackets. `+T` is owned field by field, even if T is atomic. `!` stands for `retainKeys`.
  */
-import { assert, present } from '../../../shared/assert.ts';
+import { assert, present } from '../../../base/assert.ts';
 import table from './builtin-types.json' with { type: 'json' };
 import { ANY } from './shape.ts';
 import type { ListType, PatchMerge, ScalarType, Shape } from './shape.ts';

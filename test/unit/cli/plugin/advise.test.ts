@@ -7,11 +7,11 @@ import { buildSync } from 'esbuild';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { parseSpec } from '../../../../src/api/storage-cluster.ts';
-import type { Advice } from '../../../../src/cli/view/advice-text.ts';
-import { chartPage } from '../../../../src/cli/view/chart-page.ts';
-import { charts, SLIDERS } from '../../../../src/cli/view/charts.ts';
-import type { ChartSettings } from '../../../../src/cli/view/charts.ts';
-import { PROTOCOL_NAMES } from '../../../../src/shared/protocol-name.ts';
+import type { Advice } from '../../../../src/inspect/view/advice-text.ts';
+import { chartPage } from '../../../../src/inspect/view/chart-page.ts';
+import { charts, SLIDERS } from '../../../../src/inspect/view/charts.ts';
+import type { ChartSettings } from '../../../../src/inspect/view/charts.ts';
+import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
 import { blocksOfSession, SESSIONS } from '../../../docs/sessions.ts';
 import { commandsOf, isAsShown } from '../../../docs/blocks.ts';
 import { ModelFixture } from '../../../support/model-api.ts';
@@ -116,7 +116,7 @@ describe('the charts', () => {
 
   test('are drawn by the page, and drawn again when a slider moves', () => {
     const [bundle] = buildSync({
-      entryPoints: ['src/cli/view/chart-script.ts'],
+      entryPoints: ['src/inspect/view/chart-script.ts'],
       bundle: true,
       format: 'iife',
       write: false,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { FAULT_KINDS, nextFault } from '../../../../src/devcluster/session/chaos-plan.ts';
 import type { FaultKind, ClusterState } from '../../../../src/devcluster/session/chaos-plan.ts';
-import { SeededRandom } from '../../../../src/shared/random.ts';
+import { SeededRandom } from '../../../../src/base/random.ts';
 
 /** Members named `m0`, `m1` …; the first one is the leader unless it is down. */
 function field(states: readonly ('up' | 'down')[], nodes: readonly string[] = []): ClusterState {

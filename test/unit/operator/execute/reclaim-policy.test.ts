@@ -5,7 +5,7 @@ import { ModelTransport } from '../../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../../src/devcluster/model/request.ts';
 import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
 import { giveVolumesBack, retainVolume, restoreReclaimPolicy } from '../../../../src/operator/execute/volumes.ts';
-import { SeededRandom } from '../../../../src/shared/random.ts';
+import { SeededRandom } from '../../../../src/base/random.ts';
 import { ModelFixture } from '../../../support/model-api.ts';
 import { clusterOf, idOf, nameOf } from '../../../support/operator-observation.ts';
 

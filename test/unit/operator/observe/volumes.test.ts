@@ -1,6 +1,6 @@
 /** Observing volumes and nodes: a failed or incomplete read must never count as evidence of a lost volume (S9). */
 import { describe, expect, test } from '@jest/globals';
-import type { Clock } from '../../../../src/shared/clock.ts';
+import type { Clock } from '../../../../src/base/clock.ts';
 import type { KubernetesApi } from '../../../../src/kubernetes/api.ts';
 import type { PersistentVolumeClaim } from '../../../../src/kubernetes/objects.ts';
 import { NODES, STORAGE_CLASSES, VOLUMES } from '../../../../src/kubernetes/resources.ts';

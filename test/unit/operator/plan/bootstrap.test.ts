@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { FIRST_GENERATION } from '../../../../src/shared/ids.ts';
-import type { ClusterId } from '../../../../src/shared/ids.ts';
+import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
+import type { ClusterId } from '../../../../src/base/ids.ts';
 import type { StorageClusterSpecInput, StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import type { MemberObservation, Observation } from '../../../../src/operator/plan/observation.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { present } from '../../../../src/shared/assert.ts';
+import { present } from '../../../../src/base/assert.ts';
 import { memberStatuses } from '../../../../src/operator/status/members.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { NodeStatus } from '../../../../src/api/node-status.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
-import type { Generation } from '../../../../src/shared/ids.ts';
+import type { Generation } from '../../../../src/base/ids.ts';
 import {
   answered,
   claimOf,

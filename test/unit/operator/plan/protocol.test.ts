@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../../../src/protocols/protocols.ts';
+import { PROTOCOLS } from '../../../../src/consensus/protocols.ts';
 import {
   answered,
   formedStatus,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { REPLACE_REQUESTS_MAX } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
-import type { ClusterId, MemberId } from '../../../../src/shared/ids.ts';
+import type { ClusterId, MemberId } from '../../../../src/base/ids.ts';
 import type { ClaimObservation, MemberObservation, Observation } from '../../../../src/operator/plan/observation.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';

@@ -5,7 +5,7 @@ import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
 import type { CallObservation } from '../../../../src/kubernetes/client.ts';
 import { kubeConfigCredentials } from '../../../../src/kubernetes/credentials.ts';
 import { HttpTransport } from '../../../../src/kubernetes/http-transport.ts';
-import { SeededRandom } from '../../../../src/shared/random.ts';
+import { SeededRandom } from '../../../../src/base/random.ts';
 import { FakeApiServer } from '../../../support/fake-api-server.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 

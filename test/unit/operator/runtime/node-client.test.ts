@@ -7,8 +7,8 @@ import { HttpNodeClient, NODE_CALL_LIMITS } from '../../../../src/operator/obser
 import { addressOfPod } from '../../../../src/operator/observe/node-client.ts';
 import type { NodeAddress } from '../../../../src/operator/observe/node-client.ts';
 import type { Pod } from '../../../../src/kubernetes/objects.ts';
-import { FIRST_GENERATION } from '../../../../src/shared/ids.ts';
-import type { ClusterId, MemberId } from '../../../../src/shared/ids.ts';
+import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
+import type { ClusterId, MemberId } from '../../../../src/base/ids.ts';
 import { VirtualTime, eventually } from '../../../support/virtual-time.ts';
 
 const id = '00000000000000aa' as MemberId;

@@ -11,7 +11,7 @@ import type { OperatorSettings } from '../../../../src/operator/settings.ts';
 import type { ReconcilerParts } from '../../../../src/operator/world.ts';
 import { LEASE_LIMITS } from '../../../../src/kubernetes/lease.ts';
 import { QUEUE_LIMITS } from '../../../../src/kubernetes/work-queue.ts';
-import { SeededRandom } from '../../../../src/shared/random.ts';
+import { SeededRandom } from '../../../../src/base/random.ts';
 import { FakeApiServer } from '../../../support/fake-api-server.ts';
 import { VirtualTime, eventually, settle } from '../../../support/virtual-time.ts';
 import { kubeConfigFor, silentLog } from './fixture.ts';

@@ -1,6 +1,6 @@
 /** Sharded clusters after restores, failed updates and interrupted steps. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { SLOTS } from '../../../../src/shared/slots.ts';
+import { SLOTS } from '../../../../src/base/slots.ts';
 import { field } from '../../../support/model-api.ts';
 import { ORDERS, SETS, ShardedModel, SHARDS } from './sharded-model.ts';
 

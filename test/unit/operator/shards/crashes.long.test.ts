@@ -1,7 +1,7 @@
 /** The operator is killed at each of its writes while a cluster goes from one shard to three, and then to two. */
 import { expect, test } from '@jest/globals';
 import type { NodeClient } from '../../../../src/operator/observe/node-client.ts';
-import { SLOTS } from '../../../../src/shared/slots.ts';
+import { SLOTS } from '../../../../src/base/slots.ts';
 import { CLAIMS, SETS, ShardedModel, SHARDS } from './sharded-model.ts';
 
 /** Each operator makes this many writes. It never learns the outcome of the last one, and nothing that it sends later arrives. */

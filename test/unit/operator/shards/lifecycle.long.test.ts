@@ -1,6 +1,6 @@
 /** Shards are added, removed, stopped and adopted, and the status follows. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { SLOTS } from '../../../../src/shared/slots.ts';
+import { SLOTS } from '../../../../src/base/slots.ts';
 import { field } from '../../../support/model-api.ts';
 import { BUDGETS, CLAIMS, ORDERS, SETS, ShardedModel, SHARDS } from './sharded-model.ts';
 

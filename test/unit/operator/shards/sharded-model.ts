@@ -3,7 +3,7 @@ import { expect } from '@jest/globals';
 import { parseStatus } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import type { JsonObject } from '../../../../src/devcluster/model/json.ts';
-import { countSlots } from '../../../../src/shared/slots.ts';
+import { countSlots } from '../../../../src/base/slots.ts';
 import { field } from '../../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../../support/operator-model.ts';
 import { shardInName } from '../../../support/operator-shards.ts';

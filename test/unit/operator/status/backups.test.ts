@@ -14,7 +14,7 @@ import { backupStatusOf, planSchedule } from '../../../../src/operator/status/ba
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
-import { refuse, succeed } from '../../../../src/shared/result.ts';
+import { refuse, succeed } from '../../../../src/base/result.ts';
 import {
   answered,
   claimOf,

@@ -1,0 +1,282 @@
+/**
+ * The objects of an archive. Each timeline has a folder `<cluster ID>/<generation>`, so a restored or recovered cluster never writes
+ * into the archive that it came from:
+ *
+ *     snapshots/<time>-<random>.<part>    a saved snapshot, in parts
+ *     backups/<time>-<random>             its manifest
+ *     log/<time>-<after>-<last>           entries of the log
+ *     log/….objects                       entries that may refer to chunks
+ *     chunks/…                            the content of objects (archived-chunks.ts)
+ *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
+ *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
+ *     ….damaged                           marks an object that failed verification
+ */
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { mapConcurrently } from '../../base/semaphore.ts';
+import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
+import { ArchiveDamagedError, KeyMissingError } from './store.ts';
+import type { ObjectStore } from './store.ts';
+import { expiredIn, folderOf, manifestSchema } from './timeline.ts';
+import type { Manifest, Span, Timeline } from './timeline.ts';
+
+const PART_BYTES = 4 * 1024 * 1024;
+/** Parts without a manifest may belong to a backup that another archiver is still writing. */
+const ORPHAN_AGE_MS = 24 * 3_600_000;
+const CALLS_RUNNING_MAX = 8;
+const DAMAGED = '.damaged';
+const OBJECTS = '.objects';
+const OBJECT_NAME =
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+
+export interface ArchivedEntry {
+  readonly timeMs: number;
+  /** Of the member, after it applied the entry. */
+  readonly stateHash: string;
+  /** Empty if the entry is not a command. */
+  readonly payload: Buffer;
+}
+
+/** What the name of a backup says without its key. */
+export interface LockedBackup {
+  readonly folder: string;
+  readonly startedAtMs: number;
+  readonly error: KeyMissingError;
+}
+
+export type SnapshotName = Pick<Manifest, 'id' | 'clusterId' | 'generation'>;
+
+export const segmentName = (folder: string, { throughMs, after, last, hasObjects }: Span): string =>
+  `${folder}/log/${throughMs}-${after}-${last}${hasObjects === true ? OBJECTS : ''}`;
+const completeName = (folder: string, { throughMs, after, last }: Span): string =>
+  `${folder}/complete/${throughMs}-${after}-${last}`;
+const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused/${backup.id}`;
+export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
+export const partName = (backup: SnapshotName, part: number): string => `${folderOf(backup)}/snapshots/${backup.id}.${part}`;
+const partNames = (backup: Manifest): readonly string[] =>
+  Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
+
+export class Archive {
+  readonly chunks: ArchivedChunks;
+  readonly #store: ObjectStore;
+  readonly #names = new Set<string>();
+  readonly #manifests = new Map<string, Manifest>();
+  /** By folder: the backups that it had when its unused chunks were last deleted. */
+  readonly #sweptBackups = new Map<string, readonly string[]>();
+  #timelines: readonly Timeline[] | null = null;
+
+  constructor(store: ObjectStore) {
+    this.#store = store;
+    this.chunks = new ArchivedChunks(store);
+  }
+
+  get location(): string {
+    return this.#store.location;
+  }
+
+  /** As of the last `refresh`, with our own changes since. */
+  get timelines(): readonly Timeline[] {
+    return (this.#timelines ??= this.#findTimelines());
+  }
+
+  timeline(folder: string): Timeline {
+    return this.timelines.find((timeline) => timeline.folder === folder) ?? { folder, backups: [], segments: [] };
+  }
+
+  /**
+   * Lists the storage.
+   *
+   * @param clusterId ignore other clusters, whose keys we may not have
+   * @param skip receives the backups whose keys are missing. Without it, they are an error, so that `prune` never deletes them
+   */
+  async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
+    const [known, knownChunks] = [[...this.#names], this.chunks.names()];
+    const prefix = clusterId === undefined ? '' : `${clusterId}/`;
+    const all = (await this.#store.list()).filter((name) => name.startsWith(prefix));
+    this.chunks.update(knownChunks, new Set(all));
+    const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
+    const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
+    await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
+      await this.#readManifest(name).catch((error: unknown) => {
+        if (!skip || !(error instanceof KeyMissingError)) throw error;
+        const [, folder = '', , time] = OBJECT_NAME.exec(name) ?? [];
+        skip({ folder, startedAtMs: Number(time), error });
+      });
+    });
+    for (const name of known) if (!listed.has(name)) this.#names.delete(name);
+    for (const name of listed) this.#names.add(name);
+    this.#timelines = null;
+  }
+
+  async read(name: string): Promise<Buffer> {
+    const bytes = await this.#store.get(name);
+    if (bytes === null) throw new ArchiveDamagedError(name, 'it is missing');
+    return bytes;
+  }
+
+  async writeSegment(folder: string, span: Span, entries: readonly ArchivedEntry[]): Promise<void> {
+    const writer = new ByteWriter();
+    for (const { timeMs, stateHash, payload } of entries) writer.uint53(timeMs).text(stateHash).bytes(payload);
+    await this.#put(segmentName(folder, span), writer.view());
+  }
+
+  /** @throws MalformedBytesError */
+  async readSegment(folder: string, span: Span): Promise<readonly ArchivedEntry[]> {
+    const reader = new ByteReader(await this.read(segmentName(folder, span)));
+    const entries: ArchivedEntry[] = [];
+    for (let index = span.after; index < span.last; index += 1)
+      entries.push({ timeMs: reader.uint53(), stateHash: reader.text(), payload: reader.bytes() });
+    reader.end();
+    return entries;
+  }
+
+  async writeSnapshot(name: SnapshotName, file: AsyncIterable<Buffer>): Promise<Pick<Manifest, 'parts' | 'bytes'>> {
+    const size = { parts: 0, bytes: 0 };
+    const chunks: Buffer[] = [];
+    const flush = (): Promise<void> => this.#put(partName(name, size.parts++), Buffer.concat(chunks.splice(0)));
+    for await (const chunk of file) {
+      chunks.push(chunk);
+      size.bytes += chunk.length;
+      if (size.bytes >= (size.parts + 1) * PART_BYTES) await flush();
+    }
+    if (chunks.length > 0) await flush();
+    return size;
+  }
+
+  /** Removes the parts of a snapshot that has not become a backup. */
+  async discardSnapshot(name: SnapshotName): Promise<void> {
+    for (let part = 0; this.#names.has(partName(name, part)); part += 1) await this.#remove(partName(name, part));
+  }
+
+  async writeManifest(manifest: Manifest): Promise<void> {
+    const name = manifestName(manifest);
+    await this.#put(name, Buffer.from(JSON.stringify(manifest)));
+    if (!(await this.#readManifest(name))) throw new ArchiveDamagedError(name, 'it cannot be read back');
+  }
+
+  /** Records that the archive has all chunks from a backup, which ends at `span.after`, through `span.last`. */
+  async markComplete(folder: string, span: Span): Promise<void> {
+    const { complete = [] } = this.timeline(folder);
+    if (complete.some(({ after, last }) => after <= span.last && span.last <= last)) return;
+    await this.#put(completeName(folder, span), Buffer.alloc(0));
+    for (const earlier of complete) if (earlier.after === span.after) await this.#remove(completeName(folder, earlier));
+  }
+
+  /** @param chunks names of chunks that were archived before the backup began, and that it doesn't need */
+  async writeUnused(backup: SnapshotName, chunks: readonly string[]): Promise<void> {
+    const { length } = folderOf(backup);
+    if (chunks.length > 0) await this.#put(unusedName(backup), Buffer.from(chunks.map((name) => name.slice(length)).join('\n')));
+  }
+
+  /** From now on, the segment or manifest counts as missing. It is kept as evidence until it expires. */
+  async markDamaged(name: string, reason: string): Promise<void> {
+    await this.#put(name + DAMAGED, Buffer.from(reason));
+  }
+
+  /** Deletes what no restore to `startMs` or later needs. Manifests go first, so an interruption leaves no incomplete backup. */
+  async prune(currentFolder: string, startMs: number): Promise<void> {
+    const isBackedUp = this.timeline(currentFolder).backups.length > 0;
+    const needed = new Set<string>();
+    for (const timeline of this.timelines) {
+      const namesOf = ({ backups, segments }: Pick<Timeline, 'backups' | 'segments'>): readonly string[] => [
+        ...backups.map(manifestName),
+        ...backups.flatMap(partNames),
+        ...backups.map(unusedName).filter((name) => this.#names.has(name)),
+        ...segments.map((span) => segmentName(timeline.folder, span)),
+      ];
+      for (const name of namesOf(timeline)) needed.add(name);
+      for (const name of namesOf(expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder)))
+        await this.#remove(name);
+      const { folder, backups, complete = [] } = this.timeline(timeline.folder);
+      for (const span of complete) {
+        if (backups.some(({ index }) => index <= span.last)) needed.add(completeName(folder, span));
+        else await this.#remove(completeName(folder, span));
+      }
+      await this.#removeUnusedChunks(folder, backups);
+    }
+    if (!isBackedUp) return;
+    const inUse = new Set(
+      this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
+    );
+    await this.#removeChunks(this.chunks.names().filter((name) => !inUse.has(parseChunkName(name)?.folder ?? currentFolder)));
+    const isOrphan = (name: string): boolean =>
+      !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
+    for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /**
+   * Removes the chunks that every backup lists as unused. A deleted blob is never stored again, so the list of the oldest backup would be
+   * enough, but a hostile member could forge that backup.
+   */
+  async #removeUnusedChunks(folder: string, backups: readonly Manifest[]): Promise<void> {
+    const ids = new Set(backups.map(({ id }) => id));
+    // A new backup can't make more chunks removable; only an expired one can.
+    if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
+    let unused: readonly string[] | null = null;
+    for (const backup of backups) {
+      const listed = await this.#readUnused(backup);
+      unused = (unused ?? this.chunks.names(`${folder}/`)).filter((name) => listed.has(name.slice(folder.length)));
+      if (unused.length === 0) break;
+    }
+    await this.#removeChunks(unused ?? []);
+    this.#sweptBackups.set(folder, [...ids]);
+  }
+
+  /** If the list is damaged, its chunks stay until the backup expires. */
+  async #readUnused(backup: Manifest): Promise<ReadonlySet<string>> {
+    try {
+      return new Set(this.#names.has(unusedName(backup)) ? (await this.read(unusedName(backup))).toString().split('\n') : []);
+    } catch (error) {
+      if (error instanceof ArchiveDamagedError) return new Set();
+      throw error;
+    }
+  }
+
+  async #removeChunks(names: readonly string[]): Promise<void> {
+    await mapConcurrently(names, CALLS_RUNNING_MAX, (name) => this.chunks.remove(name));
+  }
+
+  /** Returns false if it is damaged. Then only this backup is lost. */
+  async #readManifest(name: string): Promise<boolean> {
+    try {
+      this.#manifests.set(name, manifestSchema.parse(JSON.parse((await this.read(name)).toString())));
+    } catch (error) {
+      if (!(error instanceof ArchiveDamagedError)) throw error;
+      this.#manifests.delete(name);
+    }
+    this.#timelines = null;
+    return this.#manifests.has(name);
+  }
+
+  async #put(name: string, bytes: Buffer): Promise<void> {
+    await this.#store.put(name, bytes);
+    this.#names.add(name);
+    this.#timelines = null;
+  }
+
+  async #remove(name: string): Promise<void> {
+    await this.#store.remove(name);
+    this.#names.delete(name);
+    this.#manifests.delete(name);
+    this.#timelines = null;
+  }
+
+  #findTimelines(): readonly Timeline[] {
+    const timelines = new Map<string, { folder: string; backups: Manifest[]; segments: Span[]; complete: Span[] }>();
+    for (const name of this.#names) {
+      if (name.endsWith(DAMAGED) || this.#names.has(name + DAMAGED)) continue;
+      const [, folder = '', kind, time, after, last] = OBJECT_NAME.exec(name) ?? [];
+      const timeline = timelines.get(folder) ?? { folder, backups: [], segments: [], complete: [] };
+      timelines.set(folder, timeline);
+      const span = { after: Number(after), last: Number(last), throughMs: Number(time) };
+      if (kind === 'log') timeline.segments.push(name.endsWith(OBJECTS) ? { ...span, hasObjects: true } : span);
+      if (kind === 'complete') timeline.complete.push(span);
+      const manifest = this.#manifests.get(name);
+      if (manifest && partNames(manifest).every((part) => this.#names.has(part))) timeline.backups.push(manifest);
+    }
+    for (const { backups, segments } of timelines.values()) {
+      backups.sort((left, right) => left.index - right.index || left.timeMs - right.timeMs);
+      segments.sort((left, right) => left.after - right.after || left.throughMs - right.throughMs);
+    }
+    return [...timelines.values()];
+  }
+}

@@ -1,0 +1,124 @@
+/** Archives one cluster with separate loops, so that a long backup or a large object never interrupts the copying of the log. */
+import type { ArchiverReport, BackupRequest } from '../../api/archiver-calls.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { pause } from '../../base/timing.ts';
+import { ChunkScrubber } from './chunk-scrubber.ts';
+import { LogShipper } from './log-shipper.ts';
+import type { ShipperParts } from './log-shipper.ts';
+import { folderOf, timeText } from './timeline.ts';
+import { Verifier } from './verifier.ts';
+import type { VerifierParts } from './verifier.ts';
+
+const POLL_MS = 250;
+/** Shorter failures, such as an election, are not reported. */
+export const FAILING_AFTER_MS = 15_000;
+/** How far the verified data may be behind the leader. */
+const LAG_MS_MAX = 15 * 60_000;
+/** How often the storage is listed, to notice missing objects and delete expired ones. */
+export const PRUNE_INTERVAL_MS = 10 * 60_000;
+/** A failed backup has cost the leader a snapshot, so it is retried less often. */
+const RETRY_MS_MAX = { ship: 2000, verify: 60_000, scrub: 60_000 } as const;
+
+type Task = keyof typeof RETRY_MS_MAX;
+
+export interface ArchiverParts extends ShipperParts, VerifierParts {
+  readonly recoveryWindowMs: number;
+}
+
+export class Archiver {
+  readonly #parts: ArchiverParts;
+  readonly #shipper: LogShipper;
+  readonly #verifier: Verifier;
+  readonly #scrubber: ChunkScrubber;
+  readonly #failures = new Map<Task | 'prune', { readonly sinceMs: number; readonly reason: string }>();
+  #wanted: readonly BackupRequest[] = [];
+  #prunedAtMs = -Infinity;
+
+  constructor(parts: ArchiverParts) {
+    this.#parts = parts;
+    this.#shipper = new LogShipper(parts);
+    this.#verifier = new Verifier(parts, this.#shipper);
+    this.#scrubber = new ChunkScrubber(parts, this.#verifier);
+  }
+
+  /** Runs until `signal` is aborted, then uploads the rest of the log and its chunks. */
+  async run(signal: AbortSignal): Promise<void> {
+    const shipping = this.#repeat('ship', () => this.#shipper.ship(), signal);
+    await Promise.all([
+      shipping.then(() => this.#attempt('ship', () => this.#shipper.ship(true))),
+      this.#repeat('verify', () => this.#verify(), signal),
+      this.#repeat('scrub', () => this.#scrubber.step(), signal),
+    ]);
+    const { leader } = this.#shipper;
+    if (leader?.hasObjects === true) await this.#attempt('verify', () => this.#verifier.catchUp(folderOf(leader)));
+  }
+
+  report(wanted: readonly BackupRequest[] | null): ArchiverReport {
+    this.#wanted = wanted ?? this.#wanted;
+    const { recoverable } = this.#verifier;
+    const backups = this.#parts.archive.timelines
+      .flatMap((timeline) => timeline.backups)
+      .flatMap(({ requests, id, clusterId, index, stateHash, keys, bytes, timeMs, verifiedAtMs }) => {
+        const result = {
+          id,
+          clusterId,
+          index,
+          stateHash,
+          keys,
+          bytes,
+          time: timeText(timeMs),
+          verifiedTime: timeText(verifiedAtMs),
+        };
+        return requests.map(({ uid }) => ({ uid, ...result }));
+      });
+    const problem = this.#problem(recoverable?.latestRecoverableTime);
+    return { task: 'archive', problem, recoverable, backups: this.#shipper.leader ? backups : undefined };
+  }
+
+  #problem(verifiedTime: string | undefined): string | null {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const failure = [...this.#failures.values()].find(({ sinceMs }) => nowMs - sinceMs >= FAILING_AFTER_MS);
+    if (failure) return failure.reason;
+    const { leader } = this.#shipper;
+    if (!leader || verifiedTime === undefined) return null;
+    // A call that hangs, as on an unreachable NFS volume, never fails.
+    const lagMs = leader.confirmed.timeMs + (nowMs - leader.seenAtMs) - Date.parse(verifiedTime);
+    return lagMs > LAG_MS_MAX ? `nothing after ${verifiedTime} was archived and verified` : null;
+  }
+
+  async #verify(): Promise<void> {
+    const { archive, clock, recoveryWindowMs } = this.#parts;
+    const { leader } = this.#shipper;
+    if (!leader) return;
+    // First, because a full volume has no space for a backup.
+    if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
+      await this.#attempt('prune', async () => {
+        await archive.refresh(leader.clusterId);
+        // One wrong clock must not delete backups.
+        await archive.prune(folderOf(leader), Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs);
+      });
+      this.#prunedAtMs = clock.monotonicMs();
+    }
+    await this.#verifier.run(folderOf(leader), this.#wanted);
+  }
+
+  async #repeat(task: Task, act: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    let delayMs = POLL_MS;
+    do delayMs = (await this.#attempt(task, act)) ? POLL_MS : Math.min(2 * delayMs, RETRY_MS_MAX[task]);
+    while (await pause(this.#parts.clock, delayMs, signal));
+  }
+
+  async #attempt(task: Task | 'prune', act: () => Promise<unknown>): Promise<boolean> {
+    const { clock, log } = this.#parts;
+    try {
+      await act();
+      this.#failures.delete(task);
+      return true;
+    } catch (error) {
+      const [before, reason] = [this.#failures.get(task), errorMessage(error)];
+      if (before?.reason !== reason) log.warn({ event: 'archiving-failed', task, reason }, 'archiving failed; retrying');
+      this.#failures.set(task, { sinceMs: before?.sinceMs ?? clock.monotonicMs(), reason });
+      return false;
+    }
+  }
+}

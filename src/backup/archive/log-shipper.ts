@@ -1,0 +1,180 @@
+/** Copies committed entries from the members to the archive. The archive is its only state: after a restart, it continues at its end. */
+import type { LogPage } from '../../api/admin-calls.ts';
+import { present } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import type { Archive, ArchivedEntry } from './archive.ts';
+import type { ArchiveLog } from './log.ts';
+import type { MemberClient } from './member-client.ts';
+import { folderOf, runsOf } from './timeline.ts';
+
+const SEGMENT_BYTES = 4 * 1024 * 1024;
+/** While the storage fails, this much log waits in memory. */
+const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+const ENTRY_OVERHEAD_BYTES = 128;
+/** Without writes, an empty segment is uploaded after this many intervals. It proves that nothing happened. */
+const IDLE_INTERVALS = 6;
+const IDLE_MS_MAX = 300_000;
+
+export interface ShipperParts {
+  readonly archive: Archive;
+  readonly members: readonly MemberClient[];
+  readonly logIntervalMs: number;
+  readonly clock: Clock;
+  readonly log: ArchiveLog;
+}
+
+/** A confirmed leader, and its last answer. */
+export interface Leader extends LogPage {
+  readonly member: MemberClient;
+  /** On our monotonic clock. */
+  readonly seenAtMs: number;
+  readonly confirmed: NonNullable<LogPage['confirmed']>;
+}
+
+export class LogShipper {
+  readonly #parts: ShipperParts;
+  #leader: Leader | null = null;
+  /** `#unsent` follows this index. */
+  #after = 0;
+  #unsent: ArchivedEntry[] = [];
+  #unsentBytes = 0;
+  #throughMs = 0;
+  #hasObjects = false;
+  #isClusterBehind = false;
+  #sentAtMs = -Infinity;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: ShipperParts) {
+    this.#parts = parts;
+  }
+
+  /** Null until a leader has answered and the archive was listed. */
+  get leader(): Leader | null {
+    return this.#leader;
+  }
+
+  get #index(): number {
+    return this.#after + this.#unsent.length;
+  }
+
+  /** Reads what is committed by now, and uploads it if that is due or `isUrgent`. */
+  async ship(isUrgent = false): Promise<Leader> {
+    const turn = this.#last.then(() => this.#ship(isUrgent));
+    this.#last = turn.catch(() => null);
+    return turn;
+  }
+
+  async #ship(isUrgent: boolean): Promise<Leader> {
+    const { clock, logIntervalMs } = this.#parts;
+    if (this.#unsentBytes >= UNSENT_BYTES_MAX) await this.#upload();
+    try {
+      const { lastIndex } = await this.#read();
+      for (let before = -1; this.#index < lastIndex && this.#index > before; await this.#read()) {
+        before = this.#index;
+        if (this.#unsentBytes >= SEGMENT_BYTES) await this.#upload();
+      }
+    } catch (error) {
+      // The cluster may be lost, and these may be its last writes.
+      if (this.#unsent.length > 0) await this.#upload();
+      throw error;
+    }
+    const dueMs = this.#unsent.length > 0 ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
+    if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || clock.monotonicMs() - this.#sentAtMs >= dueMs) await this.#upload();
+    return present(this.#leader, 'a leader has answered');
+  }
+
+  async #read(): Promise<Leader> {
+    const leader = await this.#askLeader();
+    if (!this.#leader || folderOf(leader) !== folderOf(this.#leader)) {
+      await this.#enterTimeline(leader);
+      return leader;
+    }
+    this.#leader = leader;
+    this.#checkHistory(leader);
+    const page = leader.entries ? leader : await this.#askOthers(leader);
+    if (!page) await this.#skipTo(leader.lastIndex);
+    for (const entry of page?.entries ?? []) {
+      this.#hasObjects ||= page?.hasObjects === true;
+      const payload = Buffer.from(entry.payload, 'base64');
+      this.#unsent.push({ ...entry, payload });
+      this.#unsentBytes += payload.length + ENTRY_OVERHEAD_BYTES;
+      // The next entry may have the same time.
+      this.#throughMs = Math.max(this.#throughMs, entry.timeMs - 1);
+    }
+    // The leader can only take back a time that is in the future on our clock, too.
+    if (this.#index >= leader.confirmed.index)
+      this.#throughMs = Math.max(leader.confirmed.timeMs, Math.min(this.#throughMs, this.#parts.clock.wallMs()));
+    return leader;
+  }
+
+  /**
+   * A cluster that started on old copies of all its volumes reuses indexes for other entries, and would look idle. Once it is past
+   * the end of the archive, its entries fail verification, and a new backup follows.
+   */
+  #checkHistory({ confirmed, lastIndex }: Leader): void {
+    const index = Math.max(confirmed.index, lastIndex);
+    if (index !== this.#index) this.#isClusterBehind = index < this.#index;
+    if (!this.#isClusterBehind) return;
+    throw new Error(
+      `the archive has entries up to ${this.#index} that the cluster no longer has, as after a restore of its volumes; start a new archive with another prefix`,
+    );
+  }
+
+  async #askLeader(): Promise<Leader> {
+    const ask = async (member: MemberClient): Promise<Leader> => {
+      const { confirmed, ...page } = await member.log(this.#leader ? this.#index : null);
+      if (confirmed === null) throw new Error('not the leader');
+      return { ...page, confirmed, member, seenAtMs: this.#parts.clock.monotonicMs() };
+    };
+    const askAll = (): Promise<Leader> =>
+      Promise.any(this.#parts.members.map(ask)).catch((cause: unknown) => {
+        const reasons = cause instanceof AggregateError ? cause.errors.map(errorMessage) : [];
+        throw new Error(`no leader found: ${reasons.join('; ')}`, { cause });
+      });
+    return this.#leader ? ask(this.#leader.member).catch(askAll) : askAll();
+  }
+
+  /** A leader that has just restarted has fewer entries in memory than the others. */
+  async #askOthers(leader: Leader): Promise<LogPage | undefined> {
+    const answers = await Promise.allSettled(this.#parts.members.map((member) => member.log(this.#index)));
+    const pages = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    return pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
+  }
+
+  async #enterTimeline(leader: Leader): Promise<void> {
+    const { archive } = this.#parts;
+    if (this.#unsent.length > 0) await this.#upload();
+    await archive.refresh(leader.clusterId);
+    const timeline = archive.timeline(folderOf(leader));
+    const end = runsOf(timeline).at(-1);
+    this.#after = end?.last ?? timeline.backups.at(-1)?.index ?? leader.lastIndex;
+    this.#throughMs = end?.throughMs ?? 0;
+    this.#isClusterBehind = false;
+    this.#leader = leader;
+    await this.#read();
+  }
+
+  /** The archiver finds the gap in the archive, and takes a backup after it. */
+  async #skipTo(index: number): Promise<void> {
+    if (this.#unsent.length > 0) await this.#upload();
+    this.#parts.log.warn(
+      { event: 'log-gap', after: this.#after, index },
+      'the members no longer have these entries; the archive has a gap',
+    );
+    this.#after = index;
+    this.#sentAtMs = -Infinity;
+  }
+
+  async #upload(): Promise<void> {
+    const { archive, clock } = this.#parts;
+    const folder = folderOf(present(this.#leader, 'entries come from a leader'));
+    const span = { after: this.#after, last: this.#index, throughMs: this.#throughMs, hasObjects: this.#hasObjects };
+    await archive.writeSegment(folder, span, this.#unsent);
+    this.#after = this.#index;
+    this.#unsent = [];
+    this.#unsentBytes = 0;
+    this.#hasObjects = false;
+    this.#sentAtMs = clock.monotonicMs();
+  }
+}

@@ -1,0 +1,12 @@
+import type { StructuredLog } from '../../base/structured-log.ts';
+
+export type ArchiveLog = StructuredLog<
+  | 'archive-damaged'
+  | 'archiving-failed'
+  | 'backup-verified'
+  | 'chunk-lost'
+  | 'log-gap'
+  | 'object-skipped'
+  | 'restore-failed'
+  | 'restored'
+>;

@@ -1,0 +1,116 @@
+/** The archiver's admin calls to one member. */
+import { request as plainRequest } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { request as secureRequest } from 'node:https';
+import { json } from 'node:stream/consumers';
+import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
+import type { LogPage, RestoreChunkRequest } from '../../api/admin-calls.ts';
+import { allBlocks, storedBytes } from '../../s3/chunks/blocks.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
+import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
+import type { Address, ResolveAddress } from '../../base/address-book.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { expectingHost } from '../../net/tls/connect.ts';
+
+/** How long a member may be silent. After a failover, the others keep the entries only for a while. */
+const LOG_CALL_MS = 3000;
+const CHUNK_CALL_MS = 15_000;
+const TRANSFER_CALL_MS = 120_000;
+
+/** The functions are called for each request, so that the token and the CA can be rotated. */
+export interface MemberAccess {
+  readonly token: () => string;
+  /** The certificates to trust; null for plain HTTP. */
+  readonly authorities: (() => string) | null;
+  readonly addresses: ResolveAddress;
+}
+
+class Refusal extends Error {
+  readonly code: string | undefined;
+
+  constructor(code: string | undefined, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** The code with which a member has rejected a call; undefined for all other errors. */
+export function refusalCodeOf(error: unknown): string | undefined {
+  return error instanceof Error && error.cause instanceof Refusal ? error.cause.code : undefined;
+}
+
+export class MemberClient {
+  readonly #address: Address;
+  readonly #access: MemberAccess;
+
+  constructor(address: Address, access: MemberAccess) {
+    this.#address = address;
+    this.#access = access;
+  }
+
+  async log(after: number | null): Promise<LogPage> {
+    return logPage.parse(await this.post(ADMIN_PATHS.log, { after }, LOG_CALL_MS));
+  }
+
+  async snapshot(): Promise<{ readonly index: number; readonly stateHash: string; readonly file: AsyncIterable<Buffer> }> {
+    const file = await this.#call(ADMIN_PATHS.snapshot, null, TRANSFER_CALL_MS);
+    return {
+      index: Number(file.headers[SNAPSHOT_HEADERS.index]),
+      stateHash: String(file.headers[SNAPSHOT_HEADERS.stateHash]),
+      file,
+    };
+  }
+
+  /** Returns the verified file of the chunk; null if the member has no intact one. */
+  async chunk(clusterId: string, chunk: Chunk): Promise<Buffer | null> {
+    const answer = await this.#call(ADMIN_PATHS.chunk, { clusterId, ...chunk }, CHUNK_CALL_MS).catch((error: unknown) => {
+      if (refusalCodeOf(error) === 'no-chunk') return null;
+      throw error;
+    });
+    if (answer === null) return null;
+    const bytes = Buffer.allocUnsafe(storedBytes(chunk, allBlocks(chunk)));
+    if (Number(answer.headers['content-length']) !== bytes.length) {
+      answer.destroy();
+      throw new Error(`${this.#address.host}: the chunk has the wrong length`);
+    }
+    let offset = 0;
+    for await (const piece of answer as AsyncIterable<Buffer>) offset += piece.copy(bytes, offset);
+    await verifyChunk(chunk, bytes);
+    return bytes;
+  }
+
+  async keepGarbage(sinceMs: number): Promise<void> {
+    await this.post(ADMIN_PATHS.keepGarbage, { sinceMs }, LOG_CALL_MS);
+  }
+
+  async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<void> {
+    const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
+    await this.post(`${ADMIN_PATHS.restoreChunk}?${query.join('&')}`, bytes);
+  }
+
+  async post(path: string, body: object, timeoutMs = TRANSFER_CALL_MS): Promise<unknown> {
+    return json(await this.#call(path, body, timeoutMs));
+  }
+
+  async #call(path: string, body: object | null, timeout: number): Promise<IncomingMessage> {
+    const { token, authorities, addresses } = this.#access;
+    const { host } = this.#address;
+    try {
+      const headers = { authorization: `Bearer ${token()}` };
+      const options = { ...addresses(this.#address), method: body ? 'POST' : 'GET', path, headers, timeout };
+      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+        const request = authorities
+          ? secureRequest({ ...options, ca: authorities(), ...expectingHost(host) })
+          : plainRequest(options);
+        request.on('response', resolve).on('error', reject);
+        request.on('timeout', () => request.destroy(new Error(`no answer for ${timeout / 1000} s`)));
+        request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body));
+      });
+      if (answer.statusCode === 200) return answer;
+      const refusal = adminRefusal.safeParse(await json(answer)).data;
+      throw new Refusal(refusal?.code, refusal?.message ?? `HTTP status ${answer.statusCode ?? 0}`);
+    } catch (cause) {
+      throw new Error(`${host}: ${errorMessage(cause)}`, { cause });
+    }
+  }
+}

@@ -1,0 +1,160 @@
+/** Data that is rebuilt from the archive alone. Verification and restores use this same code. */
+import { createHash } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { StateMachineRestorer } from '../../store/restorer.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import { storedBlob } from '../../s3/objects/machine.ts';
+import type { Blob } from '../../s3/objects/records.ts';
+import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { SpaceView } from '../../base/space.ts';
+import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
+import { manifestName, partName, segmentName } from './archive.ts';
+import type { Archive, ArchivedEntry } from './archive.ts';
+import { ReadAhead } from './read-ahead.ts';
+import { ArchiveDamagedError } from './store.ts';
+import { endsLater, folderOf } from './timeline.ts';
+import type { Manifest, Span, Timeline } from './timeline.ts';
+
+/** The archiver must keep reading the log and answering probes meanwhile. */
+const BYTES_PER_TURN = 64 * 1024;
+/** Segments and parts have up to about 4 MiB each. */
+const READS_RUNNING_MAX = 6;
+
+type Snapshot = Omit<Manifest, 'requests' | 'verifiedAtMs' | 'keys'>;
+
+export class Replay {
+  readonly backup: Snapshot;
+  readonly state: StateMachine;
+  index: number;
+  /** The state has every write that was acknowledged by this time. */
+  throughMs: number;
+  /** Size of the entries that were applied to the backup. */
+  logBytes = 0;
+  /** The blobs that the last segment has stored, including those that it has deleted again. */
+  newBlobs: Blob[] = [];
+  readonly #log: ReadAhead<Span, readonly ArchivedEntry[]>;
+
+  private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
+    this.#log = new ReadAhead((span) => archive.readSegment(folderOf(backup), span));
+    this.backup = backup;
+    this.state = state;
+    this.index = backup.index;
+    this.throughMs = Math.max(backup.timeMs, state.timeMs);
+  }
+
+  /** @throws ArchiveDamagedError unless the result is exactly the state that the leader had */
+  static async of(archive: Archive, backup: Snapshot): Promise<Replay> {
+    return reportingDamage(manifestName(backup), async () => {
+      const { origin, header, chunks } = await readSavedSnapshot(fileOf(archive, backup));
+      if (folderOf(origin) !== folderOf(backup) || header.base.index !== backup.index)
+        throw new MalformedBytesError('it contains another snapshot');
+      const restorer = new StateMachineRestorer();
+      const [saved, restored] = [createHash('sha256'), createHash('sha256')];
+      for await (const chunk of chunks) {
+        saved.update(chunk);
+        restorer.push(chunk);
+        await nextTurn();
+      }
+      const state = restorer.finish();
+      compareHash(state, backup.index, backup.stateHash);
+      // The snapshot contains its state hash, so that alone says nothing about the keys. But equal states have equal bytes.
+      for (const chunk of state.chunks()) {
+        restored.update(chunk);
+        await nextTurn();
+      }
+      if (!saved.digest().equals(restored.digest())) throw new MalformedBytesError('the restored data differs from the snapshot');
+      return new Replay(archive, backup, state);
+    });
+  }
+
+  get objects(): SpaceView {
+    return this.state.spaces.view('objects');
+  }
+
+  /** The segments that continue the state, up to the first gap. Apply each before you take the next. */
+  *segments({ segments }: Timeline): Generator<Span, void, undefined> {
+    const isNew = (span: Span): boolean => endsLater(span, { last: this.index, throughMs: this.throughMs });
+    try {
+      for (const [at, span] of segments.entries()) {
+        if (span.after > this.index) return;
+        if (!isNew(span)) continue;
+        this.#log.expect(segments.slice(at, at + READS_RUNNING_MAX).filter(isNew));
+        yield span;
+      }
+    } finally {
+      this.#log.expect([]);
+    }
+  }
+
+  /** Returns false if it stopped at an entry after `untilMs`. @throws ArchiveDamagedError; the state is then unusable */
+  async apply(span: Span, untilMs = Infinity): Promise<boolean> {
+    // Entries that this version cannot decode would look damaged.
+    checkFeatureLevel(this.state);
+    const folder = folderOf(this.backup);
+    return reportingDamage(segmentName(folder, span), async () => {
+      const entries = await this.#log.take(span);
+      let pausedAtBytes = this.logBytes;
+      this.newBlobs = [];
+      for (const { timeMs, stateHash, payload } of entries.slice(this.index - span.after)) {
+        if (timeMs > untilMs) return false;
+        this.index += 1;
+        if (payload.length > 0) this.#applyEntry(payload);
+        checkFeatureLevel(this.state);
+        compareHash(this.state, this.index, stateHash);
+        this.logBytes += payload.length;
+        if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;
+        pausedAtBytes = this.logBytes;
+        await nextTurn();
+      }
+      this.throughMs = span.throughMs;
+      return true;
+    });
+  }
+
+  #applyEntry(payload: Buffer): void {
+    const added: string[] = [];
+    this.state.spaces.onNewRow = (space, table, key) => {
+      if (space === 'objects' && table === 'blobs') added.push(key.toString());
+    };
+    this.state.apply(this.index, payload);
+    this.state.spaces.onNewRow = null;
+    this.newBlobs.push(...added.flatMap((id) => storedBlob(this.objects, id) ?? []));
+  }
+}
+
+function checkFeatureLevel({ featureLevel }: StateMachine): void {
+  if (featureLevel > FEATURE_LEVEL_MAX) throw new Error(`the archive has feature level ${featureLevel}; use a newer version`);
+}
+
+function compareHash({ stateHash }: StateMachine, index: number, expected: string): void {
+  if (stateHash !== expected)
+    throw new MalformedBytesError(`the state hash at entry ${index} is ${stateHash}, but the members had ${expected}`);
+}
+
+async function reportingDamage<Value>(name: string, read: () => Promise<Value>): Promise<Value> {
+  try {
+    return await read();
+  } catch (error) {
+    throw error instanceof MalformedBytesError ? new ArchiveDamagedError(name, error.message, { cause: error }) : error;
+  }
+}
+
+/** The parts as a file that can be read once, from start to end. */
+function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSavedSnapshot>[0] {
+  let unread = Buffer.alloc(0);
+  const parts = Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
+  const ahead = new ReadAhead((name: string) => archive.read(name));
+  return {
+    size: async () => backup.bytes,
+    async read(_offset, length) {
+      while (unread.length < length && parts.length > 0) {
+        ahead.expect(parts.slice(0, READS_RUNNING_MAX));
+        unread = Buffer.concat([unread, await ahead.take(parts.shift() ?? '')]);
+      }
+      const bytes = unread.subarray(0, length);
+      unread = unread.subarray(length);
+      return bytes;
+    },
+  };
+}

@@ -1,0 +1,141 @@
+/** A folder in an S3 bucket. Objects are small, so four plain calls are enough: no multipart uploads, no conditional writes. */
+import { createHash } from 'node:crypto';
+import { AwsV4Signer } from 'aws4fetch';
+import { request } from 'undici';
+import type { Dispatcher } from 'undici';
+import type { Environment } from '../../api/settings.ts';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
+import { backoffMs } from '../../base/timing.ts';
+import { agentThrough, proxyFor } from '../../system/proxy.ts';
+import { systemRandom } from '../../system/random.ts';
+import type { ObjectStore } from './store.ts';
+
+const CALL_MS = 60_000;
+const BACKOFF = { firstMs: 200, maxMs: 8000 };
+const ATTEMPTS_MIN = 3;
+const READ_RETRY_MS = 90_000;
+
+interface Failure {
+  readonly text: string;
+  readonly mayPass: boolean;
+}
+
+export interface S3Options {
+  readonly bucket: string;
+  /** Without a slash at either end; empty for the whole bucket. */
+  readonly prefix: string;
+  readonly endpoint: string | undefined;
+  readonly region: string;
+  /** Called for each request, so that credentials can be rotated. */
+  readonly credentials: () => { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
+  readonly clock: Clock;
+  /** For HTTPS_PROXY, HTTP_PROXY and NO_PROXY. */
+  readonly env?: Environment;
+  /** Names in each page of a list; the server's maximum by default. */
+  readonly pageSize?: number;
+}
+
+export class S3Store implements ObjectStore {
+  readonly location: string;
+  readonly #options: S3Options;
+  readonly #prefix: string;
+  #agent: Dispatcher | undefined;
+  #hasAnswered = false;
+
+  constructor(options: S3Options) {
+    this.#options = options;
+    this.#prefix = options.prefix === '' ? '' : `${options.prefix}/`;
+    this.location = `s3://${options.bucket}/${options.prefix}`;
+  }
+
+  async put(name: string, bytes: Buffer): Promise<void> {
+    await this.#call('PUT', `/${this.#prefix}${name}`, bytes);
+  }
+
+  async get(name: string): Promise<Buffer | null> {
+    return this.#call('GET', `/${this.#prefix}${name}`);
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#call('DELETE', `/${this.#prefix}${name}`);
+  }
+
+  async list(): Promise<readonly string[]> {
+    const names: string[] = [];
+    const query = new URLSearchParams({
+      'list-type': '2',
+      prefix: this.#prefix,
+      'max-keys': String(this.#options.pageSize ?? 1000),
+    });
+    for (;;) {
+      const page = String(await this.#call('GET', `?${query.toString()}`));
+      if (!page.includes('</ListBucketResult>'))
+        throw new Error(`${this.location}: the answer is not a list of objects; check the endpoint`);
+      names.push(...textsOf(page, 'Key').map((key) => key.slice(this.#prefix.length)));
+      if (textsOf(page, 'IsTruncated')[0] !== 'true') return names;
+      const [token] = textsOf(page, 'NextContinuationToken');
+      if (token === undefined) throw new Error(`${this.location}: the server does not support ListObjectsV2`);
+      query.set('continuation-token', token);
+    }
+  }
+
+  /** Null if the object doesn't exist. */
+  async #call(method: string, path: string, body?: Buffer): Promise<Buffer | null> {
+    const { clock } = this.#options;
+    const startedAtMs = clock.monotonicMs();
+    for (let failures = 1; ; failures += 1) {
+      const outcome = await this.#attempt(method, path, body);
+      if (outcome.ok) return outcome.value;
+      // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
+      const isPatient = method === 'GET' && this.#hasAnswered;
+      const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
+      if (!outcome.reason.mayPass || !hasTimeLeft)
+        throw new Error(`${method} in ${this.location} failed: ${outcome.reason.text}`);
+      await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
+    }
+  }
+
+  async #attempt(method: string, path: string, body: Buffer | undefined): Promise<Result<Buffer | null, Failure>> {
+    const { url, headers } = await this.#sign(method, path, body);
+    try {
+      const answer = await request(url, {
+        method,
+        dispatcher: (this.#agent ??= agentThrough(proxyFor(url, this.#options.env ?? {}), {}, {})),
+        headers: Object.fromEntries(headers),
+        body: body ?? null,
+        signal: AbortSignal.timeout(CALL_MS),
+      });
+      const bytes = Buffer.from(await answer.body.arrayBuffer());
+      const details = answer.statusCode < 300 ? [] : ['Code', 'Message'].flatMap((tag) => textsOf(bytes.toString(), tag));
+      // The error page of a proxy has no code, and doesn't show that the endpoint is right.
+      this.#hasAnswered ||= answer.statusCode < 300 || details.length > 0;
+      if (answer.statusCode < 300) return succeed(bytes);
+      if (details[0] === 'NoSuchKey' && method !== 'PUT') return succeed(null);
+      const mayPass = answer.statusCode >= 500 || answer.statusCode === 429 || details[0] === 'RequestTimeout';
+      return refuse({ text: [`HTTP ${answer.statusCode}`, ...details].join(': '), mayPass });
+    } catch (error) {
+      return refuse({ text: errorMessage(error), mayPass: true });
+    }
+  }
+
+  async #sign(method: string, path: string, body: Buffer | undefined): Promise<{ url: URL; headers: Headers }> {
+    const { bucket, region, credentials, endpoint = `https://s3.${region}.amazonaws.com` } = this.#options;
+    const headers = {
+      'x-amz-content-sha256': createHash('sha256')
+        .update(body ?? '')
+        .digest('hex'),
+      // Buckets with Object Lock require it.
+      ...(body && { 'content-md5': createHash('md5').update(body).digest('base64') }),
+    };
+    const url = `${endpoint.replace(/\/$/, '')}/${bucket}${path}`;
+    return new AwsV4Signer({ ...credentials(), service: 's3', region, method, url, headers }).sign();
+  }
+}
+
+/** Our names contain no characters that XML escapes. */
+function textsOf(xml: string, tag: string): readonly string[] {
+  return [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, 'g'))].map(([, text = '']) => text.replaceAll('&amp;', '&'));
+}

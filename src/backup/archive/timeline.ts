@@ -1,0 +1,122 @@
+/**
+ * What an archive contains of one generation of one cluster, and what follows from it: the times that can be restored, and the objects
+ * that have expired. Within a timeline, an index always means the same committed entry. So segments may overlap, and two archivers can
+ * write at once without coordination.
+ */
+import * as z from 'zod';
+import { clusterId, generation } from '../../api/identity.ts';
+import type { DeepReadonly } from '../../api/schema.ts';
+import type { Generation } from '../../base/ids.ts';
+
+export const manifestSchema = z.object({
+  id: z.string(),
+  clusterId: clusterId(),
+  generation,
+  /** The Backup resources that asked for it. */
+  requests: z.array(z.object({ uid: z.string(), name: z.string() })),
+  index: z.int(),
+  stateHash: z.string(),
+  timeMs: z.int(),
+  verifiedAtMs: z.int(),
+  keys: z.int(),
+  parts: z.int(),
+  bytes: z.int(),
+});
+/** Describes a backup. It is written last, after the snapshot was restored from the archive and verified. */
+export type Manifest = DeepReadonly<z.output<typeof manifestSchema>>;
+
+/** The entries from `after + 1` to `last`. Every write that was acknowledged by `throughMs` has an index of at most `last`. */
+export interface Span {
+  readonly after: number;
+  readonly last: number;
+  readonly throughMs: number;
+  /** The entries of this segment may refer to chunks, which are archived after it. */
+  readonly hasObjects?: boolean;
+}
+
+export interface Timeline {
+  readonly folder: string;
+  /** Oldest first. */
+  readonly backups: readonly Manifest[];
+  /** Ordered by `after`. */
+  readonly segments: readonly Span[];
+  /** The archive has all chunks of every state from `after` to `last`. */
+  readonly complete?: readonly Span[];
+}
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export function folderOf(cluster: { readonly clusterId: string; readonly generation: Generation }): string {
+  return `${cluster.clusterId}/${cluster.generation.number}-${cluster.generation.id}`;
+}
+
+/** The number of the generation; null if the folder belongs to another cluster. */
+export function generationIn(folder: string, cluster: string): number | null {
+  return folder.startsWith(`${cluster}/`) ? Number.parseInt(folder.slice(cluster.length + 1)) : null;
+}
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+/** The index decides first: between entries, the leader's time follows the clocks, which can be set back. */
+export function endsLater(span: Span, than: Omit<Span, 'after'>): boolean {
+  return span.last === than.last ? span.throughMs > than.throughMs : span.last > than.last;
+}
+
+/** Joins segments into the longest spans without a missing entry. */
+export function runsOf({ segments }: Pick<Timeline, 'segments'>): readonly Span[] {
+  const runs: Span[] = [];
+  for (const segment of segments) {
+    const run = runs.at(-1);
+    if (!run || segment.after > run.last) runs.push(segment);
+    else if (endsLater(segment, run)) runs[runs.length - 1] = { ...segment, after: run.after };
+  }
+  return runs;
+}
+
+/** Drops the segments whose chunks may not be archived yet. A backup is only written after its chunks. */
+export function restorablePart(timeline: Timeline): Timeline {
+  const { backups, segments, complete = [] } = timeline;
+  if (!segments.some(({ hasObjects }) => hasObjects)) return timeline;
+  const spans = [...complete, ...backups.map(({ index }) => ({ after: index, last: index, throughMs: 0 }))];
+  const runs = runsOf({ segments: spans.sort((left, right) => left.after - right.after) });
+  const isComplete = (index: number): boolean => runs.some(({ after, last }) => after <= index && index <= last);
+  return { ...timeline, segments: segments.filter(({ hasObjects, last }) => hasObjects !== true || isComplete(last)) };
+}
+
+/** Whether the archive has log after the newest backup that cannot be applied, because entries before it are missing. */
+export function endsWithGap(timeline: Timeline): boolean {
+  return (runsOf(timeline).at(-1)?.after ?? 0) > (timeline.backups.at(-1)?.index ?? 0);
+}
+
+/** The periods that can be restored, oldest first. */
+export function periodsOf(timeline: Timeline): readonly Period[] {
+  const runs = runsOf(restorablePart(timeline));
+  const periods: Period[] = [];
+  let reachedIndex = -1;
+  for (const { index, timeMs } of timeline.backups) {
+    const run = runs.find(({ after, last }) => after <= index && index <= last);
+    const continued = index <= reachedIndex ? periods.pop() : undefined;
+    periods.push({ fromMs: continued?.fromMs ?? timeMs, toMs: Math.max(timeMs, run?.throughMs ?? 0) });
+    reachedIndex = run?.last ?? index;
+  }
+  return periods;
+}
+
+/**
+ * What no restore to `startMs` or later needs. The newest backup before that time is the base of the window, so it stays.
+ * @param isSuperseded a later generation has a verified backup
+ */
+export function expiredIn(timeline: Timeline, startMs: number, isSuperseded: boolean): Pick<Timeline, 'backups' | 'segments'> {
+  const { backups, segments } = timeline;
+  const old = segments.filter(({ throughMs }) => throughMs < startMs);
+  if (isSuperseded && old.length === segments.length && backups.every(({ timeMs }) => timeMs < startMs)) return timeline;
+  // A hostile member can backdate `timeMs`, but `verifiedAtMs` comes from the archiver's own clock.
+  const base = backups.findLast(({ timeMs, verifiedAtMs }) => Math.max(timeMs, verifiedAtMs) <= startMs) ?? backups[0];
+  if (!base) return { backups: [], segments: old };
+  return { backups: backups.slice(0, backups.indexOf(base)), segments: old.filter(({ last }) => last <= base.index) };
+}

@@ -1,0 +1,34 @@
+/** What backups, restores and recoveries do with the spaces of a state that no member runs. */
+import { revisionJumpOperation } from '../etcd/store/revision-jump.ts';
+import { StoreView } from '../etcd/store/store.ts';
+import { ownersOf, removalOf } from '../s3/objects/contents.ts';
+import type { BlobOwner } from '../s3/objects/contents.ts';
+import type { Operation, SpaceOperation } from '../store/operation.ts';
+import type { StateMachine } from '../store/state-machine.ts';
+
+/** No log stores these operations, so they need no encoding, and have no limit. */
+export function applyOffline(state: StateMachine, index: number, operations: readonly Operation[]): void {
+  if (operations.length > 0)
+    state.applyOffline(index, { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
+}
+
+/** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
+export function revisionJumpOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {
+  return spaces.view('etcd').bytes === 0
+    ? []
+    : [{ type: 'space', space: 'etcd', payload: revisionJumpOperation(nowMs - timeMs) }];
+}
+
+export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceOperation[] {
+  return owners.map((owner) => ({ type: 'space', space: 'objects', payload: Buffer.from(JSON.stringify(removalOf(owner))) }));
+}
+
+/** The objects and multipart uploads whose content is in chunks, which snapshots don't include. */
+export function objectsWithChunks({ spaces }: StateMachine): readonly BlobOwner[] {
+  return ownersOf(spaces.view('objects'), () => true);
+}
+
+/** Redis keys, S3 objects and etcd keys together. */
+export function keysOfAllInterfaces({ keys, spaces }: StateMachine): number {
+  return keys + spaces.view('objects').table('objects').size + new StoreView(spaces.view('etcd')).keyCount;
+}

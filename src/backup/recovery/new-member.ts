@@ -1,0 +1,119 @@
+/**
+ * Writes the data folder of the single member that starts a new generation (rule S5): a snapshot of everything that was kept, and
+ * a log that starts after it. The configuration gets the position that its entry would have: after the last entry, in the next
+ * term.
+ */
+import { EMPTY_CONFIGURATION } from '../../consensus/configuration.ts';
+import { REMOVALS_MAX } from '../../consensus/core.ts';
+import type { Configuration, Entry, LogBase, LogPosition, Persist } from '../../consensus/core.ts';
+import type { SpaceOperation } from '../../store/operation.ts';
+import { applyOffline, revisionJumpOperations } from '../offline-spaces.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import { assert } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Generation, MemberId } from '../../base/ids.ts';
+import type { Random } from '../../base/random.ts';
+import type { Disk, DiskError } from '../../disk/disk.ts';
+import { installFolder } from '../../disk/data-folder.ts';
+import type { Identity, PeerRecord } from '../../disk/types.ts';
+import { openSnapshotFiles } from '../../disk/snapshot-files.ts';
+import { openLog } from '../../disk/write-ahead-log.ts';
+
+const GENERATION_ID_DIGITS = 16;
+/** This segment holds one record; later segments have the configured size. */
+const FIRST_SEGMENT_BYTES = 64 * 1024;
+
+/** The configuration with this single member, positioned after everything that was kept. */
+export function soleMemberBase(
+  last: LogPosition,
+  term: number,
+  before: Configuration,
+  self: { readonly id: MemberId; readonly name: string },
+  dropped: readonly MemberId[],
+): LogBase {
+  assert(term >= last.term, 'a term is never below that of an entry');
+  assert(!dropped.includes(self.id), 'ids are never reused (S2)');
+  const index = last.index + 1;
+  const known = new Set(before.removed.map(({ id }) => id));
+  const removed = [...before.removed, ...dropped.filter((id) => !known.has(id)).map((id) => ({ id, index }))];
+  const configuration: Configuration = {
+    index,
+    members: [{ ...self, role: 'voter' }],
+    removed: removed.slice(-REMOVALS_MAX),
+  };
+  return { index, term: term + 1, configuration };
+}
+
+/** Rule S5: the next number, and a random id that distinguishes two recoveries with the same number. */
+export function nextGeneration(before: Generation, random: Random): Generation {
+  return { number: before.number + 1, id: random.hex(GENERATION_ID_DIGITS) };
+}
+
+export interface NewMemberParts {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly identity: Identity;
+  readonly base: LogBase;
+  /** Modified in place by `changes` and `revisionJumpOperations`. */
+  readonly state: StateMachine;
+  /** Applied to the state first. */
+  readonly changes?: readonly SpaceOperation[];
+}
+
+/**
+ * Creates the member's folder durably. An existing folder is renamed, and the new name is returned. The folder must be locked. If
+ * this throws, nothing has changed. @throws DiskError
+ */
+export async function writeNewMember(parts: NewMemberParts): Promise<string | null> {
+  const { disk, clock, random, identity, base, state, changes = [] } = parts;
+  applyOffline(state, base.index, [...changes, ...revisionJumpOperations(state, clock.wallMs())]);
+  return installFolder(disk, identity, async ({ wal, snapshots }) => {
+    const files = await openSnapshotFiles({ disk, folder: snapshots });
+    await files.write({ base, featureLevel: state.featureLevel }, state.chunks());
+    const log = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
+    await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });
+  });
+}
+
+interface FirstLogParts {
+  readonly disk: Disk;
+  readonly folder: string;
+  readonly identity: Identity;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly featureLevel: number;
+}
+
+interface FirstLog extends Pick<Persist, 'base' | 'hardState'> {
+  readonly peers?: readonly PeerRecord[];
+  /** Those after the base. */
+  readonly entries?: Iterable<Entry>;
+}
+
+/** Writes a new log whose first record is the base that the snapshot refers to. @throws DiskError */
+export async function writeFirstLog(
+  { featureLevel, ...parts }: FirstLogParts,
+  { base, hardState, peers = [], entries = [] }: FirstLog,
+): Promise<void> {
+  const failures: DiskError[] = [];
+  const opened = await openLog({
+    ...parts,
+    base: { index: 0, term: 0, configuration: EMPTY_CONFIGURATION },
+    options: { featureLevel, segmentBytes: FIRST_SEGMENT_BYTES },
+    persisted: () => undefined,
+    failed: (error) => failures.push(error),
+  });
+  assert(opened.ok, 'an empty folder holds no damaged log');
+  const { log } = opened.value;
+  let sequence = 1;
+  log.append({ sequence, hardState, base, truncateFrom: null, entries: [] }, peers);
+  try {
+    for (const entry of entries)
+      log.append({ sequence: (sequence += 1), hardState, base: null, truncateFrom: null, entries: [entry] });
+  } finally {
+    await log.close();
+  }
+  const [failure] = failures;
+  if (failure) throw failure;
+}

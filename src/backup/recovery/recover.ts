@@ -1,0 +1,127 @@
+/** `quorate recover`: starts a new generation from the best of the inspected folders. */
+import type { LogPosition } from '../../consensus/core.ts';
+import { StateMachineRestorer } from '../../store/restorer.ts';
+import { StateMachine } from '../../store/state-machine.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Generation, MemberId } from '../../base/ids.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
+import type { Random } from '../../base/random.ts';
+import { generateMemberId } from '../../disk/data-folder.ts';
+import type { Disk } from '../../disk/disk.ts';
+import { FORMER_IDS_MAX } from '../../disk/identity-file.ts';
+import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
+import type { Identity } from '../../disk/types.ts';
+import { folderStateOfFormat1 } from './format-1/replay.ts';
+import type { FolderContent } from './inspect-folder.ts';
+import type { RecoveryChoice } from './judge.ts';
+import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
+import { collectChunks } from './surviving-chunks.ts';
+import type { ChunkSource, RecoveredObjects } from './surviving-chunks.ts';
+
+/** Additional free space that is required, since the old folder is kept beside the new one. */
+const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
+
+export interface Recovered {
+  readonly memberId: MemberId;
+  readonly name: string;
+  readonly generation: Generation;
+  /** The member starts with everything up to this position. */
+  readonly last: LogPosition;
+  readonly keys: number;
+  /** Absent if the cluster has never had a bucket. */
+  readonly s3?: RecoveredObjects | undefined;
+  /** Name of the folder beside `current` that keeps the previous content. */
+  readonly asideFolder: string | null;
+}
+
+export interface RecoverParts {
+  /** Of the best folder, open for writing and locked by the caller. */
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly verdict: RecoveryChoice;
+  readonly content: FolderContent;
+  /** The other survivors. */
+  readonly sources?: readonly ChunkSource[];
+  /** See `CollectParts`. */
+  readonly verifiesChunks?: boolean;
+}
+
+/** If this fails or throws, the member is unchanged, but may have more chunks. @throws DiskError */
+export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered, string>> {
+  const { disk, clock, random, verdict, content, sources = [], verifiesChunks } = parts;
+  const { folder, facts, self } = verdict.best;
+  const state = await replayState(content);
+  if (!state.ok) return state;
+  const room = await checkFreeSpace(disk, state.value);
+  if (room !== null) return refuse(room);
+  const reserveBytes = state.value.dataBytes + FREE_SPACE_RESERVE_BYTES;
+  const s3 = await collectChunks({
+    disk,
+    clusterId: folder.clusterId,
+    memberId: folder.memberId,
+    state: state.value,
+    sources,
+    reserveBytes,
+    verifiesChunks,
+  });
+  if (!s3.ok) return s3;
+  const memberId = generateMemberId(random);
+  const generation = nextGeneration(folder.generation, random);
+  const base = soleMemberBase(
+    facts.last,
+    facts.hardState.term,
+    facts.configuration,
+    { id: memberId, name: self.name },
+    verdict.dropped,
+  );
+  const identity: Identity = {
+    memberId,
+    membership: { clusterId: folder.clusterId, generation, bootstrap: null },
+    formerIds: [folder.memberId, ...folder.formerIds].slice(0, FORMER_IDS_MAX),
+    fenced: null,
+    lostThroughTerm: null,
+    // Everything that is kept is in the snapshot, and any protocol can continue from it.
+    protocol: null,
+  };
+  const asideFolder = await writeNewMember({ disk, clock, random, identity, base, state: state.value });
+  return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, s3: s3.value, asideFolder });
+}
+
+/** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */
+export async function replayState(content: FolderContent): Promise<Result<StateMachine, string>> {
+  const { files, snapshot, entries, isFormat1 } = content;
+  let state = new StateMachine();
+  try {
+    if (isFormat1) return succeed(await folderStateOfFormat1(content));
+    if (snapshot) {
+      const restorer = new StateMachineRestorer();
+      for await (const chunk of files.chunks(snapshot)) restorer.push(chunk);
+      state = restorer.finish();
+    }
+  } catch (error) {
+    if (!(error instanceof MalformedBytesError || error instanceof SnapshotDamagedError)) throw error;
+    return refuse(
+      `${isFormat1 ? 'the data of release 0.1.0' : `the snapshot ${snapshot?.file ?? ''}`} cannot be read: ${error.message}`,
+    );
+  }
+  for (const { index, kind, payload } of entries) {
+    if (kind !== 'command') continue;
+    try {
+      state.apply(index, payload);
+    } catch (error) {
+      return refuse(`entry ${index} cannot be applied by this build (S15): ${errorMessage(error)}`);
+    }
+  }
+  return succeed(state);
+}
+
+async function checkFreeSpace(disk: Disk, state: StateMachine): Promise<string | null> {
+  const { freeBytes } = await disk.space();
+  const neededBytes = state.dataBytes + FREE_SPACE_RESERVE_BYTES;
+  if (freeBytes >= neededBytes) return null;
+  return `the volume has ${freeBytes} bytes free, but the new folder needs ${neededBytes}: free some space, or copy the folder to a larger volume`;
+}

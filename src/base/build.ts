@@ -1,0 +1,25 @@
+/**
+ * What the bundler adds to this build. It replaces the names below; in tests they are undefined and the defaults apply. Rolling upgrades are tested with a second build that has another version and the next feature level (rule S16).
+ */
+declare const __QUORATE_VERSION__: string | undefined;
+declare const __QUORATE_FEATURE_LEVEL__: number | undefined;
+declare const __QUORATE_CHART_SCRIPT__: string | undefined;
+declare const __QUORATE_CONSOLE_FILES__: string | undefined;
+
+export const BUILD_VERSION: string = typeof __QUORATE_VERSION__ === 'string' ? __QUORATE_VERSION__ : '0.0.0-development';
+
+/**
+ * The highest feature level that this build supports (rule S16). It reads all levels up to this one, and writes the active
+ * level, which a log entry raises once every member supports it.
+ */
+export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 2;
+
+export const FEATURE_LEVEL_MIN: number = 1;
+/** From this level on, the log holds changes instead of commands. */
+export const NEW_CLUSTER_FEATURE_LEVEL = 2;
+
+/** The script of the page that `kubectl quorate advise --chart` writes: src/inspect/view/chart-script.ts, for browsers. */
+export const CHART_SCRIPT: string = typeof __QUORATE_CHART_SCRIPT__ === 'string' ? __QUORATE_CHART_SCRIPT__ : '';
+
+/** The files of the web console as JSON, from scripts/console-files.mjs. */
+export const CONSOLE_FILES: string = typeof __QUORATE_CONSOLE_FILES__ === 'string' ? __QUORATE_CONSOLE_FILES__ : '{}';

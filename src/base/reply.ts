@@ -1,0 +1,105 @@
+import { assert } from './assert.ts';
+
+/** The reply to a command, before src/redis/resp encodes it as RESP2 or RESP3. */
+export type Reply =
+  /** `+OK` */
+  | { readonly type: 'simple'; readonly text: string }
+  /** `-CODE message`: the whole line without the dash, e.g. `WRONGTYPE Operation against …` */
+  | { readonly type: 'error'; readonly message: string }
+  | { readonly type: 'integer'; readonly value: number | bigint }
+  | { readonly type: 'bulk'; readonly bytes: Uint8Array }
+  /** RESP2 `$-1`, RESP3 `_` */
+  | { readonly type: 'null' }
+  /** RESP2 `*-1` (an aborted EXEC), RESP3 `_` */
+  | { readonly type: 'null-array' }
+  /** `memory` holds only values of this reply, in their order. Encoding the reply for a client frees it. */
+  | { readonly type: 'array'; readonly items: readonly Reply[]; readonly memory?: readonly Buffer[] }
+  /** RESP3 map, RESP2 a flat array */
+  | { readonly type: 'map'; readonly entries: readonly (readonly [Reply, Reply])[] }
+  /** RESP3 an array of pairs, RESP2 a flat array: members with their scores */
+  | { readonly type: 'pairs'; readonly entries: readonly (readonly [Reply, Reply])[] }
+  /** RESP3 a map, RESP2 an array of pairs: streams with their entries */
+  | { readonly type: 'keyed'; readonly entries: readonly (readonly [Reply, Reply])[] }
+  /** A message to a subscriber: RESP3 a push, RESP2 an array. Sessions create it; members don't send it to each other. */
+  | { readonly type: 'push'; readonly items: readonly Reply[] }
+  | { readonly type: 'set'; readonly items: readonly Reply[] }
+  /** RESP3 `,`, RESP2 bulk */
+  | { readonly type: 'double'; readonly value: number }
+  /** An integer beyond 64 bits: RESP3 `(`, RESP2 bulk */
+  | { readonly type: 'big-number'; readonly text: string }
+  /** Like `double`, with up to 17 digits after the point: a coordinate */
+  | { readonly type: 'decimal'; readonly value: number }
+  /** RESP3 `#t`, RESP2 `:1` */
+  | { readonly type: 'boolean'; readonly value: boolean }
+  /** RESP3 `=txt:…`, RESP2 bulk */
+  | { readonly type: 'verbatim'; readonly text: string }
+  | LazyReply;
+
+/** A long reply whose elements are created only while it is sent. */
+export interface LazyReply {
+  readonly type: 'lazy';
+  readonly shape: 'array' | 'set' | 'map' | 'pairs';
+  /** The number of items, or of pairs for `map` and `pairs`. */
+  readonly length: number;
+  /** Each call starts again. A pair is two items in a row. Items must not change later, and the iteration may end early or never begin. */
+  readonly iterate: () => Iterator<Reply>;
+}
+
+export function isPaired({ shape }: LazyReply): boolean {
+  return shape === 'map' || shape === 'pairs';
+}
+
+/** The items of a lazy reply. Their number is checked, because it is sent before them. */
+export function* itemsOf(reply: LazyReply): Generator<Reply, void, undefined> {
+  let left = isPaired(reply) ? 2 * reply.length : reply.length;
+  for (const item of { [Symbol.iterator]: reply.iterate }) {
+    left -= 1;
+    assert(left >= 0, 'a lazy reply has no more items than it announced');
+    yield item;
+  }
+  assert(left === 0, 'a lazy reply has all items that it announced');
+}
+
+/** Creates all elements of a lazy reply. Those that are lazy themselves stay so, as do the elements of other replies. */
+export function materialize(reply: Reply): Exclude<Reply, LazyReply> {
+  if (reply.type !== 'lazy') return reply;
+  const items = [...itemsOf(reply)];
+  if (reply.shape === 'array' || reply.shape === 'set') return { type: reply.shape, items };
+  const entries = Array.from({ length: reply.length }, (_, at) => [items[2 * at] ?? NULL, items[2 * at + 1] ?? NULL] as const);
+  return { type: reply.shape, entries };
+}
+
+export const OK: Reply = { type: 'simple', text: 'OK' };
+export const NULL: Reply = { type: 'null' };
+export const NULL_ARRAY: Reply = { type: 'null-array' };
+
+export function errorReply(message: string): Reply {
+  return { type: 'error', message };
+}
+
+export function integerReply(value: number | bigint): Reply {
+  return { type: 'integer', value };
+}
+
+export function bulkReply(value: Uint8Array | string): Reply {
+  return { type: 'bulk', bytes: typeof value === 'string' ? Buffer.from(value, 'utf8') : value };
+}
+
+export function arrayReply(items: readonly Reply[], memory: readonly Buffer[] = []): Reply {
+  return memory.length === 0 ? { type: 'array', items } : { type: 'array', items, memory };
+}
+
+/** As Redis writes coordinates. */
+export function decimalText(value: number): string {
+  return value.toFixed(17).replace(/\.?0+$/, '');
+}
+
+/** The shortest text that reads back as the same number. */
+export function doubleText(value: number): string {
+  if (Number.isNaN(value)) return 'nan';
+  if (value === Infinity) return 'inf';
+  if (value === -Infinity) return '-inf';
+  // As in Redis, numbers with more than 17 digits have an exponent.
+  if (Math.abs(value) >= 1e17) return value.toExponential();
+  return Object.is(value, -0) ? '-0' : String(value);
+}

@@ -1,0 +1,92 @@
+/** The options that the `archive` commands share. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import * as z from 'zod';
+import { Archive } from '../../backup/archive/archive.ts';
+import type { S3Options } from '../../backup/archive/s3-store.ts';
+import { KEY_CHARACTERS_MIN, sealedStore } from '../../backup/archive/sealed-store.ts';
+import { folderStore } from '../../backup/archive/store.ts';
+import { systemClock } from '../../system/clock.ts';
+import { UsageError } from '../command.ts';
+import type { CommandContext } from '../command.ts';
+
+interface StorageOptions {
+  readonly endpoint?: string;
+  readonly region: string;
+  readonly credentials?: string;
+  readonly keys?: string;
+}
+
+export function storageCommand(parent: CommandUnknownOpts, name: string) {
+  return parent
+    .command(name)
+    .argument('<ARCHIVE>', 'a folder, or s3://BUCKET/FOLDER')
+    .option('--endpoint <URL>', 'S3 server (default: Amazon S3)')
+    .option('--region <REGION>', 'region of the bucket', 'us-east-1')
+    .option(
+      '--credentials <FOLDER>',
+      'folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: these environment variables)',
+    )
+    .option('--keys <FOLDER>', 'folder with the encryption key in the file "key", and earlier keys in other files');
+}
+
+export function restoringCommand(parent: CommandUnknownOpts, name: string) {
+  return storageCommand(parent, name)
+    .option('--time <TIME>', 'time to restore to, such as 2026-03-01T14:30:00Z (default: the latest)', timeMsOf)
+    .addOption(new Option('--backup <NAME>', 'name or ID of a backup to restore, without later writes').conflicts('time'))
+    .option('--cluster-id <ID>', 'cluster to restore, if the archive has several');
+}
+
+function timeMsOf(text: string): number {
+  if (z.iso.datetime({ offset: true }).safeParse(text).success) return Date.parse(text);
+  throw new InvalidArgumentError('Expected a time with a zone, such as 2026-03-01T14:30:00Z.');
+}
+
+export async function openArchive(location: string, options: StorageOptions, { env }: CommandContext): Promise<Archive> {
+  const keys = (): readonly Buffer[] => (options.keys === undefined ? [] : keysIn(options.keys));
+  if (!location.includes('://')) return new Archive(sealedStore(folderStore(resolve(location)), keys));
+  const [, bucket, path = ''] = /^s3:\/\/([-.\w]+)((?:\/\w[-.\w]*)*)\/?$/.exec(location) ?? [];
+  if (bucket === undefined)
+    throw new UsageError(
+      `ARCHIVE must be a folder or s3://BUCKET/FOLDER, with only letters, digits, ".", "_" and "-" (got ${location})`,
+    );
+  const { S3Store } = await import('../../backup/archive/s3-store.ts');
+  const { endpoint, region } = options;
+  const credentials = credentialsFrom(options.credentials, env);
+  return new Archive(
+    sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock, env }), keys),
+  );
+}
+
+function credentialsFrom(folder: string | undefined, env: CommandContext['env']): S3Options['credentials'] {
+  const read = (name: string): string => (folder === undefined ? (env[name] ?? '') : contentOf(join(folder, name)));
+  return () => {
+    const [accessKeyId, secretAccessKey, sessionToken] = [
+      read('AWS_ACCESS_KEY_ID'),
+      read('AWS_SECRET_ACCESS_KEY'),
+      read('AWS_SESSION_TOKEN'),
+    ];
+    if (accessKeyId === '' || secretAccessKey === '')
+      throw new Error('the S3 credentials lack AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY');
+    return { accessKeyId, secretAccessKey, ...(sessionToken === '' ? {} : { sessionToken }) };
+  };
+}
+
+function keysIn(folder: string): readonly Buffer[] {
+  if (!existsSync(join(folder, 'key')))
+    throw new Error(`the encryption keys must be in a folder with the file "key" (got ${folder})`);
+  // Kubernetes keeps its own folders in a mounted Secret.
+  const earlier = readdirSync(folder).filter((name) => name !== 'key' && !name.startsWith('.'));
+  const keys = ['key', ...earlier].map((name) => Buffer.from(contentOf(join(folder, name)), 'latin1'));
+  const length = keys[0]?.length ?? 0;
+  if (length < KEY_CHARACTERS_MIN)
+    throw new Error(`the encryption key "key" must have at least ${KEY_CHARACTERS_MIN} characters (got ${length})`);
+  return keys;
+}
+
+/** Empty if the file is missing. Latin-1 keeps every byte of a binary key. */
+function contentOf(file: string): string {
+  return existsSync(file) ? readFileSync(file, 'latin1').replace(/\r?\n$/, '') : '';
+}

@@ -1,0 +1,102 @@
+/** Recovers a StorageCluster: its members report their data through the API server, and the best one recovers itself. */
+import { LABELS, parseStatus } from '../../api/storage-cluster.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { CLAIMS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
+import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../../operator/render/names.ts';
+import type { NodeAnswers } from '../../operator/observe/nodes.ts';
+import type { FolderReport } from '../../backup/recovery/folder-report.ts';
+import { chooseFolder } from '../../backup/recovery/judge.ts';
+import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../command.ts';
+import type { Access } from '../../inspect/access.ts';
+import { queryMembers } from '../../inspect/look.ts';
+import type { RemainingMembers } from './recover-command.ts';
+import { clusterView } from '../../inspect/view/cluster-view.ts';
+
+/** @throws CommandError if a member leads with a quorum, or if no member answers */
+export async function remainingMembers(access: Access, cluster: string, shard: number): Promise<RemainingMembers> {
+  const stored = await access.resolveCluster(cluster);
+  const { metadata } = stored;
+  const { name } = metadata;
+  const key = { namespace: access.namespace, name: statefulSetName(shardNamed(name, shard)) };
+  const holder = shard === 0 ? stored : await access.api.find(STORAGE_SHARDS, key);
+  if (holder === null) throw new CommandError(EXIT_NOT_FOUND, `${name} has no shard ${shard}`);
+  const isSharded = shard > 0 || clusterView(stored, access.clock.wallMs()).sharding !== undefined;
+  const group = isSharded ? `shard ${shard} of ${name}` : name;
+  const recorded = parseStatus(holder.status);
+  if (!recorded.ok) throw new CommandError(EXIT_FAILED, `the status of ${name} cannot be read: ${recorded.reason}`);
+  // The member that was recovered last may be down, and the others may not know of it yet (rule S5).
+  const claims = await access.all(CLAIMS, metadata.namespace ?? null, `${LABELS.cluster}=${name}`);
+  const generations = claims
+    .filter((claim) => ordinalOfClaim(shardNamed(name, shard), claim.metadata.name) !== null)
+    .map(({ metadata: { labels } }) => Number(labels?.[LABELS.generation] ?? 0));
+  const newestGeneration = Math.max(recorded.value.generation?.number ?? 0, ...generations);
+  const pods = await access.pods(name, shard);
+  const query = async (): Promise<NodeAnswers['nodes']> => {
+    const { leader, nodes } = await queryMembers(access.proxy, pods, new AbortController().signal);
+    if (leader !== null)
+      throw new CommandError(
+        EXIT_FAILED,
+        `${group} still has a quorum: ${leader.member.name} is the leader${group === name ? '' : '; --shard selects another shard'}`,
+      );
+    return nodes;
+  };
+  const nodes = await query();
+  const running = [...nodes].filter(([, node]) => node.kind === 'answered').map(([member]) => member);
+  if (running.length === 0)
+    throw new CommandError(
+      EXIT_FAILED,
+      `no member of ${group} responds, but at least one must be running: ${noAnswerReason(nodes)}`,
+    );
+  const token = await access.secret(name, 'admin');
+  return {
+    next: `The operator replaces the other members; see \`kubectl quorate status ${name} --watch\`.`,
+    inspect: async (options) => {
+      const reports: FolderReport[] = [];
+      for (const member of running) {
+        const report = await access.proxy.folder(member, token);
+        if (!report.ok) throw new CommandError(EXIT_FAILED, `failed to inspect the data of ${member}: ${report.reason.message}`);
+        reports.push(report.value);
+      }
+      return { reports, verdict: chooseFolder(reports, { ...options, newestGeneration }) };
+    },
+    recover: async ({ best, dropped }, { acceptsDamage }) => {
+      // The other members may have come back while the user was deciding.
+      const answers = await query();
+      const { path, clusterId } = best.folder;
+      const survivors = [...answers].flatMap(([member, node]) =>
+        node.kind === 'answered' && member !== path ? [{ id: node.status.memberId, name: member }] : [],
+      );
+      const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
+      const answer = await access.proxy.recover(path, request, token);
+      if (answer.ok) {
+        await labelClaim(access, path, answer.value.generation.number);
+        return answer.value;
+      }
+      const { kind, message } = answer.reason;
+      const outcome =
+        kind === 'refused' ? 'nothing was changed' : `run \`kubectl quorate members ${name}\` to check whether it did`;
+      throw new CommandError(EXIT_FAILED, `failed to recover ${path}: ${message}; ${outcome}`);
+    },
+  };
+}
+
+/**
+ * Without an operator, nothing else would record the new generation. If the other members came back first, they would serve again, and
+ * the operator would replace the recovered member (rule S5).
+ */
+async function labelClaim({ api, namespace }: Access, member: string, generation: number): Promise<void> {
+  const name = claimName(member);
+  const labels = { [LABELS.generation]: String(generation) };
+  try {
+    await api.mergePatch(CLAIMS, { namespace, name }, { metadata: { labels } });
+  } catch (error) {
+    const command = `kubectl -n ${namespace} label pvc ${name} --overwrite ${LABELS.generation}=${generation}`;
+    const message = `${member} has recovered, but its claim could not be labelled: ${errorMessage(error)}. Run this before other members start: ${command}`;
+    throw new CommandError(EXIT_FAILED, message, { cause: error });
+  }
+}
+
+function noAnswerReason(nodes: NodeAnswers['nodes']): string {
+  const reasons = [...nodes].map(([member, node]) => `${member}: ${node.kind === 'silent' ? node.reason : 'it has no address'}`);
+  return reasons.length === 0 ? 'it has no pods' : reasons.join('; ');
+}

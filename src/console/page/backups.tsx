@@ -1,0 +1,90 @@
+import type { BackupStatus } from '../../api/backup.ts';
+import { bytesText } from '../../inspect/view/bytes.ts';
+import type { ClusterView } from '../../inspect/view/cluster-view.ts';
+import { countText } from '../../inspect/view/time.ts';
+import type { BackupRow, ScheduleRow, Views } from '../views.ts';
+import { Badge, Card, Empty, Facts, Failed, Loaded, Notes, Table, Time } from './parts.tsx';
+import type { Column } from './parts.tsx';
+import { REFRESH_MS, useQuery } from './use-query.ts';
+import type { Place } from './use-query.ts';
+
+function Name({ name, conditions }: Pick<BackupStatus, 'conditions'> & { readonly name: string }) {
+  return (
+    <>
+      <b>{name}</b>
+      <small>{conditions?.find(({ type, status }) => type === 'Ready' && status !== 'True')?.message}</small>
+    </>
+  );
+}
+
+const BACKUP_COLUMNS: readonly Column<BackupRow>[] = [
+  ['Name', Name],
+  ['Phase', ({ phase = 'Pending' }) => <Badge text={phase} />],
+  ['Data as of', ({ time }) => time],
+  ['Verified', ({ verifiedTime }) => <Time at={verifiedTime} />],
+  ['Keys', ({ keys }) => (keys === undefined ? null : countText(keys)), 'number'],
+  ['Size', ({ bytes }) => (bytes === undefined ? null : bytesText(bytes)), 'number'],
+];
+
+const SCHEDULE_COLUMNS: readonly Column<ScheduleRow>[] = [
+  ['Name', Name],
+  [
+    'Schedule',
+    ({ schedule, timeZone }) => (
+      <>
+        <code>{schedule}</code> {timeZone}
+      </>
+    ),
+  ],
+  ['Last success', ({ lastSuccessfulTime }) => <Time at={lastSuccessfulTime} />],
+  ['Next', ({ suspend, nextScheduleTime }) => (suspend ? <Badge text="Suspended" /> : <Time at={nextScheduleTime} />)],
+];
+
+export function Backups({ place, cluster }: { readonly place: Place; readonly cluster: ClusterView }) {
+  return (
+    <Loaded query={useQuery('backups', place, REFRESH_MS.slow)}>
+      {({ archive, backups, schedules }) => (
+        <>
+          <Archive archive={archive} isStale={cluster.stale} />
+          <Card title="Backups" hint="A backup is completed once it has been restored and compared">
+            {backups.ok ? (
+              <Table rows={backups.value} columns={BACKUP_COLUMNS}>
+                <Empty title="No Backup resources" text="Create a `Backup` to take one now." />
+              </Table>
+            ) : (
+              <Failed status={403} message={backups.reason} />
+            )}
+          </Card>
+          <Card title="Schedules">
+            {schedules.ok ? (
+              <Table rows={schedules.value} columns={SCHEDULE_COLUMNS}>
+                <Empty title="No schedules" text="Create a `ScheduledBackup` to take backups regularly." />
+              </Table>
+            ) : (
+              <Failed status={403} message={schedules.reason} />
+            )}
+          </Card>
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function Archive({ archive, isStale }: Pick<Views['backups'], 'archive'> & { readonly isStale: boolean }) {
+  if (archive === undefined) return <Notes notes={['This cluster reports no archive. Set `spec.backup` to back it up.']} />;
+  const facts = {
+    Archive: <Badge text={isStale ? 'Unknown' : archive.state} />,
+    'Recoverable from': archive.earliestRecoverableTime,
+    'Recoverable until': archive.latestRecoverableTime,
+    'Last verified': <Time at={archive.lastVerifiedTime} />,
+  };
+  return (
+    <>
+      {archive.state !== 'Archiving' && archive.message && <Notes notes={[archive.message]} />}
+      <Facts facts={facts} />
+      <Notes
+        notes={archive.gaps?.map(({ from = '?', to = '?' }) => `You can't restore to a time between ${from} and ${to}.`) ?? []}
+      />
+    </>
+  );
+}

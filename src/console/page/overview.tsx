@@ -1,0 +1,151 @@
+import { bytesText } from '../../inspect/view/bytes.ts';
+import type { ClusterView, ConditionView, MemberView } from '../../inspect/view/cluster-view.ts';
+import { countText } from '../../inspect/view/time.ts';
+import type { LiveMember, Views } from '../views.ts';
+import { Badge, Card, Empty, Facts, Loaded, Message, Notes, Table, Time } from './parts.tsx';
+import type { Column } from './parts.tsx';
+import { REFRESH_MS, useQuery } from './use-query.ts';
+import type { Place } from './use-query.ts';
+
+interface Props {
+  readonly place: Place;
+  readonly cluster: ClusterView;
+}
+
+export function Overview({ place, cluster }: Props) {
+  const plan = useQuery('plan', place, REFRESH_MS.slow);
+  const { ready, quorum, leader, term, protocol, observedAt, sharding } = cluster;
+  return (
+    <>
+      <Facts
+        facts={{
+          Ready: ready,
+          Quorum: quorum,
+          ...(sharding ? { Shards: sharding.shards } : { Leader: leader, Term: term }),
+          Protocol: protocol,
+          Observed: <Time at={observedAt} />,
+        }}
+      />
+      <Members place={place} cluster={cluster} />
+      <Card title="Plan" hint="What the operator will do next, and why">
+        <Loaded query={plan}>
+          {(view) => <Plan {...view} notes={view.notes.filter((note) => !cluster.notes.includes(note))} />}
+        </Loaded>
+      </Card>
+      <Card title="Conditions">
+        <Table rows={cluster.conditions} columns={CONDITION_COLUMNS} />
+      </Card>
+    </>
+  );
+}
+
+const count = (value: number | null): string | null => (value === null ? null : countText(value));
+
+const MEMBER_COLUMNS: readonly Column<Omit<MemberView, 'node'>>[] = [
+  [
+    'Name',
+    ({ name, message }) => (
+      <>
+        <b>{name}</b>
+        <small>{message}</small>
+      </>
+    ),
+  ],
+  ['Role', ({ role }) => <Badge text={role} />],
+  ['State', ({ ready }) => (ready === null ? null : <Badge text={ready ? 'Ready' : 'Not ready'} />)],
+  ['Version', ({ version }) => version],
+  ['Lag', ({ lag }) => count(lag), 'number'],
+];
+
+const LIVE_COLUMNS: readonly Column<LiveMember>[] = [
+  ...MEMBER_COLUMNS,
+  ['Applied', ({ appliedIndex }) => count(appliedIndex), 'number'],
+  ['Keys', ({ keys }) => count(keys), 'number'],
+  ['Clients', ({ clients }) => count(clients), 'number'],
+  [
+    'Data',
+    ({ dataBytes: used, dataBytesMax: max }) =>
+      used === null || max === null ? null : (
+        <>
+          {bytesText(used)} of {bytesText(max)} <progress aria-label="Data" value={used} max={max} />
+        </>
+      ),
+    'number',
+  ],
+];
+
+function Members({ place, cluster }: Props) {
+  const query = useQuery('members', place, REFRESH_MS.fast);
+  const none = <Empty title="No members" text="The plan shows what the operator is waiting for." />;
+  if (query.last === null && query.failure !== null) {
+    return (
+      <Card title={cluster.sharding ? 'Members of shard 0' : 'Members'} hint="As the operator last recorded them">
+        <Notes notes={[`No live numbers; ${query.failure.message}`]} />
+        <Table rows={cluster.members} columns={MEMBER_COLUMNS}>
+          {none}
+        </Table>
+      </Card>
+    );
+  }
+  return (
+    <Card title="Members" hint="As each member reports itself">
+      <Loaded query={query}>
+        {(members) => (
+          <Table rows={members} columns={LIVE_COLUMNS}>
+            {none}
+          </Table>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Plan({ summary, operatorRunning, notes, unseen, steps, blockedBy }: Views['plan']) {
+  return (
+    <>
+      {!operatorRunning && <Notes notes={['No operator is running, so nothing will be done until you start it.']} />}
+      <Notes notes={[...notes, ...unseen.map((what) => `The plan may be incomplete; ${what}`)]} />
+      <div class="plan">
+        <p>{summary}</p>
+        <ol>
+          {steps.map(({ does, because, disruptive }) => (
+            <li>
+              <b>{does}</b> {disruptive && <Badge text="Disruptive" tone="warning" />}
+              <small>because {because}</small>
+            </li>
+          ))}
+        </ol>
+        {blockedBy.map(({ gate, member, since, message, unblock }) => (
+          <div class="gate">
+            <b>
+              Blocked by {gate}
+              {member !== null && ` on ${member}`}
+            </b>{' '}
+            {since !== null && <Time at={since} />}
+            <p>
+              <Message text={message} />
+            </p>
+            <small>
+              To unblock: <Message text={unblock} />
+            </small>
+          </div>
+        ))}
+      </div>
+    </>
+  );
+}
+
+function ConditionBadge({ type, status }: ConditionView) {
+  if (status === 'Unknown') return <Badge text={status} />;
+  const isTrue = status === 'True';
+  if (['Ready', 'QuorumAvailable', 'Updated'].includes(type)) return <Badge text={status} tone={isTrue ? 'good' : 'warning'} />;
+  return <Badge text={status} tone={!isTrue ? 'plain' : ['Degraded', 'Stalled'].includes(type) ? 'bad' : 'busy'} />;
+}
+
+const CONDITION_COLUMNS: readonly Column<ConditionView>[] = [
+  ['Type', ({ type }) => <b>{type}</b>],
+  ['Status', ConditionBadge],
+  ['Reason', ({ reason }) => reason],
+  ['Message', ({ message }) => <Message text={message} />, 'wide'],
+  ['Changed', ({ since }) => <Time at={since} />, 'number'],
+];

@@ -1,0 +1,357 @@
+/** The writing side of the log: the queue, the batches, new segments, and recording the last sync when idle (rule S11). */
+import type { HardState, Persist } from '../consensus/core.ts';
+import { assert, present } from '../base/assert.ts';
+import type { Clock } from '../base/clock.ts';
+import { Durations } from '../base/durations.ts';
+import type { MemberId } from '../base/ids.ts';
+import { encodeBatch, recordEntries } from './batch.ts';
+import type { BatchHeader, LogRecord } from './batch.ts';
+import { DiskError } from './disk.ts';
+import type { Disk } from './disk.ts';
+import { rememberPeers } from './replay.ts';
+import { NoSpaceError } from './segment-files.ts';
+import type { OpenSegment, SegmentFiles, SegmentPlan } from './segment-files.ts';
+import type { ColdSegment, PeerRecord, WriteAheadLog } from './types.ts';
+
+/** A batch takes waiting entries until it has at least this size. */
+export const BATCH_BYTES = 4 * 1024 * 1024;
+/** After this time without another batch, an empty one is written that contains X (rule S11). */
+export const IDLE_SYNC_MS = 100;
+/** If there is no space for the next segment, the log retries after this time. */
+export const NO_SPACE_RETRY_MS = 500;
+/** Approximate size of an appended item without its payloads. Used for `pendingBytes` only. */
+const OVERHEAD_BYTES = 64;
+
+export interface LogWriterParts {
+  readonly disk: Disk;
+  readonly folder: string;
+  readonly clock: Clock;
+  readonly persisted: (sequence: number) => void;
+  readonly failed: (error: DiskError) => void;
+  /** Space that the next snapshot needs. The log leaves it free (rule S17). */
+  readonly reserveBytes: () => number;
+  readonly levels: { readonly min: number; readonly max: number };
+  readonly files: SegmentFiles;
+  /** Open for writing. It is durable since its first batch. */
+  readonly segment: OpenSegment;
+  readonly featureLevel: number;
+  readonly lastBatch: number;
+  readonly hardState: HardState;
+  /** See `Protocol.isGapless`. */
+  readonly isGapless: boolean;
+  readonly lastIndex: number;
+  readonly memory: Map<MemberId, PeerRecord>;
+  /** Oldest first. The last one is `segment`. */
+  readonly segments: ColdSegment[];
+}
+
+interface Waiting {
+  readonly persist: Persist;
+  readonly memory: readonly PeerRecord[];
+  readonly bytes: number;
+}
+
+export class LogWriter implements WriteAheadLog {
+  readonly syncs = new Durations();
+  readonly #parts: LogWriterParts;
+  readonly #memory: Map<MemberId, PeerRecord>;
+  #isGapless: boolean;
+  #segments: ColdSegment[];
+  #segment: OpenSegment;
+  #end: number;
+  #featureLevel: number;
+  #activeLevel: number;
+  #hardState: HardState;
+  /** The last index of the log: what is written, and what is appended. */
+  #writtenIndex: number;
+  #appendedIndex: number;
+  #appendedSequence = 0;
+  /** Numbers of the newest batch on disk, of the newest one with content, and X as stored on disk. */
+  #lastBatch: number;
+  #lastContent: number;
+  #storedSyncedThrough: number;
+  #writtenAtMs = 0;
+  #waiting: Waiting[] = [];
+  #pendingBytes = 0;
+  #running: Promise<void> | null = null;
+  #compacting: Promise<void> = Promise.resolve();
+  #cancelIdle: (() => void) | null = null;
+  #failure: DiskError | null = null;
+  #closed = false;
+
+  constructor(parts: LogWriterParts) {
+    this.#parts = parts;
+    this.#memory = parts.memory;
+    this.#isGapless = parts.isGapless;
+    this.#segments = [...parts.segments];
+    this.#segment = parts.segment;
+    this.#end = parts.segment.end;
+    this.#featureLevel = parts.featureLevel;
+    this.#activeLevel = parts.featureLevel;
+    this.#hardState = parts.hardState;
+    this.#writtenIndex = parts.lastIndex;
+    this.#appendedIndex = parts.lastIndex;
+    this.#lastBatch = parts.lastBatch;
+    this.#lastContent = parts.lastBatch;
+    this.#storedSyncedThrough = parts.lastBatch;
+    parts.files.prepareSpare(this.#reserveBytes);
+  }
+
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
+  get diskBytes(): number {
+    return this.#segments.reduce((total, { fileBytes }) => total + fileBytes, 0);
+  }
+
+  get batches(): number {
+    return this.#lastBatch;
+  }
+
+  get coldSegments(): readonly ColdSegment[] {
+    return this.#segments.slice(0, -1);
+  }
+
+  setGapless(isGapless: boolean): void {
+    this.#isGapless = isGapless;
+  }
+
+  append(persist: Persist, memory: readonly PeerRecord[] = []): void {
+    assert(!this.#closed, 'nothing is appended to a closed log');
+    assert(persist.sequence > this.#appendedSequence, 'persists are appended in the order of their sequence');
+    this.#appendedSequence = persist.sequence;
+    this.#appendedIndex = endAfter(this.#appendedIndex, persist, this.#isGapless);
+    if (this.#failure) return;
+    const bytes = persist.entries.reduce((total, { payload }) => total + payload.length + OVERHEAD_BYTES, OVERHEAD_BYTES);
+    this.#waiting.push({ persist, memory, bytes });
+    this.#pendingBytes += bytes;
+    this.#wake();
+  }
+
+  setFeatureLevel(level: number): void {
+    const { min, max } = this.#parts.levels;
+    assert(level >= min && level <= max, 'this build can write the active feature level');
+    this.#activeLevel = level;
+    this.#wake();
+  }
+
+  compact(through: number): Promise<void> {
+    this.#compacting = this.#compacting.then(() => this.#guard(() => this.#compact(through)));
+    return this.#compacting;
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#stopIdleTimer();
+    while (this.#running) await this.#running;
+    await this.#compacting;
+    await this.#guard(async () => {
+      if (this.#storedSyncedThrough < this.#lastContent) await this.#writeBatch([]);
+    });
+    await this.#segment.file.close();
+    await this.#parts.files.close();
+  }
+
+  #wake(): void {
+    if (!this.#failure) this.#running ??= this.#run(() => this.#writeWaiting());
+  }
+
+  async #run(act: () => Promise<void>): Promise<void> {
+    await this.#guard(act);
+    this.#running = null;
+    // `append` does not start a second run. So check whether something was appended after `act` last looked.
+    if (this.#hasWork()) this.#wake();
+    else this.#startIdleTimer();
+  }
+
+  #hasWork(): boolean {
+    return this.#waiting.length > 0 || this.#activeLevel !== this.#featureLevel;
+  }
+
+  async #writeWaiting(): Promise<void> {
+    // Lets the caller append everything from its current turn, so that it becomes one batch.
+    await Promise.resolve();
+    while (this.#hasWork()) await this.#writeBatch(this.#takeBatch());
+  }
+
+  /** After a disk error, the log stops: it reports the error once and acknowledges nothing more (rule S10). */
+  async #guard(act: () => Promise<void>): Promise<void> {
+    if (this.#failure) return;
+    try {
+      await act();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: DiskError): void {
+    if (this.#failure) return;
+    this.#failure = error;
+    this.#waiting = [];
+    this.#pendingBytes = 0;
+    this.#stopIdleTimer();
+    this.#parts.failed(error);
+  }
+
+  /** Later batches don't cancel the timer, because that is expensive. When it fires, it checks how long the log has been idle. */
+  #startIdleTimer(): void {
+    if (this.#cancelIdle || this.#failure || this.#closed || this.#storedSyncedThrough >= this.#lastContent) return;
+    this.#cancelIdle = this.#parts.clock.schedule(this.#msUntilIdle, () => {
+      this.#cancelIdle = null;
+      if (this.#running) return;
+      if (this.#msUntilIdle > 0) this.#startIdleTimer();
+      else if (this.#storedSyncedThrough < this.#lastContent) this.#running = this.#run(() => this.#writeBatch([]));
+    });
+  }
+
+  get #msUntilIdle(): number {
+    return Math.floor(this.#writtenAtMs + IDLE_SYNC_MS - this.#parts.clock.monotonicMs());
+  }
+
+  #stopIdleTimer(): void {
+    this.#cancelIdle?.();
+    this.#cancelIdle = null;
+  }
+
+  /** Takes up to about BATCH_BYTES. A new base starts a segment, so it must be the first in its batch. */
+  #takeBatch(): Waiting[] {
+    let count = 0;
+    let bytes = 0;
+    for (const each of this.#waiting) {
+      if (count > 0 && (bytes >= BATCH_BYTES || each.persist.base !== null)) break;
+      count += 1;
+      bytes += each.bytes;
+    }
+    return this.#waiting.splice(0, count);
+  }
+
+  async #writeBatch(batch: readonly Waiting[]): Promise<void> {
+    const persists = batch.map(({ persist }) => persist);
+    const newest = persists.at(-1);
+    const originIndex = this.#writtenIndex;
+    if (newest) this.#hardState = newest.hardState;
+    for (const { memory } of batch) rememberPeers(this.#memory, memory);
+    for (const persist of persists) this.#writtenIndex = endAfter(this.#writtenIndex, persist, this.#isGapless);
+    const header = { sequence: this.#lastBatch + 1, syncedThrough: this.#lastBatch, hardState: this.#hardState };
+    const records: LogRecord[] = [];
+    for (const persist of persists) records.push(...recordsOf(persist));
+    if (newest?.commitIndex !== undefined) records.push({ type: 'committed', through: newest.commitIndex });
+    const startedMs = this.#parts.clock.monotonicMs();
+    const startsNewLog = newest !== undefined && persists[0]?.base !== null;
+    const changed: PeerRecord[] = [];
+    for (const { memory } of batch) changed.push(...memory);
+    const inPlace =
+      !startsNewLog && this.#activeLevel === this.#featureLevel && (await this.#writeInPlace(header, records, changed));
+    if (!inPlace) await this.#writeToNewSegment(header, records, originIndex);
+    this.#writtenAtMs = this.#parts.clock.monotonicMs();
+    this.syncs.add(this.#writtenAtMs - startedMs);
+    // A compaction may have failed in the meantime. After `failed`, nothing is acknowledged.
+    if (this.#failure) return;
+    this.#lastBatch = header.sequence;
+    this.#storedSyncedThrough = inPlace ? header.syncedThrough : header.sequence;
+    if (newest) this.#lastContent = header.sequence;
+    this.#trackEntries(persists, startsNewLog);
+    this.#pendingBytes -= batch.reduce((total, { bytes }) => total + bytes, 0);
+    if (newest) this.#parts.persisted(newest.sequence);
+  }
+
+  /** Returns false if the batch does not fit into the segment. */
+  async #writeInPlace(header: BatchHeader, records: LogRecord[], changed: readonly PeerRecord[]): Promise<boolean> {
+    const { file, salt, fileBytes } = this.#segment;
+    const batch = encodeBatch(salt, header, changed.length > 0 ? [...records, { type: 'memory', peers: changed }] : records);
+    if (this.#end + batch.bytes > fileBytes) return false;
+    await file.writeDurably(this.#end, batch.chunks);
+    this.#end += batch.bytes;
+    return true;
+  }
+
+  /** The first batch repeats everything we remember about all peers, so that older segments can be deleted. */
+  async #writeToNewSegment(header: BatchHeader, records: LogRecord[], originIndex: number): Promise<void> {
+    const memory: LogRecord = { type: 'memory', peers: [...this.#memory.values()] };
+    const featureLevel = this.#activeLevel;
+    const previous = this.#segment;
+    const segment = await this.#createSegment({
+      sequence: previous.sequence + 1,
+      follows: header.syncedThrough,
+      originIndex,
+      featureLevel,
+      batch: header,
+      records: [memory, ...records],
+    });
+    this.#segment = segment;
+    this.#end = segment.end;
+    this.#featureLevel = featureLevel;
+    const full = present(this.#segments.pop(), 'there is always a segment');
+    this.#segments.push({ ...full, lastBatch: header.syncedThrough });
+    const { path, fileBytes } = segment;
+    this.#segments.push({ path, fileBytes, highestIndex: 0, lastBatch: header.sequence });
+    await previous.file.close();
+    this.#parts.files.prepareSpare(this.#reserveBytes);
+  }
+
+  /**
+   * Waits for free space. On a full disk nothing is acknowledged, as if the disk were hanging, until a snapshot allows compaction
+   * or someone frees space. Retrying is safe because nothing was written, so the process does not have to exit.
+   */
+  async #createSegment(plan: SegmentPlan): Promise<OpenSegment> {
+    for (;;) {
+      try {
+        return await this.#parts.files.create(plan, this.#reserveBytes);
+      } catch (error) {
+        if (!(error instanceof NoSpaceError) || this.#closed) throw error;
+      }
+      await new Promise<void>((resolve) => this.#parts.clock.schedule(NO_SPACE_RETRY_MS, resolve));
+    }
+  }
+
+  /** A snapshot can't free anything if there is only one segment. The log then uses the reserve, to let deletions through. */
+  get #reserveBytes(): number {
+    return this.#segments.length > 1 ? this.#parts.reserveBytes() : 0;
+  }
+
+  #trackEntries(persists: readonly Persist[], startsNewLog: boolean): void {
+    // After a new base, the entries in older segments are obsolete.
+    if (startsNewLog) this.#segments = this.#segments.map((segment) => ({ ...segment, highestIndex: 0 }));
+    const last = present(this.#segments.at(-1), 'there is always a segment');
+    const highestIndex = persists.reduce(
+      (highest, { entries }) => Math.max(highest, entries.at(-1)?.index ?? 0),
+      last.highestIndex,
+    );
+    this.#segments[this.#segments.length - 1] = { ...last, highestIndex };
+  }
+
+  async #compact(through: number): Promise<void> {
+    for (;;) {
+      const oldest = this.#segments[0];
+      if (!oldest || this.#segments.length === 1 || oldest.highestIndex > through) return;
+      await this.#parts.disk.remove(oldest.path);
+      // One at a time: if a later removal survived a crash but an earlier one did not, a segment would seem to be missing.
+      await this.#parts.disk.syncFolder(this.#parts.folder);
+      this.#segments.shift();
+    }
+  }
+}
+
+/** The last index of the log after `persist`. */
+function endAfter(lastIndex: number, persist: Persist, isGapless: boolean): number {
+  let end = persist.base === null ? lastIndex : persist.base.index;
+  if (persist.truncateFrom !== null) {
+    assert(persist.truncateFrom >= 1 && persist.truncateFrom <= end + 1, 'a truncation begins within the log, or right after it');
+    end = persist.truncateFrom - 1;
+  }
+  for (const { index } of persist.entries) {
+    assert(!isGapless || index === end + 1, 'entries must be contiguous with each other and with the log');
+    end = Math.max(end, index);
+  }
+  return end;
+}
+
+function recordsOf({ base, truncateFrom, entries }: Persist): LogRecord[] {
+  const records: LogRecord[] = [];
+  if (base !== null) records.push({ type: 'base', base });
+  if (truncateFrom !== null) records.push({ type: 'truncate', from: truncateFrom });
+  records.push(...recordEntries(entries));
+  return records;
+}

@@ -1,0 +1,392 @@
+/**
+ * The snapshots in a folder. A file gets its final name only once it is complete and durable. Everything is verified when it is
+ * read, each chunk and the whole file. Damaged files are reported and skipped, but never deleted because of the damage.
+ * Long-running work is split up, so that the event loop can run in between.
+ */
+import { assert } from '../base/assert.ts';
+import { MalformedBytesError } from '../base/bytes.ts';
+import { DiskError } from './disk.ts';
+import type { Disk, DiskFile } from './disk.ts';
+import { pathIn, publish, removeTemporaries, TEMPORARY_SUFFIX } from './durable-file.ts';
+import {
+  CHUNK_PREFIX_BYTES,
+  ChecksummedReader,
+  encodeSnapshot,
+  readChunks,
+  readHeader,
+  UnknownSnapshotFormatError,
+} from './snapshot-codec.ts';
+import type { Throttle } from './scrub.ts';
+import type { SnapshotHeader } from './types.ts';
+
+const SUFFIX = '.snapshot';
+/** Small chunks are combined into writes of this size. */
+const WRITE_BYTES = 256 * 1024;
+/** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
+const SYNC_BYTES = 1024 * 1024;
+
+export interface StoredSnapshot {
+  readonly header: SnapshotHeader;
+  /** Size of the whole file, as it is sent to a peer. */
+  readonly fileBytes: number;
+  /** Name in the folder. */
+  readonly file: string;
+}
+
+/** The raw content of a snapshot file. It stays readable if the file is deleted in the meantime. */
+export interface SnapshotSource {
+  /** The result is shorter than `length` only at the end of the file. */
+  read(offset: number, length: number): Promise<Buffer>;
+  close(): Promise<void>;
+}
+
+/** Receives the raw content of a snapshot file from a peer, in order. */
+export interface SnapshotSink {
+  readonly receivedBytes: number;
+  /** @throws SnapshotDamagedError if `offset` is not the end of the last write, or if the file gets longer than announced */
+  write(offset: number, bytes: Uint8Array): Promise<void>;
+  /** Verifies the whole file and makes it durable. @throws SnapshotDamagedError */
+  complete(): Promise<StoredSnapshot>;
+  /** Deletes what was received. Can also be called after an error; does nothing after `complete`. */
+  abandon(): Promise<void>;
+}
+
+export class SnapshotDamagedError extends Error {
+  override readonly name = 'SnapshotDamagedError';
+  readonly code = 'SNAPSHOT_DAMAGED';
+}
+
+export interface SnapshotFilesOptions {
+  readonly disk: Disk;
+  readonly folder: string;
+  /** Called once for each damaged file that was skipped. */
+  readonly damaged?: (file: string, message: string) => void;
+}
+
+/** Deletes temporary files left over from a crash. The folder must exist, as it does after `openDataFolder`. */
+export async function openSnapshotFiles(options: SnapshotFilesOptions): Promise<SnapshotFiles> {
+  const { disk, folder } = options;
+  // If the process was killed between renaming a file and syncing the folder, the name may exist in memory only. It must be
+  // durable before the log is compacted up to this snapshot.
+  await disk.syncFolder(folder);
+  await removeTemporaries(disk, folder);
+  return new SnapshotFiles(options);
+}
+
+export class SnapshotFiles {
+  readonly #disk: Disk;
+  readonly #folder: string;
+  readonly #damaged: (file: string, message: string) => void;
+  /** The newest file that was valid. The log depends on it, so it counts as damage if it is gone. */
+  #needed: string | null = null;
+  /** That file, if a scrub has found it damaged. It isn't read again, because that may fail each time. */
+  #lost: { readonly name: string; readonly message: string } | null = null;
+  /** Snapshots that this process has verified, by name. `retainNewest` and `newest` remove those that no longer exist. */
+  readonly #verified = new Map<string, StoredSnapshot>();
+  readonly #reported = new Set<string>();
+  #unfinishedBytes = 0;
+  #temporaries = 0;
+
+  /** Use `openSnapshotFiles`. */
+  constructor(options: SnapshotFilesOptions) {
+    this.#disk = options.disk;
+    this.#folder = options.folder;
+    this.#damaged = options.damaged ?? ((): void => undefined);
+  }
+
+  /** Current size of the snapshot that is being written. */
+  get unfinishedBytes(): number {
+    return this.#unfinishedBytes;
+  }
+
+  /** Empty chunks are omitted. A chunk may be overwritten once the next one is requested. @throws DiskError */
+  async write(header: SnapshotHeader, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredSnapshot> {
+    const temporaryName = this.#temporaryName();
+    const file = await this.#create(temporaryName);
+    try {
+      const fileBytes = await writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes));
+      await file.datasync();
+      return await this.#publish(temporaryName, header, fileBytes);
+    } catch (error) {
+      await this.#disk.remove(pathIn(this.#folder, temporaryName));
+      throw error;
+    } finally {
+      this.#unfinishedBytes = 0;
+      await file.close();
+    }
+  }
+
+  /** Returns the newest valid snapshot. Each process verifies a file completely, but only once. @throws DiskError */
+  async newest(): Promise<StoredSnapshot | null> {
+    return this.#newestOf(await this.#names());
+  }
+
+  /** Sorted by index, then by term, because the numbers in the names are padded. */
+  async #names(): Promise<string[]> {
+    return (await this.#disk.list(this.#folder)).filter((name) => name.endsWith(SUFFIX));
+  }
+
+  async #newestOf(names: readonly string[]): Promise<StoredSnapshot | null> {
+    for (const name of [...this.#verified.keys()]) if (!names.includes(name)) this.#verified.delete(name);
+    for (const name of [...names].reverse()) {
+      if (name === this.#lost?.name) continue;
+      const snapshot = this.#verified.get(name) ?? (await this.#verifyOrReport(name));
+      if (snapshot) return snapshot;
+    }
+    return null;
+  }
+
+  /** @throws DiskError */
+  async open(snapshot: StoredSnapshot): Promise<SnapshotSource> {
+    const file = await this.#disk.open(pathIn(this.#folder, snapshot.file));
+    const read = async (offset: number, length: number): Promise<Buffer> => {
+      const bytes = await file.read(offset, length);
+      if (bytes.length < Math.min(length, snapshot.fileBytes - offset))
+        throw new DiskError('EIO', `${snapshot.file} is truncated`);
+      return bytes;
+    };
+    return { read, close: () => file.close() };
+  }
+
+  /** Returns the chunks as they were written, each after verifying it. @throws SnapshotDamagedError, DiskError */
+  async *chunks(snapshot: StoredSnapshot): AsyncGenerator<Buffer, void, undefined> {
+    const file = await this.#disk.open(pathIn(this.#folder, snapshot.file));
+    try {
+      const reader = await openChecksummedReader(file);
+      await readHeader(reader);
+      yield* readChunks(reader);
+    } catch (error) {
+      if (error instanceof MalformedBytesError) throw new SnapshotDamagedError(error.message, { cause: error });
+      throw error;
+    } finally {
+      await file.close();
+    }
+  }
+
+  /**
+   * Reads the newest snapshot again at the given pace. Returns null if it is intact or there is none; otherwise what is wrong.
+   * @throws DiskError
+   */
+  async scrubNewest(throttle: Throttle): Promise<{ readonly file: string; readonly message: string } | null> {
+    if (this.#needed === null) await this.newest();
+    const name = this.#needed;
+    if (name === null) return null;
+    const before = this.#verified.get(name);
+    const message = this.#lost?.name === name ? this.#lost.message : await this.#damageOf(name, throttle);
+    // The file may have been replaced meanwhile, even by one with the same name.
+    const wasReplaced = name !== this.#needed || (this.#verified.get(name) ?? before) !== before;
+    if (message === null || wasReplaced) return null;
+    this.#lost = { name, message };
+    return { file: pathIn(this.#folder, name), message };
+  }
+
+  async #damageOf(name: string, throttle: Throttle): Promise<string | null> {
+    let file: DiskFile | null = null;
+    try {
+      file = await this.#disk.open(pathIn(this.#folder, name));
+      await verifyFile(file, throttle);
+      return null;
+    } catch (error) {
+      const isUnreadable = error instanceof DiskError && (error.code === 'EIO' || error.code === 'ENOENT');
+      if (isUnreadable || error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)
+        return error.message;
+      throw error;
+    } finally {
+      await file?.close();
+    }
+  }
+
+  /** @param totalBytes size of the file that will arrive. @throws DiskError with ENOSPC if there is no space for it */
+  async receive(totalBytes: number): Promise<SnapshotSink> {
+    const { freeBytes } = await this.#disk.space();
+    if (totalBytes > freeBytes)
+      throw new DiskError('ENOSPC', `not enough space for a snapshot of ${totalBytes} bytes (${freeBytes} bytes free)`);
+    const temporaryName = this.#temporaryName();
+    const file = await this.#create(temporaryName);
+    return new ReceivingFile(file, totalBytes, {
+      publish: (header) => this.#publish(temporaryName, header, totalBytes),
+      remove: () => this.#disk.remove(pathIn(this.#folder, temporaryName)),
+    });
+  }
+
+  /**
+   * Deletes all snapshots except the newest valid one, including damaged ones. The log may depend on the newest one, even if
+   * another member wrote it: this member may finish its own snapshot after a newer one has arrived from the leader. @throws
+   * DiskError
+   */
+  async retainNewest(): Promise<void> {
+    const names = await this.#names();
+    const newest = await this.#newestOf(names);
+    for (const name of newest ? names : []) {
+      if (name === newest?.file) continue;
+      this.#verified.delete(name);
+      this.#reported.delete(name);
+      await this.#disk.remove(pathIn(this.#folder, name));
+    }
+  }
+
+  #temporaryName(): string {
+    this.#temporaries += 1;
+    return `${this.#temporaries}${SUFFIX}${TEMPORARY_SUFFIX}`;
+  }
+
+  #create(name: string): Promise<DiskFile> {
+    return this.#disk.open(pathIn(this.#folder, name), { create: true });
+  }
+
+  async #publish(temporaryName: string, header: SnapshotHeader, fileBytes: number): Promise<StoredSnapshot> {
+    const { index, term } = header.base;
+    const file = `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${SUFFIX}`;
+    await publish(this.#disk, this.#folder, temporaryName, file);
+    const stored: StoredSnapshot = { header, fileBytes, file };
+    this.#trust(stored);
+    this.#reported.delete(file);
+    return stored;
+  }
+
+  #trust(stored: StoredSnapshot): void {
+    const { file } = stored;
+    this.#verified.set(file, stored);
+    if (file === this.#lost?.name) this.#lost = null;
+    if (this.#needed === null || file > this.#needed) this.#needed = file;
+  }
+
+  async #verifyOrReport(name: string): Promise<StoredSnapshot | null> {
+    const file = await this.#disk.open(pathIn(this.#folder, name));
+    try {
+      const header = await verifyFile(file);
+      const stored: StoredSnapshot = { header, fileBytes: await file.size(), file: name };
+      this.#trust(stored);
+      return stored;
+    } catch (error) {
+      if (!(error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)) throw error;
+      if (!this.#reported.has(name)) this.#damaged(name, error.message);
+      this.#reported.add(name);
+      return null;
+    } finally {
+      await file.close();
+    }
+  }
+}
+
+const unthrottled: Throttle = async () => undefined;
+
+async function openChecksummedReader(file: DiskFile, throttle: Throttle = unthrottled): Promise<ChecksummedReader> {
+  let offset = 0;
+  let ahead: Buffer = Buffer.alloc(0);
+  const read = async (length: number): Promise<Buffer> => {
+    await throttle(length);
+    // The prefix of the next chunk is read with this one, which saves two of three calls to the disk.
+    if (ahead.length < length) ahead = await file.read(offset, length + CHUNK_PREFIX_BYTES);
+    const bytes = ahead.subarray(0, length);
+    ahead = ahead.subarray(length);
+    offset += bytes.length;
+    return bytes;
+  };
+  return new ChecksummedReader(read, await file.size());
+}
+
+/** @throws MalformedBytesError, UnknownSnapshotFormatError */
+async function verifyFile(file: DiskFile, throttle: Throttle = unthrottled): Promise<SnapshotHeader> {
+  const reader = await openChecksummedReader(file, throttle);
+  const header = await readHeader(reader);
+  for await (const chunk of readChunks(reader)) assert(chunk.length > 0, 'a chunk is not empty');
+  return header;
+}
+
+/** Combines small chunks, to avoid many small writes and turns of the event loop. */
+async function writeAll(
+  file: DiskFile,
+  header: SnapshotHeader,
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  progress: (bytes: number) => void,
+): Promise<number> {
+  const gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
+  let gatheredBytes = 0;
+  let offset = 0;
+  const flush = async (): Promise<void> => {
+    await writePart(file, offset, gathered.subarray(0, gatheredBytes));
+    offset += gatheredBytes;
+    progress(offset);
+    gatheredBytes = 0;
+  };
+  for await (const piece of encodeSnapshot(header, chunks)) {
+    for (let at = 0; at < piece.length;) {
+      if (gatheredBytes === WRITE_BYTES) await flush();
+      const part = piece.subarray(at, at + WRITE_BYTES - gatheredBytes);
+      gathered.set(part, gatheredBytes);
+      gatheredBytes += part.length;
+      at += part.length;
+    }
+  }
+  await flush();
+  return offset;
+}
+
+async function writePart(file: DiskFile, offset: number, bytes: Uint8Array): Promise<void> {
+  await file.write(offset, [bytes]);
+  if (Math.floor((offset + bytes.length) / SYNC_BYTES) > Math.floor(offset / SYNC_BYTES)) await file.datasync();
+}
+
+interface ReceiveActions {
+  readonly publish: (header: SnapshotHeader) => Promise<StoredSnapshot>;
+  readonly remove: () => Promise<void>;
+}
+
+class ReceivingFile implements SnapshotSink {
+  readonly #file: DiskFile;
+  readonly #totalBytes: number;
+  readonly #end: ReceiveActions;
+  #receivedBytes = 0;
+  #closed = false;
+
+  constructor(file: DiskFile, totalBytes: number, end: ReceiveActions) {
+    this.#file = file;
+    this.#totalBytes = totalBytes;
+    this.#end = end;
+  }
+
+  get receivedBytes(): number {
+    return this.#receivedBytes;
+  }
+
+  async write(offset: number, bytes: Uint8Array): Promise<void> {
+    if (this.#closed) throw new SnapshotDamagedError('the transfer has ended');
+    if (offset !== this.#receivedBytes) {
+      throw new SnapshotDamagedError(`unexpected offset ${offset} (expected ${this.#receivedBytes})`);
+    }
+    if (offset + bytes.length > this.#totalBytes) throw new SnapshotDamagedError('received more bytes than announced');
+    this.#receivedBytes += bytes.length;
+    await writePart(this.#file, offset, bytes);
+  }
+
+  async complete(): Promise<StoredSnapshot> {
+    if (this.#receivedBytes !== this.#totalBytes) {
+      throw new SnapshotDamagedError(`received ${this.#receivedBytes} of ${this.#totalBytes} bytes`);
+    }
+    const header = await this.#verify();
+    await this.#file.datasync();
+    const stored = await this.#end.publish(header);
+    this.#closed = true;
+    await this.#file.close();
+    return stored;
+  }
+
+  async #verify(): Promise<SnapshotHeader> {
+    try {
+      return await verifyFile(this.#file);
+    } catch (error) {
+      if (error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError) {
+        throw new SnapshotDamagedError(error.message, { cause: error });
+      }
+      throw error;
+    }
+  }
+
+  async abandon(): Promise<void> {
+    if (this.#closed) return;
+    this.#closed = true;
+    await this.#file.close();
+    await this.#end.remove();
+  }
+}

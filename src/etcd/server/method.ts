@@ -1,0 +1,48 @@
+/** How the methods of the etcd API are declared, and what they see of a call. */
+import type { Draft, MessageType } from '../messages/schema.ts';
+import type { EtcdError } from '../store/errors.ts';
+
+export interface Client {
+  /** Empty if the method needs no credentials and the client sent none. */
+  readonly user: string;
+  readonly isTls: boolean;
+  readonly requiresLeader: boolean;
+  /** Lifts the limits for unauthenticated connections. */
+  trust(): void;
+  /** A stream can outlive the password or the user that it was opened with. @throws EtcdError */
+  checkCredentials(): void;
+  /** Called once: with null after a success, and with `cancelled` if the call was closed before it ended. */
+  onEnded(outcome: EtcdError | 'cancelled' | null): void;
+}
+
+export interface Call<Response extends object = object> {
+  readonly client: Client;
+  readonly isClosed: boolean;
+  /** Whether this client, or all clients together, have too many unread responses. */
+  readonly isBlocked: boolean;
+  /** Called when the client has read all responses. */
+  onDrained: () => void;
+  onClosed: () => void;
+  /** Whether the member can buffer another response of this size. */
+  hasRoomFor(bytes: number): boolean;
+  send(response: Draft<Response>): void;
+  end(error: EtcdError | null): void;
+}
+
+export interface Method<Request extends object = object, Response extends object = object> {
+  readonly grpcPath: string;
+  readonly jsonPaths: readonly string[];
+  readonly request: MessageType<Request>;
+  readonly response: MessageType<Response>;
+  /** If true, clients need no credentials. */
+  readonly isAnonymous?: boolean;
+  /** Only for streams: how many requests are handled at once, and whether responses continue after the last request. */
+  readonly stream?: { readonly requestsMax: number; readonly isEndless: boolean };
+  /** Sends its responses to the call. @throws EtcdError, which ends the call */
+  handle(request: Request, call: Call<Response>): Promise<void>;
+}
+
+/** Lets TypeScript check the handler against its messages. */
+export function method<Request extends object, Response extends object>(described: Method<Request, Response>): Method {
+  return described;
+}

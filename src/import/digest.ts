@@ -1,0 +1,75 @@
+/**
+ * Summarizes the content of a key, so that the source and the target can be compared without sending one's data to the other. The hashes
+ * of all elements are combined with XOR. So their order doesn't matter, except where an element contains its position.
+ */
+import { createHash } from 'node:crypto';
+import { DELIVERIES_MAX } from '../redis/rdb/events.ts';
+import type { ValuePart } from '../redis/rdb/events.ts';
+import type { Word } from '../redis/rdb/restore.ts';
+import { scoreText } from '../redis/rdb/restore.ts';
+
+const HASH_BYTES = 16;
+const HYPERLOGLOG_MAGIC = 'HYLL';
+const CACHED_COUNT_START = 8;
+const CACHED_COUNT_END = 16;
+
+export class Digest {
+  readonly #sum = Buffer.alloc(HASH_BYTES);
+  #listLength = 0;
+
+  add(...words: readonly Word[]): void {
+    const hash = createHash('sha1');
+    // Include each length, so that ['ab', 'c'] and ['a', 'bc'] have different hashes.
+    for (const word of words) hash.update(`${Buffer.byteLength(word)}:`).update(word);
+    const bytes = hash.digest();
+    for (let at = 0; at < HASH_BYTES; at += 1) this.#sum[at] = (this.#sum[at] ?? 0) ^ (bytes[at] ?? 0);
+  }
+
+  part(part: ValuePart): void {
+    switch (part.kind) {
+      case 'string':
+        this.add(...withoutCachedCount(part.value));
+        return;
+      case 'list':
+        for (const item of part.items) this.add(String(this.#listLength++), item);
+        return;
+      case 'set':
+        for (const member of part.members) this.add(member);
+        return;
+      case 'sorted-set':
+        for (const { member, score } of part.members) this.add(member, scoreText(score));
+        return;
+      case 'hash':
+        for (const { field, value } of part.fields) this.add(field, value);
+        return;
+      case 'messages':
+        for (const { id, fields } of part.messages) this.add(id, ...fields);
+        return;
+      case 'stream':
+        this.add('last', part.lastId);
+        return;
+      case 'group':
+        this.add('group', part.group, part.lastId);
+        return;
+      case 'consumer':
+        for (const { id, deliveries } of part.pending) {
+          this.add('pending', part.group, part.consumer, id, String(Math.min(deliveries, DELIVERIES_MAX)));
+        }
+        return;
+      case 'module':
+        this.add('module');
+        return;
+    }
+  }
+
+  get text(): string {
+    return this.#sum.toString('hex');
+  }
+}
+
+/** PFCOUNT stores its result in the header of a HyperLogLog, so equal ones can differ there. */
+function withoutCachedCount(value: Buffer): readonly Buffer[] {
+  const isHyperLogLog =
+    value.length >= CACHED_COUNT_END && value.toString('latin1', 0, HYPERLOGLOG_MAGIC.length) === HYPERLOGLOG_MAGIC;
+  return isHyperLogLog ? [value.subarray(0, CACHED_COUNT_START), value.subarray(CACHED_COUNT_END)] : [value];
+}

@@ -1,0 +1,147 @@
+/** `kubectl quorate advise`: the ranked choices, the reason for the first one, and the YAML to apply. */
+import { dump } from 'js-yaml';
+import { assertNever } from '../../base/assert.ts';
+import type { Choice, Exceeded, Improvement, Needs, Setting } from '../../advisor/advice.ts';
+import type { Loss } from '../../advisor/forecast.ts';
+import { latencyText, minutesText } from './charts.ts';
+import { columns } from './layout.ts';
+import type { Cell } from './layout.ts';
+import type { Paint } from './paint.ts';
+import { counted, countText, shortTime } from './time.ts';
+
+/** A predicted value, and the value measured on the running cluster. */
+export interface Comparison {
+  readonly name: string;
+  readonly predicted: number;
+  readonly measured: number;
+  readonly unit: 'ms' | 'writes';
+}
+
+/** What `-o json` and `-o yaml` print: fields are added, never renamed. */
+export interface Advice {
+  readonly needs: Needs;
+  /** Best first. */
+  readonly choices: readonly Choice[];
+  readonly reason: string;
+  /** The most helpful change; null if no change helps or none is needed. */
+  readonly improvement: string | null;
+  /** Only for a running cluster. */
+  readonly live: {
+    readonly name: string;
+    readonly measuredSeconds: number;
+    readonly comparisons: readonly Comparison[];
+  } | null;
+  readonly manifest: object;
+}
+
+export function adviceText({ needs, choices, reason, improvement, live, manifest }: Advice, paint: Paint): string {
+  const { workload, site } = needs;
+  const distance = `${latencyText(site.roundTripMs)} apart, with disks that sync in ${latencyText(site.syncMs)}`;
+  const lines = [
+    `${countText(workload.writesPerSecond)} writes and ${countText(workload.readsPerSecond)} reads per second. Members in ${counted(site.zones, 'zone')}, ${distance}.`,
+    '',
+    ...choiceTable(shortList(choices), paint),
+    '',
+    paint('strong', reason),
+    ...(live === null ? [] : ['', ...liveLines(live, paint)]),
+    ...(improvement === null ? [] : ['', improvement]),
+    '',
+    dump(manifest, { lineWidth: -1, noRefs: true }).trimEnd(),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** The best choice for each protocol, and for each number of members. */
+function shortList(choices: readonly Choice[]): readonly Choice[] {
+  const kinds = choices.map(({ protocol, minReplicasToAck }) => `${protocol} ${minReplicasToAck > 0}`);
+  return choices.filter((_, at) => kinds[at] === kinds[0] || kinds.indexOf(kinds[at] ?? '') === at);
+}
+
+function choiceTable(choices: readonly Choice[], paint: Paint): readonly string[] {
+  const hasExceeded = choices.some(({ exceeds }) => exceeds.length > 0);
+  const header = ['PROTOCOL', 'MEMBERS', 'WRITE', 'READ', 'UNAVAILABLE', 'CAN LOSE', ...(hasExceeded ? ['EXCEEDS'] : [])];
+  const rows = choices.map((choice): readonly Cell[] => [
+    { text: choice.protocol + (choice.minReplicasToAck > 0 ? `, ${counted(choice.minReplicasToAck, 'ack')}` : '') },
+    { text: String(choice.members) },
+    { text: timeCell(choice.writeMs) },
+    { text: timeCell(choice.readMs) },
+    { text: `${minutesText(choice.blockedMsPerYear / 60_000)} a year` },
+    { text: lossText(choice.loss) },
+    { text: choice.exceeds.map((limit) => OPTION_OF[limit]).join(' '), meaning: 'warning' },
+  ]);
+  return columns([header.map((text) => ({ text, meaning: 'faint' as const })), ...rows], paint);
+}
+
+const OPTION_OF: Readonly<Record<Exceeded, string>> = {
+  load: 'capacity',
+  loss: '--max-loss',
+  staleness: '--max-staleness',
+  downtime: '--max-downtime',
+};
+
+function timeCell(ms: number): string {
+  return Number.isFinite(ms) ? latencyText(ms) : '-';
+}
+
+function lossText(loss: Loss): string {
+  switch (loss.type) {
+    case 'nothing':
+      return 'nothing';
+    case 'everything':
+      return 'everything, with its volume';
+    case 'recent-writes':
+      return `up to ${countText(Math.ceil(loss.inPartitionMax))} writes per failover`;
+    default:
+      return assertNever(loss);
+  }
+}
+
+/** Explains in one sentence why the first choice is ranked first. */
+export function reasonFor({ protocol, members, loss, exceeds, meanMs, stalenessMsMax }: Choice, { limits }: Needs): string {
+  const named = `${protocol} with ${counted(members, 'member')}`;
+  if (exceeds.includes('load')) return 'A single cluster is too slow for this workload: spread the keys over several clusters.';
+  if (exceeds.length > 0)
+    return `${named} comes closest, but nothing stays below ${exceeds.map((limit) => OPTION_OF[limit]).join(' and ')}.`;
+  const parts = [
+    loss.type === 'nothing' ? 'never loses an acknowledged write' : 'loses no more than you accept',
+    ...(stalenessMsMax > 0 ? [`returns data that is at most ${shortTime(stalenessMsMax)} old`] : []),
+    `is unavailable for less than ${minutesText(limits.blockedMsPerYear / 60_000)} a year`,
+  ];
+  return `${named} ${parts.join(', ')}, and answers in ${latencyText(meanMs)} on average.`;
+}
+
+function liveLines({ name, measuredSeconds, comparisons }: NonNullable<Advice['live']>, paint: Paint): readonly string[] {
+  const text = (value: number, unit: Comparison['unit']): string => (unit === 'ms' ? latencyText(value) : value.toFixed(1));
+  const header = [`${name}, over ${shortTime(measuredSeconds * 1_000)}`, 'PREDICTED', 'MEASURED'];
+  const rows = comparisons.map(({ name: what, predicted, measured, unit }) => [
+    what,
+    text(predicted, unit),
+    text(measured, unit),
+  ]);
+  const table = columns(
+    [
+      header.map((cell) => ({ text: cell, meaning: 'faint' as const })),
+      ...rows.map((row) => row.map((cell) => ({ text: cell }))),
+    ],
+    paint,
+  );
+  return rows.length > 0 ? table : [`Nothing was written to ${name} since its members started, so there is nothing to compare.`];
+}
+
+const ADVICE_OF: Readonly<Record<Setting, (after: Improvement['after']) => string>> = {
+  protocol: ({ protocol, minReplicasToAck }) =>
+    `set spec.replication.protocol to ${protocol}${minReplicasToAck > 0 ? ` and minReplicasToAck to ${minReplicasToAck}` : ''}`,
+  members: ({ members }) => `set spec.replicas to ${members}`,
+  zones: () => 'use nodes in three zones, and the operator spreads the members over them',
+  disks: () => 'use disks that sync twice as fast (spec.storage.storageClassName)',
+  distance: () => 'halve the distance between the members (spec.podTemplate.spec.affinity)',
+};
+
+export function improvementText({ setting, goal, before, after }: Improvement): string {
+  const [from, to] =
+    goal === 'latency'
+      ? [latencyText(before.meanMs), latencyText(after.meanMs)]
+      : [before, after].map(({ blockedMsPerYear }) => minutesText(blockedMsPerYear / 60_000));
+  const what = goal === 'latency' ? 'Mean latency' : 'Downtime per year';
+  return `What would help most: ${ADVICE_OF[setting](after)}. ${what}: ${from} → ${to}.`;
+}

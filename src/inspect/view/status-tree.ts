@@ -1,0 +1,179 @@
+/** `kubectl quorate status`: one tree for each cluster. */
+import type { ConditionStatus, MemberRole, StorageClusterPhase } from '../../api/storage-cluster.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { BlockView, ClusterView, ConditionView, MemberView } from './cluster-view.ts';
+import { etcdBranch, s3Branch } from './interface-branches.ts';
+import { columns, tree } from './layout.ts';
+import type { Branch, Cell } from './layout.ts';
+import type { Meaning, Paint } from './paint.ts';
+import { since } from './time.ts';
+
+const NONE: Cell = { text: '-', meaning: 'faint' };
+
+export function statusTree(view: ClusterView, paint: Paint, nowMs: number): string {
+  const branches: Branch[] = [
+    ...view.notes.map((note) => ({ text: paint('warning', `note: ${note}`) })),
+    ...(view.crossSlotWarning === undefined
+      ? []
+      : [{ text: paint('faint', `Shards  some commands need a single shard; see \`kubectl quorate shards ${view.name}\``) }]),
+    ...(view.sharding ? [shardsBranch(view.name, view.sharding)] : []),
+    { text: view.sharding ? 'Members of shard 0' : 'Members', branches: leaves(view.members.map(memberRow), paint, 'none') },
+    {
+      text: 'Conditions',
+      branches: leaves(
+        view.conditions.map((condition) => conditionRow(condition, nowMs)),
+        paint,
+      ),
+    },
+    ...(view.endpoints?.s3 ? [s3Branch(view.endpoints.s3, view.interfaces?.s3, paint)] : []),
+    ...(view.endpoints?.etcd || view.interfaces?.etcd ? [etcdBranch(view.endpoints?.etcd, view.interfaces?.etcd, paint)] : []),
+    ...(view.tls ? [tlsBranch(view.tls)] : []),
+    ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
+    ...(view.restore?.state === 'Completed' ? [{ text: `Restored  to ${view.restore.time ?? 'an unknown time'}` }] : []),
+    ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),
+    ...(view.blockedBy.length === 0
+      ? []
+      : [{ text: paint('warning', 'Blocked'), branches: view.blockedBy.map((block) => blockBranch(block, paint, nowMs)) }]),
+  ];
+  return `${tree({ text: headline(view, paint, nowMs), branches }).join('\n')}\n`;
+}
+
+/** One tree below the other. */
+export function statusTrees(views: readonly ClusterView[], paint: Paint, nowMs: number): string {
+  return views.map((view) => statusTree(view, paint, nowMs)).join('\n');
+}
+
+function headline(view: ClusterView, paint: Paint, nowMs: number): string {
+  const leader = view.leader === null ? 'no confirmed leader' : `leader ${view.leader} in term ${view.term ?? '?'}`;
+  const facts = [
+    view.ready === null ? null : `${view.ready} members ready`,
+    view.quorum === null ? null : `quorum ${view.quorum}`,
+    view.sharding ? `${view.sharding.shards} shards` : leader,
+    view.version === null ? null : `version ${view.version}`,
+    view.protocol === null ? null : `protocol ${view.protocol}`,
+    view.reads === undefined ? null : `reads ${view.reads}`,
+    view.observedAt === null ? 'never observed' : `observed ${since(view.observedAt, nowMs)} ago`,
+  ];
+  const name = `${view.namespace}/${view.name}`;
+  return `${paint('strong', name)}  ${paint(meaningOfPhase(view.phase), view.phase)}  ${facts.filter((fact) => fact !== null).join(', ')}`;
+}
+
+function shardsBranch(name: string, { shards, slotsMin, slotsMax, moves = [] }: NonNullable<ClusterView['sharding']>): Branch {
+  const slots =
+    slotsMin === undefined ? '' : `, with ${slotsMin === slotsMax ? slotsMin : `${slotsMin} to ${slotsMax}`} slots each`;
+  return {
+    text: `Shards  ${shards}${slots}; see \`kubectl quorate shards ${name}\``,
+    branches: moves.map((move) => ({
+      text: `${move.slots} slots from shard ${move.source} to shard ${move.target}: ${move.phase}`,
+    })),
+  };
+}
+
+function tlsBranch({ clients, members, http, expiresAt }: NonNullable<ClusterView['tls']>): Branch {
+  return { text: `TLS  clients ${clients}, members ${members}, http ${http}; certificate valid until ${expiresAt}` };
+}
+
+function usersBranch(users: NonNullable<ClusterView['users']>, paint: Paint): Branch {
+  const names = users.map(({ name, state }) => (state === 'Applied' ? name : paint('warning', `${name} (${state})`)));
+  return { text: `Users  ${names.join(', ')}` };
+}
+
+function backupBranch(backup: NonNullable<ClusterView['backup']>, paint: Paint, nowMs: number): Branch {
+  const { state, message, earliestRecoverableTime: earliest, latestRecoverableTime: latest = '?', gaps = [] } = backup;
+  const lines = [
+    ...(message === undefined ? [] : [paint('warning', message)]),
+    ...(earliest === undefined
+      ? []
+      : [`recoverable from ${earliest} to ${latest}, verified ${since(backup.lastVerifiedTime, nowMs)} ago`]),
+    ...gaps.map(({ from = '?', to = '?' }) => paint('warning', `except between ${from} and ${to}`)),
+  ];
+  const meaning = ({ Archiving: 'good', Failing: 'bad', Starting: 'warning', Stopped: 'faint' } as const)[state];
+  return { text: `Backups  ${paint(meaning, state)}`, branches: lines.map((text) => ({ text })) };
+}
+
+function leaves(rows: readonly (readonly Cell[])[], paint: Paint, empty = ''): readonly Branch[] {
+  if (rows.length === 0) return empty === '' ? [] : [{ text: paint('faint', empty) }];
+  return columns(rows, paint).map((text) => ({ text }));
+}
+
+function memberRow(member: MemberView): readonly Cell[] {
+  return [
+    { text: member.name },
+    { text: member.role, meaning: meaningOfRole(member.role) },
+    readinessCell(member.ready),
+    member.lag === null
+      ? { text: 'lag ?', meaning: 'faint' }
+      : { text: `lag ${member.lag}`, meaning: member.lag === 0 ? undefined : 'warning' },
+    member.version === null ? NONE : { text: member.version },
+    member.node === null ? NONE : { text: `on ${member.node}` },
+    { text: member.message ?? '', meaning: 'warning' },
+  ];
+}
+
+function readinessCell(ready: boolean | null): Cell {
+  if (ready === null) return { text: 'unknown', meaning: 'unknown' };
+  return ready ? { text: 'ready', meaning: 'good' } : { text: 'not ready', meaning: 'bad' };
+}
+
+function conditionRow(condition: ConditionView, nowMs: number): readonly Cell[] {
+  return [
+    { text: condition.type },
+    { text: condition.status, meaning: meaningOfCondition(condition) },
+    { text: condition.reason },
+    condition.since === null ? NONE : { text: since(condition.since, nowMs) },
+    { text: condition.message, meaning: 'faint' },
+  ];
+}
+
+/** Degraded and Stalled are bad when True, Progressing is neutral, and all others are good when True. */
+export function meaningOfCondition({ type, status }: { readonly type: string; readonly status: ConditionStatus }): Meaning {
+  if (status === 'Unknown') return 'unknown';
+  if (type === 'Progressing') return status === 'True' ? 'warning' : 'faint';
+  return (status === 'True') === (type !== 'Degraded' && type !== 'Stalled') ? 'good' : 'bad';
+}
+
+export function blockBranch({ gate, member, since: from, message, unblock }: BlockView, paint: Paint, nowMs: number): Branch {
+  const blocked = member ?? 'the cluster';
+  return {
+    text: `${paint('warning', gate)} has blocked ${blocked} for ${since(from, nowMs)}`,
+    branches: [{ text: `why      ${message}` }, { text: `unblock  ${paint('strong', unblock)}` }],
+  };
+}
+
+export function meaningOfPhase(phase: StorageClusterPhase): Meaning {
+  switch (phase) {
+    case 'Ready':
+      return 'good';
+    case 'Degraded':
+    case 'Unavailable':
+      return 'bad';
+    case 'Unknown':
+      return 'unknown';
+    case 'Pending':
+    case 'Bootstrapping':
+    case 'Scaling':
+    case 'Updating':
+    case 'Deleting':
+      return 'warning';
+    case 'Hibernated':
+      return 'faint';
+    default:
+      return assertNever(phase);
+  }
+}
+
+export function meaningOfRole(role: MemberRole): Meaning | undefined {
+  switch (role) {
+    case 'Leader':
+      return 'strong';
+    case 'Follower':
+      return undefined;
+    case 'Learner':
+    case 'NonMember':
+      return 'warning';
+    case 'Unknown':
+      return 'unknown';
+    default:
+      return assertNever(role);
+  }
+}

@@ -1,0 +1,304 @@
+/**
+ * Where commands wait for the leader of their shard (rule S14).
+ *
+ * If a member cannot execute a command (there is no leader, leadership is being transferred, or the member has not opened its
+ * data yet), it rejects it without effect. The client does not notice this: the command is held here and sent again as soon as
+ * there is a leader. Only after HOLD_MS does the client get the error.
+ *
+ * Commands of one connection keep their order. While one is held, all later ones are held, too. And nothing is sent in a new term
+ * before everything sent in the previous term has an outcome: a command that was rejected has to be sent again before the later
+ * ones.
+ */
+import type { Halt } from '../../api/node-status.ts';
+import { mayWait } from '../../store/command.ts';
+import type { Command } from '../../store/command.ts';
+import { UNBLOCKED } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import type { SpaceOperation } from '../../store/operation.ts';
+import type { Clock } from '../../base/clock.ts';
+import { NULL_ARRAY } from '../../base/reply.ts';
+import type { StopWaiting } from '../writes/blocked-part.ts';
+import type { Admission } from '../writes/admission.ts';
+import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
+import type {
+  CommandFacts,
+  ShardService,
+  NodeFacts,
+  Outcome,
+  OutcomeCallback,
+  ReadAfterWrite,
+  Write,
+} from './command-service.ts';
+import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
+import type { ReadCall } from '../reads/read-part.ts';
+import type { WriteGaps } from './write-gaps.ts';
+import type { Leader } from '../writes/leader.ts';
+
+export type ClientRequest = Write | ReadAfterWrite | SpaceOperation | ReadCall;
+
+/** What the calls of all connections need from the member. */
+export interface RequestTarget extends Pick<
+  ShardService,
+  'leaderFor' | 'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
+> {
+  readonly clock: Clock;
+  readonly admission: Admission;
+  readonly writeGaps: WriteGaps;
+  /** The term in which requests can be executed now; null while there is no leader for them. */
+  leaderTerm(): number | null;
+  /** A change of term can discard writes (`Protocol.isAsynchronous`). */
+  mayDiscardWrites(): boolean;
+  /** Why `leaderTerm` is null, for the error that a client gets. */
+  unavailableReason(): string;
+  /**
+   * Calls `done` exactly once, never synchronously. If a request is rejected, all later ones of the same term are rejected, too,
+   * except if a protocol with gaps loses only its entry.
+   *
+   * @returns a function that ends the wait of a command that may block; null for other requests
+   */
+  execute(request: ClientRequest, done: OutcomeCallback): StopWaiting | null;
+}
+
+interface Call {
+  /** Counts the calls of the connection, from 1. */
+  readonly number: number;
+  readonly request: ClientRequest;
+  readonly bytes: number;
+  readonly deadlineMs: number;
+  readonly done: OutcomeCallback;
+  /** Why it was last rejected; null if it was never sent. */
+  refusal: string | null;
+}
+
+const OVERTAKEN = 'a later command of this connection was executed first';
+const BEHIND = 'an earlier command of this connection has no outcome yet';
+
+export class ClientCalls implements ShardService {
+  readonly #target: RequestTarget;
+  readonly #holding: HeldCallsTimer;
+  /** In order of `number`. */
+  #held: Call[] = [];
+  #calls = 0;
+  #inFlight = 0;
+  /** The term of the open calls, or of the last ones if none is open. */
+  #term: number | null = null;
+  /** After a rejection, nothing is sent again before this time, unless the term changes. */
+  #resendAtMs = 0;
+  /** The newest call that has, or may have, taken effect. Earlier ones cannot be sent any more. */
+  #newestDone = 0;
+  #isClosed = false;
+  /** The newest call that changed something, and the newest one whose effect this member has certainly applied. */
+  #newestWrite = 0;
+  #seenThrough = 0;
+  /** The term of the oldest write that WAIT reports on and that a later term can discard. Null if there is none. */
+  #writeTerm: number | null = null;
+  /** WAIT has reported on all writes so far, so the next write starts a new series. */
+  #isReported = false;
+  /** The term in which the oldest revision for WATCH was read. Null if there is none, or if the protocol never discards writes. */
+  #watchTerm: number | null = null;
+  /** Ends the wait of the blocked command, if there is one. */
+  #stopWaiting: StopWaiting | null = null;
+
+  constructor(target: RequestTarget, holding: HeldCallsTimer) {
+    this.#target = target;
+    this.#holding = holding;
+  }
+
+  leaderFor(command: Command): Leader | null {
+    return this.#inFlight === 0 && this.#held.length === 0 ? this.#target.leaderFor(command) : null;
+  }
+
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
+    this.#wrote({ number: (this.#calls += 1) }, term);
+    if (isAcknowledged) this.#target.writeGaps.acknowledged(arrivedAtMs);
+    else this.#target.writeGaps.failed(arrivedAtMs);
+  }
+
+  write(operation: Write | ReadAfterWrite | SpaceOperation, done: OutcomeCallback): void {
+    this.#begin(operation, operationBytes(operation), done);
+  }
+
+  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
+    this.#begin({ type: 'read', command, replyBytesMax }, partsBytes(command.arguments), done);
+  }
+
+  lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
+    this.#begin({ type: 'last-touches', keys }, keysBytes(keys), done);
+  }
+
+  /** Replies once this member has applied every write that was acknowledged before the call. It asks the leader with every protocol. */
+  catchUp(done: OutcomeCallback): void {
+    this.#begin({ type: 'last-touches', keys: [], followsWrites: true }, 0, done);
+  }
+
+  waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void {
+    this.#isReported = true;
+    const isUncertain = this.#writeTerm !== null && this.#writeTerm !== this.#target.leaderTerm();
+    if (isUncertain) return this.#target.clock.schedule(0, () => done(0));
+    return this.#target.waitForReplicas(count, timeoutMs, done);
+  }
+
+  get subscriptions(): ShardService['subscriptions'] {
+    return this.#target.subscriptions;
+  }
+
+  callChannels(...call: Parameters<ShardService['callChannels']>): boolean {
+    return this.#target.callChannels(...call);
+  }
+
+  isOverloaded(): boolean {
+    return this.#target.admission.isFull;
+  }
+
+  isReady(): boolean {
+    return this.#target.isReady();
+  }
+
+  stopWaiting(reply: 'timeout' | 'error'): void {
+    if (this.#stopWaiting) this.#stopWaiting(reply);
+    // Without a leader, the command is still held. It is the only one, because blocking commands run alone.
+    else
+      for (const call of this.#held.splice(0))
+        this.#end(call, { type: 'replied', reply: reply === 'error' ? UNBLOCKED : NULL_ARRAY });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopWaiting?.('none');
+    for (const call of this.#held.splice(0)) this.#refuse(call, call.refusal);
+  }
+
+  facts(): NodeFacts | null {
+    return this.#target.facts();
+  }
+
+  commandFacts(): CommandFacts | null {
+    return this.#target.commandFacts();
+  }
+
+  halt(): Halt | null {
+    return this.#target.halt();
+  }
+
+  /** Sends held calls if possible, and rejects those that were held for too long. True if calls are still held. */
+  resume(nowMs: number): boolean {
+    while (this.#held[0] && this.#held[0].deadlineMs <= nowMs) {
+      const call = this.#held.shift();
+      if (call) this.#refuse(call, call.refusal);
+    }
+    const term = this.#target.leaderTerm();
+    const isDue = term !== this.#term || nowMs >= this.#resendAtMs;
+    if (term !== null && this.#inFlight === 0 && isDue) for (const call of this.#held.splice(0)) this.#send(call, term);
+    return this.#held.length > 0;
+  }
+
+  #begin(request: ClientRequest, bytes: number, done: OutcomeCallback): void {
+    const { admission, clock } = this.#target;
+    admission.enter(bytes);
+    this.#calls += 1;
+    const deadlineMs = clock.monotonicMs() + HOLD_MS;
+    const call = { number: this.#calls, request, bytes, deadlineMs, done, refusal: null };
+    const term = this.#target.leaderTerm();
+    const keepsOrder = this.#held.length === 0 && (this.#inFlight === 0 || term === this.#term);
+    if (term !== null && keepsOrder) this.#send(call, term);
+    else this.#hold(call);
+  }
+
+  #send(call: Call, term: number): void {
+    this.#term = term;
+    if (call.request.type === 'last-touches' && this.#target.mayDiscardWrites()) this.#watchTerm ??= term;
+    const hasWatches = call.request.type === 'transaction' && call.request.watches.length > 0;
+    if (hasWatches && this.#watchTerm !== null && this.#watchTerm !== term) {
+      // The watched change may have been discarded, and its revision may now belong to another change.
+      this.#watchTerm = null;
+      this.#target.clock.schedule(0, () => this.#end(call, { type: 'replied', reply: NULL_ARRAY }));
+      return;
+    }
+    this.#inFlight += 1;
+    const isRead = call.request.type === 'read' || call.request.type === 'last-touches';
+    const newestWrite = this.#newestWrite;
+    const request = isRead && newestWrite > this.#seenThrough ? { ...call.request, followsWrites: true } : call.request;
+    this.#stopWaiting = this.#target.execute(request, (result) => {
+      this.#inFlight -= 1;
+      this.#stopWaiting = null;
+      if (!isRead && result.type !== 'refused') this.#wrote(call, term);
+      if (isRead && result.type === 'replied') this.#seenThrough = Math.max(this.#seenThrough, newestWrite);
+      const outcome = call.request.type === 'read-after-write' ? outcomeOfRead(result) : result;
+      if (outcome.type !== 'refused') this.#carriedOut(call, outcome);
+      else if (outcome.code !== 'LOADING' || this.#isClosed) this.#end(call, outcome);
+      else if (call.number < this.#newestDone) this.#refuse(call, OVERTAKEN);
+      else {
+        call.refusal = outcome.message;
+        this.#resendAtMs = this.#target.clock.monotonicMs() + RESEND_MS;
+        this.#hold(call);
+      }
+    });
+  }
+
+  #wrote({ number }: Pick<Call, 'number'>, term: number): void {
+    this.#newestWrite = Math.max(this.#newestWrite, number);
+    if (this.#isReported) this.#writeTerm = null;
+    this.#isReported = false;
+    if (this.#target.mayDiscardWrites()) this.#writeTerm ??= term;
+  }
+
+  #hold(call: Call): void {
+    const before = this.#held.findLastIndex(({ number }) => number < call.number);
+    this.#held.splice(before + 1, 0, call);
+    this.#holding.add(this);
+  }
+
+  #carriedOut(call: Call, outcome: Outcome): void {
+    this.#newestDone = Math.max(this.#newestDone, call.number);
+    if (call.request.type === 'transaction') this.#watchTerm = null;
+    while (this.#held[0] && this.#held[0].number < this.#newestDone) {
+      const overtaken = this.#held.shift();
+      if (overtaken) this.#refuse(overtaken, OVERTAKEN);
+    }
+    this.#end(call, outcome);
+  }
+
+  #refuse(call: Call, message: string | null): void {
+    const reason = message ?? (this.#target.leaderTerm() === null ? this.#target.unavailableReason() : BEHIND);
+    this.#end(call, { type: 'refused', code: 'LOADING', message: reason });
+  }
+
+  #end({ request, bytes, deadlineMs, done }: Call, outcome: Outcome): void {
+    // Blocking commands wait on purpose, so their duration says nothing about a gap.
+    if (request.type === 'transaction' || (request.type === 'command' && !mayWait(request))) {
+      const arrivedAtMs = deadlineMs - HOLD_MS;
+      if (outcome.type === 'replied') this.#target.writeGaps.acknowledged(arrivedAtMs);
+      else if (outcome.type === 'unknown' || outcome.code === 'LOADING') this.#target.writeGaps.failed(arrivedAtMs);
+    }
+    this.#target.admission.leave(bytes);
+    done(outcome);
+  }
+}
+
+/** A read changes nothing, so it is safe to retry even if the leader failed before it replied. */
+function outcomeOfRead(outcome: Outcome): Outcome {
+  return outcome.type === 'unknown' ? { type: 'refused', code: 'LOADING', message: outcome.message } : outcome;
+}
+
+/** The connections of a member with held calls; checked every HOLD_CHECK_MS. */
+export class HeldCallsTimer {
+  readonly #clock: Clock;
+  readonly #connections = new Set<ClientCalls>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  add(connection: ClientCalls): void {
+    if (this.#connections.size === 0) this.#check();
+    this.#connections.add(connection);
+  }
+
+  #check(): void {
+    this.#clock.schedule(HOLD_CHECK_MS, () => {
+      const nowMs = this.#clock.monotonicMs();
+      for (const connection of this.#connections) if (!connection.resume(nowMs)) this.#connections.delete(connection);
+      if (this.#connections.size > 0) this.#check();
+    });
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * The interface between client sessions and the node. Sessions handle RESP, ordering and transactions; the service handles the
+ * log, the leader and forwarding.
+ */
+import type { Halt } from '../../api/node-status.ts';
+import type { ChannelCall } from '../channels/channel-call.ts';
+import type { ChannelCallback } from '../channels/channel-part.ts';
+import type { Subscriptions } from '../channels/subscriptions.ts';
+import type { ClusterClient } from '../shards/topology.ts';
+import type { Command } from '../../store/command.ts';
+import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import type { Operation, TransactionOperation } from '../../store/operation.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { Leader } from '../writes/leader.ts';
+
+/** The session repeats the read later, so clients never get this code: see `CommandService.read`. */
+export const CROWDED = 'CROWDED';
+
+/**
+ * `refused` means that nothing was done, so the command is safe to retry; after `unknown` it is not (rule S14). `LOADING`: this
+ * member cannot execute the command now. A client gets it only after the command was held for HOLD_MS
+ * (src/member/calls/client-calls.ts).
+ */
+export type Outcome =
+  | { readonly type: 'replied'; readonly reply: Reply }
+  | { readonly type: 'refused'; readonly code: 'LOADING' | 'OOM'; readonly message: string }
+  | { readonly type: 'refused'; readonly code: typeof CROWDED; readonly message: string }
+  | { readonly type: 'unknown'; readonly message: string };
+
+export type OutcomeCallback = (outcome: Outcome) => void;
+
+/** @param replyBytesMax the limit with which the read ran */
+export function outcomeOfRead(reply: Reply, replyBytesMax: number): Outcome {
+  if (reply !== REPLY_TOO_LONG || replyBytesMax >= REPLY_BYTES_MAX) return { type: 'replied', reply };
+  return { type: 'refused', code: CROWDED, message: 'other replies have to be read first' };
+}
+
+/** Facts about the node for INFO, HELLO and TIME. */
+export interface NodeFacts {
+  readonly version: string;
+  readonly memberId: string;
+  readonly memberName: string;
+  readonly clusterId: string;
+  readonly role: 'leader' | 'follower';
+  readonly leaderName: string | null;
+  readonly term: number;
+  /** Identifies the history of the data. It changes if a failover may have discarded acknowledged writes. */
+  readonly history: string;
+  /** Number of other members that have every acknowledged write on disk. */
+  readonly replicasPerWrite: number;
+  /** True after a start, until the log is applied. */
+  readonly isLoading: boolean;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly voters: number;
+  readonly learners: number;
+  readonly databases: readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[];
+  readonly dataBytes: number;
+  readonly dataBytesMax: number;
+  /** Number of expired keys that this member has deleted. */
+  readonly expiredKeys: number;
+  /** Number of keys that reads on this member found and did not find. */
+  readonly hits: number;
+  readonly misses: number;
+  readonly uptimeSeconds: number;
+  readonly tcpPort: number;
+  readonly processId: number;
+  /** The current log time, in milliseconds since the Unix epoch (rule S13). */
+  readonly timeMs: number;
+  readonly featureLevel: number;
+  /** The value of `notify-keyspace-events`. */
+  readonly notifiedEvents: string;
+  /** Whether the script with this SHA-1 is known to only read. */
+  readonly onlyReads: (sha: string) => boolean;
+}
+
+export type Write = Command | TransactionOperation | Extract<Operation, { readonly type: 'notify-events' }>;
+
+/**
+ * A read that was pipelined behind writes without an outcome yet. It is sent to the leader with them, which runs it in
+ * order with them (rule S14).
+ */
+export interface ReadAfterWrite {
+  readonly type: 'read-after-write';
+  readonly command: Command;
+}
+
+/** The calls of one connection to the whole cluster. Those for different shards may take effect in any order. */
+export interface CommandService extends ShardService {
+  /** Null for a plain client. */
+  readonly cluster: ClusterClient | null;
+  /** Call before the first key of a transaction is watched. */
+  forgetWatches(): void;
+}
+
+/**
+ * The calls of one connection to one shard. They take effect in the order in which they were made (rule S14), but may complete in any order.
+ * They never complete synchronously.
+ */
+export interface ShardService {
+  /** The leader, if that is this member and the command may run there at once (direct-calls.ts). */
+  leaderFor(command: Command): Leader | null;
+  /** Writes that ran there have an outcome. @param arrivedAtMs on the monotonic clock */
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void;
+  /** Executes a write command that `prepareCommand` has checked, a transaction, or a read that follows them. */
+  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void;
+  /**
+   * A linearizable read: it sees every write that was acknowledged to any client before the call.
+   *
+   * @param replyBytesMax called right before the read runs. If the reply would be longer, the outcome is `CROWDED`.
+   */
+  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void;
+  /** For WATCH: a linearizable read of the revision at which each key was last changed, as an array of integers. */
+  lastTouches(keys: readonly Key[], done: OutcomeCallback): void;
+  /**
+   * For WAIT: calls back with the number of other members that have everything on disk that was acknowledged before the call,
+   * once there are `count` of them or after `timeoutMs` (0: no timeout). The returned function cancels the wait.
+   */
+  waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void;
+  /** The subscriptions of all clients of this member. */
+  readonly subscriptions: Subscriptions;
+  /** Calls all members about channels. False if this member can't, because its data isn't open. */
+  callChannels(call: ChannelCall, done: ChannelCallback): boolean;
+  /** Ends the wait of the connection's blocked command with the reply of a timeout, or with an error. */
+  stopWaiting(reply: 'timeout' | 'error'): void;
+  /** While true, a connection should have at most one open call. */
+  isOverloaded(): boolean;
+  /** The result of `/readyz` (rule S21). While false, Kubernetes Services send new connections to other members. */
+  isReady(): boolean;
+  /** Call when the connection is closed: held calls are dropped. */
+  close(): void;
+  /** Null while the member has no open data (no cluster yet, halted, starting). */
+  facts(): NodeFacts | null;
+  /** Much cheaper than `facts`, because every command needs it. */
+  commandFacts(): CommandFacts | null;
+  /** Why this member is halted; null if it is not. */
+  halt(): Halt | null;
+}
+
+export type CommandFacts = Pick<NodeFacts, 'featureLevel' | 'onlyReads'>;

@@ -1,0 +1,167 @@
+/** Calls that a member sends to all members to publish a message, or to reach their subscriptions, clients or scripts, and their results. */
+import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { Subscriptions } from './subscriptions.ts';
+
+export type ChannelCall =
+  /** Returns the number of receivers. */
+  | { readonly type: 'publish'; readonly isSharded: boolean; readonly channel: Buffer; readonly message: Buffer }
+  /** Returns the number of subscribers of each channel. */
+  | { readonly type: 'count'; readonly isSharded: boolean; readonly channels: readonly Buffer[] }
+  /** Returns the channels with subscribers. */
+  | { readonly type: 'channels'; readonly isSharded: boolean; readonly pattern: Buffer | null }
+  /** Returns the patterns with subscribers. */
+  | { readonly type: 'patterns' }
+  /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
+  | { readonly type: 'event'; readonly channel: Buffer; readonly message: Buffer }
+  /** Returns the number of scripts that were stopped. It is sent as a `clients` call without words, which release 0.2.0 answers with 0. */
+  | { readonly type: 'kill-scripts' }
+  | ClientsCall;
+
+/** CLIENT KILL or UNBLOCK, which return a count, or CLIENT LIST, which returns the lines of each member as one name. */
+export interface ClientsCall {
+  readonly type: 'clients';
+  /** `ClientRegistry.identity` of the caller's member. */
+  readonly origin: string;
+  readonly words: readonly Buffer[];
+}
+
+export function isListing({ words }: ClientsCall): boolean {
+  return words[1]?.toString('latin1', 0, 8).toLowerCase() === 'list';
+}
+
+/** Whether the answer can be long, because it may list all clients, channels or patterns of a member. */
+export function mayListAll({ type }: ChannelCall): boolean {
+  return type === 'clients' || type === 'channels' || type === 'patterns';
+}
+
+export interface ChannelResult {
+  readonly counts: readonly number[];
+  readonly names: readonly Buffer[];
+  /** Some member didn't answer in time, or couldn't be reached. */
+  readonly isPartial?: boolean;
+}
+
+/** Stands for an answer that is missing. */
+export const NO_RESULT: ChannelResult = { counts: [], names: [], isPartial: true };
+
+const TYPES = ['publish', 'count', 'channels', 'patterns', 'event', 'clients'] as const;
+
+export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
+  const writer = new ByteWriter(1024).uint32(calls.length);
+  for (const call of calls) {
+    const type = call.type === 'kill-scripts' ? 'clients' : call.type;
+    writer.uint8(TYPES.indexOf(type)).boolean('isSharded' in call && call.isSharded);
+    const parts = partsOf(call);
+    writer.uint32(parts.length);
+    for (const part of parts) writer.bytes(part);
+  }
+  return writer.view();
+}
+
+/** The length of a call in `encodeCalls`. */
+export function callBytes(call: ChannelCall): number {
+  return partsOf(call).reduce((sum, part) => sum + 4 + part.length, 6);
+}
+
+function partsOf(call: ChannelCall): readonly Buffer[] {
+  switch (call.type) {
+    case 'publish':
+    case 'event':
+      return [call.channel, call.message];
+    case 'count':
+      return call.channels;
+    case 'channels':
+      return call.pattern ? [call.pattern] : [];
+    case 'patterns':
+      return [];
+    case 'kill-scripts':
+      return [Buffer.alloc(0)];
+    case 'clients':
+      return [Buffer.from(call.origin), ...call.words];
+  }
+}
+
+/** @throws MalformedBytesError */
+export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
+  const reader = new ByteReader(bytes);
+  const calls: ChannelCall[] = [];
+  for (let left = reader.uint32(); left > 0; left -= 1) {
+    const type = TYPES[reader.uint8()];
+    const isSharded = reader.boolean();
+    const parts: Buffer[] = [];
+    for (let count = reader.uint32(); count > 0; count -= 1) parts.push(reader.bytes());
+    const [first, second] = parts;
+    if (type === 'publish' && first && second) calls.push({ type, isSharded, channel: first, message: second });
+    else if (type === 'count') calls.push({ type, isSharded, channels: parts });
+    else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
+    else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
+    else if (type === 'patterns') calls.push({ type });
+    else if (type === 'clients' && parts.length === 1) calls.push({ type: 'kill-scripts' });
+    else if (type === 'clients' && first) calls.push({ type, origin: first.toString(), words: parts.slice(1) });
+    else throw new MalformedBytesError('a call about channels is of an unknown kind');
+  }
+  reader.end();
+  return calls;
+}
+
+export function encodeResults(results: readonly ChannelResult[]): Buffer {
+  const writer = new ByteWriter(256).uint32(results.length);
+  for (const { counts, names, isPartial = false } of results) {
+    writer.boolean(isPartial).uint32(counts.length);
+    for (const count of counts) writer.uint53(count);
+    writer.uint32(names.length);
+    for (const name of names) writer.bytes(name);
+  }
+  return writer.view();
+}
+
+/** @throws MalformedBytesError */
+export function decodeResults(bytes: Uint8Array): readonly ChannelResult[] {
+  const reader = new ByteReader(bytes);
+  const results: ChannelResult[] = [];
+  for (let left = reader.uint32(); left > 0; left -= 1) {
+    const isPartial = reader.boolean();
+    const counts: number[] = [];
+    for (let count = reader.uint32(); count > 0; count -= 1) counts.push(reader.uint53());
+    const names: Buffer[] = [];
+    for (let count = reader.uint32(); count > 0; count -= 1) names.push(Buffer.from(reader.bytes()));
+    results.push(isPartial ? { counts, names, isPartial } : { counts, names });
+  }
+  reader.end();
+  return results;
+}
+
+/** Answers a call for the clients of this member. */
+export function answerCall(
+  subscriptions: Subscriptions,
+  call: ChannelCall,
+  scripts?: Pick<Watchdog, 'killScripts'>,
+): ChannelResult {
+  switch (call.type) {
+    case 'kill-scripts':
+      return { counts: [scripts?.killScripts() ?? 0], names: [] };
+    case 'publish':
+      return { counts: [subscriptions.publish(call.channel, call.message, call.isSharded)], names: [] };
+    case 'count': {
+      const kind = call.isSharded ? 'shard' : 'channel';
+      return { counts: call.channels.map((channel) => subscriptions.count(kind, channel)), names: [] };
+    }
+    case 'channels':
+      return { counts: [], names: subscriptions.names(call.isSharded ? 'shard' : 'channel', call.pattern) };
+    case 'patterns':
+      return { counts: [], names: subscriptions.names('pattern') };
+    case 'event':
+      return { counts: [subscriptions.publish(call.channel, call.message, false, true)], names: [] };
+    case 'clients':
+      return subscriptions.answerClientsCall(call);
+  }
+}
+
+/** Adds the answers of two members. */
+export function mergeResults(left: ChannelResult, right: ChannelResult): ChannelResult {
+  const names = new Map([...left.names, ...right.names].map((name) => [name.toString('latin1'), name]));
+  const longer = left.counts.length >= right.counts.length ? left : right;
+  const counts = longer.counts.map((_, at) => (left.counts[at] ?? 0) + (right.counts[at] ?? 0));
+  return { counts, names: [...names.values()], ...(left.isPartial || right.isPartial ? { isPartial: true } : {}) };
+}

@@ -1,0 +1,248 @@
+/**
+ * Publish/subscribe for the whole cluster: clients get the messages of all members, whichever member they are connected to. Messages
+ * go directly to the other members, without the log. As in Redis, they are lost to clients that are not connected at that moment,
+ * and to the clients of a member that can't be reached.
+ *
+ * Messages that a transaction or a script publishes, and keyspace notifications, come with the log entry that causes them. Calls
+ * name the newest such entry, and wait for it (held-calls.ts).
+ */
+import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../base/ids.ts';
+import { FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
+import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../net/peer/frame.ts';
+import { CHANNEL_TIMEOUT_MS } from '../limits.ts';
+import type { PeerAddress } from '../ports.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { Relay } from '../shards/relay.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { RequestNumbers } from '../writes/request-numbers.ts';
+import {
+  answerCall,
+  callBytes,
+  decodeCalls,
+  decodeResults,
+  encodeCalls,
+  encodeResults,
+  isListing,
+  mayListAll,
+  mergeResults,
+  NO_RESULT,
+} from './channel-call.ts';
+import type { ChannelCall, ChannelResult } from './channel-call.ts';
+import { HeldCalls } from './held-calls.ts';
+import type { Subscriptions } from './subscriptions.ts';
+
+export type ChannelCallback = (result: ChannelResult) => void;
+
+/** Further calls of a turn go into another round. A member closes the connection if a frame exceeds FRAME_BYTES_MAX. */
+const ROUND_BYTES_MAX = FRAME_BYTES_MAX / 4;
+/** Leaves room for the header of the frame. A longer answer is replaced by an empty one, which counts as missing. */
+const ANSWER_BYTES_MAX = FRAME_BYTES_MAX - 1024;
+
+interface Waiting {
+  readonly call: ChannelCall;
+  readonly done: ChannelCallback;
+}
+
+/** Calls that were sent together, until all members have answered. */
+interface Round {
+  readonly missing: Set<MemberId>;
+  /** How many of the other members the results leave out, including those that the round doesn't wait for. */
+  unanswered: number;
+  readonly askedAtMs: number;
+  readonly callbacks: readonly ChannelCallback[];
+  results: readonly ChannelResult[];
+}
+
+export class ChannelPart implements ReplicaComponent {
+  readonly #replica: Replica;
+  readonly #numbers: RequestNumbers;
+  readonly #clock: Clock;
+  readonly #subscriptions: Subscriptions;
+  readonly #relay: Relay;
+  readonly #watchdog: Pick<Watchdog, 'killScripts'>;
+  #waiting: Waiting[] = [];
+  readonly #held = new HeldCalls();
+  /** As the leader, this member has applied an entry in this turn that published something. */
+  #hasPublished = false;
+  readonly #rounds = new Map<number, Round>();
+  /** Members whose last answer is overdue, and when they last missed a deadline. They still get all calls. */
+  readonly #silent = new Map<MemberId, number>();
+
+  constructor(
+    replica: Replica,
+    numbers: RequestNumbers,
+    clock: Clock,
+    subscriptions: Subscriptions,
+    relay: Relay,
+    watchdog: Pick<Watchdog, 'killScripts'>,
+  ) {
+    this.#watchdog = watchdog;
+    this.#relay = relay;
+    this.#replica = replica;
+    this.#numbers = numbers;
+    this.#clock = clock;
+    this.#subscriptions = subscriptions;
+  }
+
+  /** Asks all members. A member that can't be reached or doesn't answer in time isn't counted. */
+  call(call: ChannelCall, done: ChannelCallback): void {
+    this.#waiting.push({ call, done });
+    this.#replica.wake();
+  }
+
+  /** @throws MalformedBytesError */
+  onCalls(from: PeerAddress, { request, afterIndex, bytes }: ChannelCallsFrame): void {
+    const calls = decodeCalls(Buffer.from(bytes));
+    this.#held.publishedIndex = Math.max(this.#held.publishedIndex, afterIndex);
+    if (calls.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    this.#held.add(bytes.length, nowMs, () => {
+      const results = encodeResults(calls.map((call) => answerCall(this.#subscriptions, call, this.#watchdog)));
+      const answer = results.length <= ANSWER_BYTES_MAX ? results : encodeResults([]);
+      this.#replica.network.send(from, 'bulk', { type: 'channel-answer', request, bytes: answer });
+    });
+    this.#held.release(this.#replica.appliedIndex, nowMs);
+  }
+
+  /** @throws MalformedBytesError */
+  onAnswer(from: MemberId, { request, bytes }: ChannelAnswerFrame): void {
+    this.#silent.delete(from);
+    const round = this.#rounds.get(request);
+    if (!round?.missing.has(from)) return;
+    const results = decodeResults(bytes);
+    round.results = round.results.map((result, at) => mergeResults(result, results[at] ?? NO_RESULT));
+    round.unanswered -= 1;
+    this.#answered(request, round, from);
+  }
+
+  onUnreachable(id: MemberId): void {
+    for (const [request, round] of [...this.#rounds]) if (round.missing.has(id)) this.#answered(request, round, id);
+  }
+
+  /** Called on every tick. */
+  expire(nowMs: number): void {
+    for (const [request, round] of [...this.#rounds]) {
+      if (nowMs - round.askedAtMs < CHANNEL_TIMEOUT_MS) continue;
+      const { members } = this.#replica.status.configuration;
+      for (const id of round.missing) this.#silent.set(id, nowMs);
+      for (const id of this.#silent.keys()) if (!members.some((member) => member.id === id)) this.#silent.delete(id);
+      this.#finish(request, round);
+    }
+  }
+
+  applied({ kind, index, term }: Entry): void {
+    if (kind !== 'command' || index <= this.#subscriptions.publishedThrough) return;
+    const { announcements, notifiedEvents } = this.#replica.state;
+    for (const announcement of announcements) {
+      if (announcement.type === 'message' || announcement.type === 'event') {
+        this.#held.publishedIndex = Math.max(this.#held.publishedIndex, index);
+        this.#hasPublished = this.#replica.status.role === 'leader';
+      }
+      if (announcement.type === 'message') this.#publish({ ...announcement, type: 'publish' }, term);
+      else if (announcement.type === 'event') {
+        const { database, event, key } = announcement;
+        const keyChannel = Buffer.concat([Buffer.from(`__keyspace@${database}__:`), key]);
+        if (notifiedEvents.onKeyChannels)
+          this.#publish({ type: 'event', channel: keyChannel, message: Buffer.from(event) }, term);
+        if (notifiedEvents.onEventChannels)
+          this.#publish({ type: 'event', channel: Buffer.from(`__keyevent@${database}__:${event}`), message: key }, term);
+      }
+    }
+  }
+
+  #publish(call: ChannelCall & { readonly type: 'publish' | 'event' }, term: number): void {
+    this.#subscriptions.publish(call.channel, call.message, call.type === 'publish' && call.isSharded);
+    // The leader of an earlier term may have relayed it already.
+    if (term === this.#replica.status.term) this.#relay.send(call);
+  }
+
+  settle(status: CoreStatus, appliedIndex: number): void {
+    // Followers must know of the entry before their clients get its replies, which use the same lane.
+    if (this.#hasPublished) this.#send(status, 0, []);
+    this.#hasPublished = false;
+    const nowMs = this.#clock.monotonicMs();
+    const waiting = this.#waiting;
+    if (waiting.length > 0) {
+      this.#waiting = [];
+      for (const calls of splitIntoRounds(waiting)) this.#held.add(0, nowMs, () => this.#beginRound(calls));
+    }
+    this.#held.release(appliedIndex, nowMs);
+  }
+
+  /** Returns the members that the calls were sent to. */
+  #send({ id, configuration }: CoreStatus, request: number, calls: readonly ChannelCall[]): readonly Member[] {
+    const frame = { type: 'channel-calls', request, afterIndex: this.#held.publishedIndex, bytes: encodeCalls(calls) } as const;
+    return configuration.members.filter((member) => member.id !== id && this.#replica.network.send(member, 'bulk', frame));
+  }
+
+  #beginRound(waiting: readonly Waiting[]): void {
+    const request = this.#numbers.next();
+    const { id, configuration } = this.#replica.status;
+    const asked = this.#send(
+      this.#replica.status,
+      request,
+      waiting.map(({ call }) => call),
+    );
+    const askedAtMs = this.#clock.monotonicMs();
+    const round = {
+      missing: new Set(asked.map((member) => member.id).filter((each) => this.#waitsFor(each, waiting, askedAtMs))),
+      unanswered: configuration.members.filter((member) => member.id !== id).length,
+      askedAtMs,
+      callbacks: waiting.map(({ done }) => done),
+      results: waiting.map(({ call }) => answerCall(this.#subscriptions, call, this.#watchdog)),
+    };
+    if (round.missing.size === 0) this.#finish(request, round);
+    else this.#rounds.set(request, round);
+  }
+
+  /**
+   * Messages never wait for a silent member. Calls about clients and scripts do, because it may be back, and CLIENT KILL fails without its answer.
+   * Only CLIENT LIST doesn't right after a missed deadline: listings are sent one at a time, and each would take another second.
+   */
+  #waitsFor(id: MemberId, [first]: readonly Waiting[], nowMs: number): boolean {
+    const missedAtMs = this.#silent.get(id);
+    if (missedAtMs === undefined) return true;
+    if (first?.call.type === 'kill-scripts') return true;
+    return first?.call.type === 'clients' && (!isListing(first.call) || nowMs - missedAtMs >= CHANNEL_TIMEOUT_MS);
+  }
+
+  abandon(): void {
+    this.#held.release(Number.POSITIVE_INFINITY, this.#clock.monotonicMs());
+    for (const [request, round] of [...this.#rounds]) this.#finish(request, round);
+    for (const { done } of this.#waiting.splice(0)) done(NO_RESULT);
+  }
+
+  #answered(request: number, round: Round, from: MemberId): void {
+    round.missing.delete(from);
+    if (round.missing.size === 0) this.#finish(request, round);
+  }
+
+  #finish(request: number, { callbacks, results, unanswered }: Round): void {
+    this.#rounds.delete(request);
+    for (const [at, done] of callbacks.entries()) {
+      const result = results[at] ?? NO_RESULT;
+      done(unanswered > 0 ? { ...result, isPartial: true } : result);
+    }
+  }
+}
+
+/** Keeps the order. Calls whose answers can be long or slow get a round of their own, which keeps messages from sharing their wait. */
+function splitIntoRounds(waiting: readonly Waiting[]): readonly (readonly Waiting[])[] {
+  const rounds: Waiting[][] = [];
+  let bytes = 0;
+  for (const each of waiting) {
+    const size = mayListAll(each.call) || each.call.type === 'kill-scripts' ? Infinity : callBytes(each.call);
+    const last = rounds.at(-1);
+    if (last && bytes + size <= ROUND_BYTES_MAX) {
+      last.push(each);
+      bytes += size;
+    } else {
+      rounds.push([each]);
+      bytes = size;
+    }
+  }
+  return rounds;
+}

@@ -1,0 +1,86 @@
+/** Builds the node's status document (src/api/node-status.ts). */
+import type { NodeConfiguration, NodeReplication, NodeStatus } from '../api/node-status.ts';
+import type { Configuration } from '../consensus/core.ts';
+import { underLease } from '../consensus/guarantees.ts';
+import { PROTOCOLS } from '../consensus/protocols.ts';
+import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
+import type { RunningMember } from './running-member.ts';
+import { HEALING_REASON } from './readiness.ts';
+import type { StorageNode } from './storage-node.ts';
+import { writeLimit } from './writes/write-pace.ts';
+
+export function describeNode(node: StorageNode, confirmed: boolean, clients: number): NodeStatus {
+  const { serving, dataFolder, config } = node;
+  const { identity } = dataFolder;
+  const { ready, reason } = node.readiness();
+  const bootstrap = identity.membership?.bootstrap ?? null;
+  const { guarantees } = PROTOCOLS[identity.protocol ?? config.protocol];
+  return {
+    formatVersion: 1,
+    name: config.name,
+    memberId: identity.memberId,
+    formerIds: identity.formerIds,
+    state: node.state,
+    halt: node.halt,
+    ready,
+    readyReason: reason,
+    version: BUILD_VERSION,
+    featureLevelMax: FEATURE_LEVEL_MAX,
+    featureLevel: serving?.replica.state.featureLevel ?? 0,
+    clusterId: identity.membership?.clusterId ?? null,
+    generation: identity.membership?.generation ?? null,
+    bootstrap: bootstrap && { epoch: bootstrap.epoch, members: bootstrap.configuration.members },
+    replication: serving && describeReplication(serving),
+    guarantees: config.reads === 'Lease' ? underLease(guarantees) : guarantees,
+    confirmed,
+    keys: serving?.replica.state.keys ?? 0,
+    dataBytes: serving?.replica.state.dataBytes ?? 0,
+    dataBytesMax: config.limits.dataBytesMax,
+    diskFreeBytes: serving?.diskWatch.freeBytes ?? null,
+    diskTotalBytes: serving?.diskWatch.totalBytes ?? null,
+    full: serving?.commands.fullness ?? 'no',
+    clockOffsetMs: serving?.replica.clockOffsetMs() ?? null,
+    asideFolder: dataFolder.asideFolder,
+    divergence: node.divergence,
+    scrub: serving && {
+      passes: serving.scrubber.passes,
+      damagesFound: serving.scrubber.damagesFound,
+      damaged: serving.scrubber.damaged,
+    },
+    healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
+    writeGaps: node.writeGaps.latest,
+    clients,
+    shard: serving?.shards.report() ?? null,
+    startedAt: new Date(node.startedAtMs).toISOString(),
+  };
+}
+
+function describeReplication(serving: RunningMember): NodeReplication {
+  const { status, appliedIndex } = serving.replica;
+  return {
+    role: status.role,
+    term: status.term,
+    leader: status.leader,
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    durableIndex: status.durableIndex,
+    commitIndex: status.commitIndex,
+    appliedIndex,
+    settled: status.settled,
+    configuration: describeConfiguration(status.configuration),
+    committedConfiguration: describeConfiguration(status.committedConfiguration),
+    progress: status.progress.map(({ id, matchIndex, active, caughtUp, state }) => ({ id, matchIndex, active, caughtUp, state })),
+    writeLimit: writeLimit(status),
+    electionsStarted: serving.electionsStarted,
+    leadershipsWon: serving.leadershipsWon,
+    discardedCommands: status.discardedCommands,
+  };
+}
+
+function describeConfiguration({ index, members, removed }: Configuration): NodeConfiguration {
+  return {
+    index,
+    members: members.map(({ id, name, role }) => ({ id, name, role })),
+    removed: removed.map(({ id, index: removedAt }) => ({ id, index: removedAt })),
+  };
+}

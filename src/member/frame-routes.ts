@@ -1,0 +1,84 @@
+/** Passes frames of other members to the part of the member that handles them, except for those of the replication protocol. */
+import type { PeerFrame } from '../net/peer/frame.ts';
+import type { ChannelPart } from './channels/channel-part.ts';
+import type { SubscriberCounts } from './channels/subscriber-counts.ts';
+import type { StateHashes } from './integrity/state-hashes.ts';
+import { FORWARDED_BYTE_MS } from './limits.ts';
+import type { MembershipWatch } from './membership/membership-watch.ts';
+import type { WaitHandler } from './membership/replicas-part.ts';
+import type { PeerAddress } from './ports.ts';
+import type { ReadHandler } from './reads/read-part.ts';
+import type { SnapshotReceiver } from './snapshots/receiver.ts';
+import type { SnapshotSender } from './snapshots/sender.ts';
+import type { CommandHandler } from './writes/command-part.ts';
+import type { Watchdog } from './watchdog.ts';
+
+export interface FrameTargets {
+  readonly commands: CommandHandler;
+  readonly reads: ReadHandler;
+  readonly replicas: WaitHandler;
+  readonly membership: MembershipWatch;
+  readonly channels: ChannelPart;
+  readonly subscribers: SubscriberCounts;
+  readonly hashes: StateHashes;
+  readonly receiver: SnapshotReceiver;
+  readonly sender: SnapshotSender;
+  readonly watchdog: Watchdog;
+}
+
+export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
+  switch (frame.type) {
+    case 'protocol':
+      return;
+    case 'forward-request':
+      targets.watchdog.expect(frame.bytes.length * FORWARDED_BYTE_MS);
+      targets.commands.onForwardRequest(from, frame.bytes);
+      return;
+    case 'forward-answer':
+      targets.commands.onForwardAnswer(from.id, frame);
+      return;
+    case 'snapshot-offer':
+    case 'snapshot-chunk':
+      targets.receiver.onFrame(from, frame);
+      return;
+    case 'snapshot-receipt':
+      targets.sender.onReceipt(from.id, frame);
+      return;
+    case 'read-index-request':
+      targets.reads.onIndexRequest(from, frame);
+      return;
+    case 'read-index-answer':
+      targets.reads.onIndexAnswer(from.id, frame);
+      return;
+    case 'replicas-request':
+      targets.replicas.onRequest(from, frame);
+      return;
+    case 'replicas-answer':
+      targets.replicas.onAnswer(from.id, frame);
+      return;
+    case 'busy':
+      targets.watchdog.onBusy(from.id, frame.forMs);
+      return;
+    case 'state-hash':
+      targets.hashes.onReport(from, frame);
+      return;
+    case 'channel-calls':
+      targets.channels.onCalls(from, frame);
+      return;
+    case 'channel-answer':
+      targets.channels.onAnswer(from.id, frame);
+      return;
+    case 'subscribers':
+      targets.subscribers.onCounts(from, frame);
+      return;
+    case 'subscribers-answer':
+      targets.subscribers.onAnswer(from.id, frame);
+      return;
+    case 'membership-query':
+      void targets.membership.answer(from);
+      return;
+    case 'membership-answer':
+      targets.membership.onAnswer(frame);
+      return;
+  }
+}

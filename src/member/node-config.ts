@@ -1,0 +1,74 @@
+/** Reads the settings of a storage node (src/api/node-settings.ts) and derives its default limits from its memory. */
+import { load } from 'js-yaml';
+import { FORMER_VARIABLES, NODE_SETTINGS, nodeSettings } from '../api/node-settings.ts';
+import type { NodeLimits, NodeSettingKey, NodeSettings } from '../api/node-settings.ts';
+import { issuesText, settingsIn, variableOf } from '../api/settings.ts';
+import type { Environment } from '../api/settings.ts';
+import { ALL_ADDRESSES } from '../base/address-book.ts';
+import type { Address } from '../base/address-book.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import { defaultLimits } from './limits.ts';
+
+export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & {
+  readonly memoryLimitBytes?: number | null;
+  readonly limits: NodeLimits;
+};
+
+const FILE = 'docs/reference/configuration.md shows a complete file';
+
+/** Parses `text` (YAML). The reason has one line for each invalid or missing setting. */
+export function parseNodeConfig(text: string): Result<NodeConfig, string> {
+  let document: unknown;
+  try {
+    document = load(text);
+  } catch (error) {
+    return refuse(`invalid YAML: ${errorMessage(error)}`);
+  }
+  if (typeof document !== 'object' || document === null || Array.isArray(document)) {
+    return refuse(`expected one setting per line, such as \`name: member-1\`; ${FILE}`);
+  }
+  const parsed = nodeSettings.safeParse(document);
+  return parsed.success ? succeed(configOf(parsed.data)) : refuse(issuesText(parsed.error, document, NODE_SETTINGS));
+}
+
+/** An empty variable is a mistake here: without `clientPasswordFile`, clients need no password (rule S19). */
+const SECRET_FILES: readonly NodeSettingKey[] = ['peerSecretFile', 'adminTokenFile', 'clientPasswordFile', 'tlsFolder'];
+
+/** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
+export function nodeConfigFromEnvironment(environment: Environment): Result<NodeConfig, string> {
+  const variables = { ...environment };
+  const formerNames = new Map<string, string>();
+  for (const [former, key] of Object.entries(FORMER_VARIABLES)) {
+    const [name, value] = [variableOf(key), environment[former]];
+    if (!value) continue;
+    if (environment[name] && environment[name] !== value)
+      return refuse(`${former} is the former name of ${name}, but they have different values; set only ${name}`);
+    variables[name] = value;
+    formerNames.set(key, former);
+  }
+  const given = settingsIn(variables, Object.keys(NODE_SETTINGS), SECRET_FILES);
+  const parsed = nodeSettings.safeParse(given);
+  if (parsed.success) return succeed(configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES }));
+  const issues = issuesText(parsed.error, given, NODE_SETTINGS, (key) => formerNames.get(key) ?? variableOf(key));
+  return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
+}
+
+function configOf({ memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
+  const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
+  return { ...settings, memoryLimitBytes, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+}
+
+/** Where clients of Redis Cluster reach a member; null if that isn't known. */
+export function clusterAddressOf({ peers, clusterPort }: NodeConfig, member: string): Address | null {
+  const peer =
+    typeof peers === 'string' ? { host: peers.replaceAll('{name}', member) } : peers.find(({ name }) => name === member);
+  const port = (peer && 'clusterPort' in peer ? peer.clusterPort : undefined) ?? clusterPort;
+  return peer && port !== undefined ? { host: peer.host, port } : null;
+}
+
+/** Whether the member stores the content of objects. Outside of shard 0, it does so without serving the S3 API. */
+export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean {
+  return (shard === 0 ? s3Port : chunkPort) !== undefined;
+}

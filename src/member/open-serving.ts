@@ -1,0 +1,127 @@
+/**
+ * Opens a data folder and starts the member: restores the newest snapshot, reads the log after it, and creates the core from
+ * both.
+ */
+import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
+import type { LogBase } from '../consensus/core.ts';
+import { CORE_OPTIONS_DEFAULT } from '../consensus/options.ts';
+import type { CoreOptions } from '../consensus/options.ts';
+import { StateMachine } from '../store/state-machine.ts';
+import { PROTOCOLS } from '../consensus/protocols.ts';
+import { settledLog } from '../consensus/settled-log.ts';
+import { present } from '../base/assert.ts';
+import type { MemberId } from '../base/ids.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import { openSnapshotFiles } from '../disk/snapshot-files.ts';
+import type { LogDamage, Membership } from '../disk/types.ts';
+import { openLog } from '../disk/write-ahead-log.ts';
+import { TICK_MS } from './limits.ts';
+import { RunningMember } from './running-member.ts';
+import type { RunningMemberParts } from './serving-parts.ts';
+import { restoreState } from './snapshots/state.ts';
+import type { CreateCore } from './membership/protocol-switch.ts';
+
+/** Why a log could not be opened, and whether other members may have the lost entries. */
+export interface UnopenedLog {
+  readonly damage: LogDamage;
+  readonly hasPeers: boolean;
+}
+
+/** True if other members can restore the lost entries: there are others, and the damage cannot hide our newest vote. */
+export function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
+  return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
+}
+
+/** @param snapshotState the state of the newest snapshot, if it is in memory already; a second copy might not fit */
+export async function openMember(
+  parts: RunningMemberParts,
+  snapshotState?: StateMachine,
+): Promise<Result<RunningMember, UnopenedLog>> {
+  const { config, identity, membership, folder, ports } = parts;
+  const name = present(identity.protocol, 'the protocol is recorded before the log is opened');
+  const { protocolSince = 0 } = identity;
+  const files = await openSnapshotFiles({
+    disk: ports.disk,
+    folder: `${folder}/snapshots`,
+    damaged: (file, message) => parts.log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
+  });
+  const snapshot = await files.newest();
+  const state = snapshotState ?? (snapshot ? await restoreState(files, snapshot, ports.clock) : new StateMachine());
+  const base: LogBase = snapshot?.header.base ?? initialBase(membership);
+  const late: { serving: RunningMember | null } = { serving: null };
+  const opened = await openLog({
+    disk: ports.disk,
+    folder: `${folder}/wal`,
+    identity,
+    base,
+    clock: ports.clock,
+    random: ports.random,
+    isGapless: PROTOCOLS[name].isGapless,
+    protocolSince,
+    options: { segmentBytes: config.limits.segmentBytes, featureLevel: state.featureLevel },
+    persisted: (sequence) => late.serving?.replica.onPersisted(sequence),
+    failed: (error) => parts.events.logFailed(error),
+    reserveBytes: () => late.serving?.snapshotBytes ?? 0,
+  });
+  if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
+  const { recovered, log } = opened.value;
+  const inForce = coreFactory(parts, true)({ name, since: protocolSince }, settledLog(recovered.state, protocolSince), null);
+  const { salvagedFrom } = recovered;
+  if (salvagedFrom) {
+    const { file, offset, message } = salvagedFrom;
+    parts.log.warn(
+      { event: 'log-rebuilt', file, offset, message },
+      'rebuilt the log from its undamaged part; restoring the rest from the other members',
+    );
+  }
+  if (recovered.tornBytes > 0)
+    parts.log.warn({ event: 'log-torn', tornBytes: recovered.tornBytes }, 'removed an incomplete write from the end of the log');
+  const appliedIndex = recovered.state.base.index;
+  const serving = new RunningMember(parts, {
+    inForce,
+    createCore: coreFactory(parts, false),
+    state,
+    log,
+    files,
+    appliedIndex,
+    peerMemory: recovered.peerRecord,
+  });
+  late.serving = serving;
+  await serving.start();
+  return succeed(serving);
+}
+
+/** @param isStart false for a switch of protocols, which ends every lease */
+function coreFactory({ config, identity, ports }: RunningMemberParts, isStart: boolean): CreateCore {
+  return ({ name, since }, state, formerLeader) => {
+    const protocol = PROTOCOLS[name];
+    const isSynchronous = protocol.isAsynchronous !== true;
+    const options: CoreOptions = {
+      id: identity.memberId,
+      name: config.name,
+      ...CORE_OPTIONS_DEFAULT,
+      uncommittedBytesMax: config.limits.uncommittedBytesMax,
+      logBytesMax: config.limits.logMemoryBytesMax,
+      minReplicasToAck: config.minReplicasToAck,
+      throttledBytesPerTickMin: (config.limits.writeBytesPerSecondMin * TICK_MS) / 1000,
+      protocolSince: since,
+      formerLeader,
+      readsUnderLease: isSynchronous && config.reads === 'Lease',
+      mayHavePromised: isSynchronous && isStart,
+    };
+    return { protocol, since, core: protocol.createCore(options, state, ports.random.split()) };
+  };
+}
+
+/** A member that joined later has no peers configured yet, but was added by one. */
+function hasPeers({ configuration: { members } }: LogBase, id: MemberId): boolean {
+  return members.length === 0 || members.some((member) => member.role === 'voter' && member.id !== id);
+}
+
+/**
+ * Initial members start with identical state (rule S6). Members that join later start with an empty log and no configuration.
+ */
+function initialBase(membership: Membership): LogBase {
+  return { index: 0, term: 0, configuration: membership.bootstrap?.configuration ?? EMPTY_CONFIGURATION };
+}

@@ -1,0 +1,33 @@
+/**
+ * Everything outside of a node: disk (src/disk/disk.ts), clock (src/base/clock.ts), random numbers (src/base/random.ts) and
+ * the network to the other members (src/net/peer/peer-network.ts). Production connects them to the machine, a simulation to a
+ * virtual world. Apart from these, only `clients/client-server.ts` and src/wire do I/O.
+ */
+import type { Clock } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import type { Disk } from '../disk/disk.ts';
+import type { PeerAddress, PeerHandler, PeerNetwork } from '../net/peer/peer-network.ts';
+
+export type { PeerAddress, PeerHandler, PeerNetwork };
+
+/** Finds the address of a member: cluster DNS, a table, or a simulated world (docs/how-it-works/architecture.md, decision 6). */
+export type ResolvePeer = (name: string) => { readonly host: string; readonly port: number } | null;
+
+export interface ResidentMemory {
+  /** What the process may use. */
+  readonly limitBytes: number;
+  residentBytes(): number;
+  /** Frees the garbage now. */
+  collect?(): void;
+}
+
+/** `random` generates ids and timeouts; production seeds it from the operating system. */
+export interface NodePorts {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Missing if the process has no limit. */
+  readonly memory?: ResidentMemory | undefined;
+  /** Opens the network for this member. @throws if it cannot be opened */
+  readonly openNetwork: (handler: PeerHandler) => Promise<PeerNetwork>;
+}

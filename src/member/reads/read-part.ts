@@ -1,0 +1,405 @@
+/**
+ * Linearizable reads, answered by the member that received them (Raft thesis §6.4). The leader confirms its term once for all
+ * reads of a turn. Any other member asks the leader for the index of such a confirmation, waits until it has applied that index,
+ * and answers from its own state, so the data is never sent between members. If that member and the leader are a majority, its request
+ * is the confirmation.
+ *
+ * Reads wait in a queue and are answered in the order of their arrival (rule S14). An index that was confirmed later is also
+ * valid for every earlier read. After a change of leader or term, the member asks again with a new request number, and drops
+ * answers to old request numbers or from old terms.
+ *
+ * With an asynchronous protocol, every member confirms reads itself, based on the last message from the leader. Only a connection that
+ * has just written asks the leader, so that it sees its own writes.
+ */
+import type { Answer, CoreStatus, Member } from '../../consensus/core.ts';
+import { isQuorum } from '../../consensus/quorum.ts';
+import { mayWait } from '../../store/command.ts';
+import type { Command } from '../../store/command.ts';
+import type { Key } from '../../store/key.ts';
+import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import type { MemberId } from '../../base/ids.ts';
+import { arrayReply, integerReply } from '../../base/reply.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
+import { outcomeOfRead } from '../calls/command-service.ts';
+import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS } from '../limits.ts';
+import type { PeerAddress } from '../ports.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { RequestNumbers } from '../writes/request-numbers.ts';
+import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { Leader, LeaderParts } from '../writes/leader.ts';
+
+export type ReadCall = (
+  | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
+  | { readonly type: 'last-touches'; readonly keys: readonly Key[] }
+) & {
+  /** This member may not have applied all writes of the connection yet. */
+  readonly followsWrites?: boolean;
+};
+
+interface Read {
+  readonly call: ReadCall;
+  readonly done: OutcomeCallback;
+}
+
+/** The index that must be applied before the reads are answered, and the log time when it was confirmed. */
+interface Confirmation {
+  readonly index: number;
+  readonly timeMs: number;
+  readonly term: number;
+}
+
+/** An open request for an index. `leader` is null if this member confirms it itself: as the leader, or with an asynchronous protocol. */
+interface Question {
+  readonly request: number;
+  readonly leader: MemberId | null;
+  readonly term: number;
+  readonly askedAtMs: number;
+}
+
+/** The reads that arrived in one turn. */
+interface ReadGroup {
+  reads: Read[];
+  arrivedAtMs: number;
+  /** The leader needn't be asked. */
+  readonly isLocal: boolean;
+  question: Question | null;
+  confirmation: Confirmation | null;
+}
+
+/** A follower that asked this leader for an index. */
+interface Requester {
+  readonly to: PeerAddress;
+  readonly request: number;
+  /** The follower was in this term after its reads had arrived. */
+  readonly term: number;
+}
+
+/** Requests an entry that advances log time (rule S13). The request may be lost. */
+export type Tick = () => void;
+
+/**
+ * Number of followers' requests that may wait for the next confirmation. Further ones are rejected, and the followers ask again.
+ */
+export const ASKERS_MAX = 1024;
+
+/** The work of one turn, in elements, which takes a few milliseconds. The read that exceeds it is the last one of the turn. */
+const WORK_PER_TURN = 8 * 1024;
+
+export class ReadHandler implements ReplicaComponent {
+  /** Members that have ever asked this one for a read that may wait for a stream. Such a read can wait forever. */
+  readonly streamReaders = new Set<MemberId>();
+  readonly #replica: Replica;
+  readonly #leader: Leader;
+  readonly #watchdog: Watchdog;
+  readonly #numbers: RequestNumbers;
+  readonly #clock: Clock;
+  readonly #tick: Tick;
+  #arrived: Read[] = [];
+  #queue: ReadGroup[] = [];
+  #askers: Requester[] = [];
+  readonly #confirming = new Map<number, { readonly term: number; readonly askers: readonly Requester[] }>();
+  /** When an entry that advances log time was last requested; null while no read needs one. */
+  #tickedAtMs: number | null = null;
+  /** The last turn reached WORK_PER_TURN, so confirmed reads wait for the next turn. */
+  #isExhausted = false;
+  /** The confirmation of the last read that timed out. */
+  #missed: Confirmation | null = null;
+
+  constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog }: LeaderParts, tick: Tick) {
+    this.#leader = leader;
+    this.#watchdog = watchdog;
+    this.#replica = replica;
+    this.#numbers = numbers;
+    this.#clock = clock;
+    this.#tick = tick;
+  }
+
+  /** Whether a read has timed out because this member lacked entries, and it still lacks them. */
+  get isBehind(): boolean {
+    const { status, appliedIndex } = this.#replica;
+    return this.#missed?.term === status.term && this.#missed.index > appliedIndex;
+  }
+
+  read(call: ReadCall, done: OutcomeCallback): void {
+    this.#arrived.push({ call, done });
+    this.#replica.wake();
+  }
+
+  onIndexRequest(from: PeerAddress, { term, request, mayWaitForStream }: ReadIndexRequest): void {
+    if (mayWaitForStream) this.streamReaders.add(from.id);
+    const { role, term: ownTerm } = this.#replica.status;
+    const asker = { to: from, request, term };
+    if (role !== 'leader' || term !== ownTerm || this.#askers.length >= ASKERS_MAX) {
+      this.#tell(asker, term, null);
+      return;
+    }
+    this.#askers.push(asker);
+    this.#replica.wake();
+  }
+
+  onIndexAnswer(from: MemberId, answer: ReadIndexAnswer): void {
+    const isCurrentTerm = answer.term === this.#replica.status.term;
+    const position = this.#queue.findIndex(({ question }) => question?.request === answer.request && question.leader === from);
+    if (position === -1 || !isCurrentTerm) return;
+    if (answer.index === null) return;
+    this.#confirm(position, { index: answer.index, timeMs: answer.timeMs, term: answer.term });
+    this.#replica.wake();
+  }
+
+  /** Requests to this member, or its answers, are lost: ask again. */
+  onUnreachable(id: MemberId): void {
+    this.#forget((question) => question.leader === id);
+  }
+
+  /** Called on every tick. */
+  expire(nowMs: number): void {
+    this.#forget(({ leader, askedAtMs }) => leader !== null && nowMs - askedAtMs >= READ_INDEX_RETRY_MS);
+    // Wait longer for a slow leader than for a missing one.
+    const patienceMs = this.#replica.status.leader ? READ_TIMEOUT_MS : HOLD_MS;
+    const isLate = (group: ReadGroup): boolean => nowMs - group.arrivedAtMs >= patienceMs;
+    if (this.#tickedAtMs !== null) this.#replica.wake();
+    // A slow command is no failure, so reads wait for its end.
+    const isSlow = this.#leader.isInScript || this.#watchdog.isBusy(this.#replica.status.leader?.id);
+    if (isSlow) for (const group of this.#queue) group.arrivedAtMs = nowMs;
+    if (this.#isExhausted || !this.#queue.some(isLate)) return;
+    const late = this.#queue.filter(isLate);
+    this.#queue = this.#queue.filter((group) => !isLate(group));
+    this.#tickedAtMs = null;
+    this.#missed = late[0]?.confirmation ?? this.#missed;
+    for (const group of late) refuse(group.reads, 'no leader confirmed the read in time');
+  }
+
+  propose(status: CoreStatus): void {
+    if (this.#arrived.length + this.#queue.length + this.#askers.length === 0) return;
+    const isLeader = status.role === 'leader';
+    const arrived = this.#arrived;
+    this.#arrived = [];
+    const leaderId = isLeader ? null : (status.leader?.id ?? null);
+    this.#forget(
+      ({ leader, term }, { isLocal }) => term !== status.term || (leader !== leaderId && !(isLocal && leader === null)),
+    );
+    if (this.#isAsynchronous) this.#forgetDiscarded(status.term);
+    if (arrived.length > 0) {
+      if (status.leader) this.#enqueue(arrived);
+      else refuse(arrived, 'this member currently has no leader');
+    }
+    if (!isLeader) {
+      for (const asker of this.#askers) this.#tell(asker, status.term, null);
+      this.#askers = [];
+    } else if (this.#askers.length > 0) this.#askers = this.#askers.filter((asker) => !this.#answerAtOnce(asker, status));
+    const group = this.#unasked();
+    const areLocal = this.#queue.every((each) => each.isLocal || !isUnasked(each));
+    if (group && status.leader && !isLeader && !areLocal) this.#ask(group, status.leader, status.term);
+    else if (this.#isAsynchronous) {
+      if (group && status.leader) this.#askCore(group, status.term, true);
+      if (this.#askers.length > 0) this.#askCore(null, status.term, false);
+    } else if (isLeader && (group || this.#askers.length > 0)) this.#askCore(group, status.term, false);
+  }
+
+  /**
+   * If the follower and this leader are a majority, no other leader can have existed when the reads arrived, because both were still in
+   * this term afterwards. That saves a round of heartbeats. It says nothing about the reads of other members.
+   */
+  #answerAtOnce(asker: Requester, { id, term, settled, configuration, commitIndex }: CoreStatus): boolean {
+    if (this.#isAsynchronous || !settled || asker.term !== term) return false;
+    if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;
+    this.#replica.step({ type: 'commit-awaited', by: asker.to.id });
+    this.#tell(asker, term, commitIndex);
+    return true;
+  }
+
+  get #isAsynchronous(): boolean {
+    return this.#replica.protocol.isAsynchronous === true;
+  }
+
+  /**
+   * The next leader may have discarded entries up to a confirmed index, so it may take a long time until the log reaches that index
+   * again.
+   */
+  #forgetDiscarded(term: number): void {
+    for (const group of this.#queue)
+      if (group.confirmation && group.confirmation.term < term) group.confirmation = group.question = null;
+  }
+
+  answered(answer: Answer): void {
+    const round = this.#confirming.get(answer.request);
+    if (!round) return;
+    this.#confirming.delete(answer.request);
+    const index = answer.type === 'read-ready' ? answer.index : null;
+    for (const asker of round.askers) this.#tell(asker, round.term, index);
+    const position = this.#queue.findIndex(({ question }) => question?.request === answer.request && question.leader === null);
+    if (position === -1) return;
+    if (index !== null) this.#confirm(position, { index, timeMs: this.#replica.timeMs(), term: round.term });
+    else this.#forget(({ request }) => request === answer.request);
+  }
+
+  /** Answers the reads at the head of the queue whose index is confirmed and applied. */
+  settle(_status: CoreStatus, appliedIndex: number): void {
+    const { state } = this.#replica;
+    const workMax = state.work + WORK_PER_TURN;
+    this.#isExhausted = false;
+    for (;;) {
+      const head = this.#queue[0];
+      if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.isInScript) return;
+      const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), workMax);
+      head.reads = left;
+      this.#isExhausted = state.work >= workMax;
+      if (left.length > 0 && !this.#isExhausted) {
+        this.#advanceLogTime();
+        return;
+      }
+      this.#tickedAtMs = null;
+      if (left.length === 0) this.#queue.shift();
+      if (this.#isExhausted) {
+        // Writes, heartbeats and other connections come first.
+        this.#replica.wake();
+        return;
+      }
+    }
+  }
+
+  abandon(message: string): void {
+    refuse(this.#arrived, message);
+    this.#arrived = [];
+    for (const { reads } of this.#queue) refuse(reads, message);
+    this.#queue = [];
+    this.#confirming.clear();
+    this.#askers = [];
+  }
+
+  #enqueue(reads: Read[]): void {
+    const isLocal = this.#isAsynchronous && !reads.some(({ call }) => call.followsWrites === true);
+    this.#queue.push({ reads, arrivedAtMs: this.#clock.monotonicMs(), isLocal, question: null, confirmation: null });
+  }
+
+  /** Drops matching requests in flight, so that they are sent again under a new number. */
+  #forget(which: (question: Question, group: ReadGroup) => boolean): void {
+    for (const group of this.#queue) {
+      if (group.question === null || group.confirmation !== null || !which(group.question, group)) continue;
+      group.question = null;
+      this.#replica.wake();
+    }
+  }
+
+  /** The newest group without a request; its index is valid for all earlier ones. Null if there is none. */
+  #unasked(): ReadGroup | null {
+    return this.#queue.findLast(isUnasked) ?? null;
+  }
+
+  /** @param group null for the reads of other members */
+  #askCore(group: ReadGroup | null, term: number, mayBeStale: boolean): void {
+    const request = this.#numbers.next();
+    this.#confirming.set(request, { term, askers: mayBeStale ? [] : this.#askers });
+    if (!mayBeStale) this.#askers = [];
+    if (group) this.#asked(group, { request, leader: null, term, askedAtMs: this.#clock.monotonicMs() });
+    this.#replica.step({ type: 'read', request, mayBeStale });
+  }
+
+  #ask(group: ReadGroup, leader: Member, term: number): void {
+    const request = this.#numbers.next();
+    const mayWaitForStream = this.#queue.some((each) => isUnasked(each) && each.reads.some(isBlocking));
+    this.#asked(group, { request, leader: leader.id, term, askedAtMs: this.#clock.monotonicMs() });
+    // If the request cannot be sent or is lost, `expire` makes us ask again.
+    this.#replica.network.send(leader, 'control', { type: 'read-index-request', term, request, mayWaitForStream });
+  }
+
+  /** Assigns the request to this group and to all earlier groups without one. */
+  #asked(group: ReadGroup, question: Question): void {
+    for (const each of this.#queue) {
+      if (isUnasked(each)) each.question = question;
+      if (each === group) return;
+    }
+  }
+
+  /**
+   * A confirmed index is valid for all groups that share the request. If the leader confirmed it, it is valid for all earlier groups,
+   * too.
+   */
+  #confirm(position: number, confirmation: Confirmation): void {
+    const question = this.#queue[position]?.question;
+    const isByLeader = question?.leader !== null || this.#replica.status.role === 'leader';
+    this.#queue.forEach((group, at) => {
+      const isEarlier = at <= position && (isByLeader || group.isLocal);
+      if (isEarlier || group.question?.request === question?.request) group.confirmation ??= confirmation;
+    });
+  }
+
+  #tell({ to, request }: Requester, term: number, index: number | null): void {
+    const timeMs = this.#replica.timeMs();
+    this.#replica.network.send(to, 'control', { type: 'read-index-answer', term, request, index, timeMs });
+  }
+
+  /** Answers in order. Returns the remaining reads: the first one needs a later log time, or the turn has used up its steps. */
+  #answer(reads: readonly Read[], nowMs: number, workMax: number): Read[] {
+    const { state } = this.#replica;
+    let position = -1;
+    for (const { call, done } of reads) {
+      position += 1;
+      if (state.work >= workMax) return reads.slice(position);
+      if (call.type === 'last-touches') {
+        if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);
+        const outcome = {
+          type: 'replied',
+          reply: arrayReply(call.keys.map((key) => integerReply(state.modRevision(key)))),
+        } as const;
+        if (call.keys.length === 0) done(outcome);
+        else this.#release(outcome, done);
+      } else if (state.mustTickFirst(call.command, nowMs)) return reads.slice(position);
+      else this.#read(call.command, nowMs, call.replyBytesMax?.() ?? REPLY_BYTES_MAX, done);
+    }
+    return [];
+  }
+
+  #read(command: Command, nowMs: number, replyBytesMax: number, done: OutcomeCallback): void {
+    const { state } = this.#replica;
+    const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
+    const reply = isQuick ? state.read(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
+    if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
+    else {
+      const paused = state.startRead(command, nowMs);
+      this.#release({ type: 'replied', reply }, (outcome) => {
+        if (outcome.type === 'replied') this.#watchdog.runSlowly(paused, (result) => done({ type: 'replied', reply: result }));
+        else done(outcome);
+      });
+    }
+  }
+
+  /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
+  #release(outcome: Outcome, done: OutcomeCallback): void {
+    if (this.#replica.state.drafts.isEmpty) done(outcome);
+    else
+      this.#leader.whenCommitted((failure) =>
+        done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome),
+      );
+  }
+
+  /**
+   * Rule S13: an expired key is deleted by a log entry before any client learns that it is gone. The confirmed index and time of
+   * the read do not change, so one entry is enough even if more keys expire meanwhile. The request for this entry may get lost,
+   * so we repeat it until log time has advanced here.
+   */
+  #advanceLogTime(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#tickedAtMs !== null && nowMs - this.#tickedAtMs < READ_INDEX_RETRY_MS) return;
+    this.#tickedAtMs = nowMs;
+    this.#tick();
+  }
+}
+
+/** XREAD with BLOCK. */
+function isBlocking({ call }: Read): boolean {
+  return call.type === 'read' && mayWait(call.command);
+}
+
+function isUnasked(group: ReadGroup): boolean {
+  return group.confirmation === null && group.question === null;
+}
+
+/** A read changes nothing, so it is always safe to retry. */
+function refuse(reads: readonly Read[], message: string): void {
+  for (const { done } of reads) done({ type: 'refused', code: 'LOADING', message });
+}

@@ -1,0 +1,171 @@
+/**
+ * XREAD with BLOCK. The first read is linearizable. If it finds nothing, this member repeats it from its own state whenever an
+ * applied entry has changed one of the streams. On the leader, that state may not be committed yet, so each reply waits for it
+ * (rule S27).
+ */
+import type { Entry } from '../../consensus/core.ts';
+import type { Command } from '../../store/command.ts';
+import { readWaitOf } from '../../store/command.ts';
+import { TOO_MANY_WAIT, UNBLOCKED } from '../../store/errors.ts';
+import { Key } from '../../store/key.ts';
+import { keyId, WaitingByKey } from '../../store/waiting-by-key.ts';
+import type { Clock } from '../../base/clock.ts';
+import { NULL_ARRAY } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import { DELAY_MS_MAX } from '../limits.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { StopWaiting } from '../writes/blocked-part.ts';
+import type { ReadCall, ReadHandler } from './read-part.ts';
+import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import type { Leader } from '../writes/leader.ts';
+
+interface WaitingRead {
+  isWaiting: boolean;
+  /** Once it waits, `$` is replaced by the last id at that time. */
+  command: Command;
+  readonly done: OutcomeCallback;
+  /** Ends the wait before it has begun. The first read still returns what it finds. */
+  ending: Reply | null;
+  cancelTimeout: () => void;
+  /** It has a reply that waits for a commit. */
+  isAnswered: boolean;
+}
+
+export class WaitingReads implements ReplicaComponent {
+  readonly #replica: Replica;
+  readonly #leader: Leader;
+  readonly #reads: ReadHandler;
+  #mustRepeat = false;
+  readonly #clock: Clock;
+  readonly #open = new Set<WaitingRead>();
+  /** Waiting reads by the keys of their streams. */
+  readonly #byKey = new WaitingByKey<WaitingRead>();
+
+  /** For commands that have begun to wait: the same with `$` replaced. */
+  readonly #repeated = new WeakMap<Command, Command>();
+
+  constructor(replica: Replica, leader: Leader, reads: ReadHandler, clock: Clock) {
+    this.#leader = leader;
+    // After the turn's entries are applied, and not in the middle of a command.
+    leader.onStateChanged = () => (this.#mustRepeat = true);
+    this.#replica = replica;
+    this.#reads = reads;
+    this.#clock = clock;
+  }
+
+  begin({ command, replyBytesMax }: ReadCall & { readonly type: 'read' }, done: OutcomeCallback): StopWaiting {
+    const read: WaitingRead = {
+      command,
+      done,
+      isWaiting: false,
+      isAnswered: false,
+      ending: null,
+      cancelTimeout: () => undefined,
+    };
+    this.#open.add(read);
+    let repeated = command;
+    const beforeRun = (): number => {
+      repeated = this.#replica.state.repeated(command);
+      return replyBytesMax?.() ?? REPLY_BYTES_MAX;
+    };
+    this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
+      if (!this.#open.has(read)) return;
+      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
+      else this.#finish(read, outcome);
+    });
+    return (reply) => {
+      if (reply === 'none') this.#finish(read, { type: 'unknown', message: 'the client is gone' });
+      else {
+        read.ending = reply === 'error' ? UNBLOCKED : NULL_ARRAY;
+        if (read.isWaiting) this.#reply(read, read.ending);
+      }
+    };
+  }
+
+  repeatedOf(command: Command): Command | undefined {
+    return this.#repeated.get(command);
+  }
+
+  applied(entry: Entry): void {
+    if (entry.kind !== 'command' || this.#byKey.keyCount === 0) return;
+    const { state } = this.#replica;
+    // The state is that after the whole entry, so each read runs only once.
+    const changed = new Set<string>();
+    for (const announcement of state.announcements) {
+      if (announcement.type === 'slots' || (announcement.type === 'stream' && !announcement.key)) {
+        this.#repeatAll();
+        return;
+      }
+      if (announcement.type !== 'stream' || !announcement.key) continue;
+      const { database, key } = announcement;
+      if (state.isStream(new Key(key, database))) changed.add(keyId({ database, bytes: key }));
+    }
+    if (changed.size > 0) this.#repeat(new Set([...changed].flatMap((id) => [...(this.#byKey.get(id) ?? [])])));
+  }
+
+  settle(): void {
+    if (this.#mustRepeat && !this.#leader.isInScript) this.#repeatAll();
+  }
+
+  /** A snapshot replaced entries that may have changed the streams. */
+  installed(): void {
+    this.#repeatAll();
+  }
+
+  /** The member stops. A read changes nothing, so it is safe to retry. */
+  abandon(message: string): void {
+    for (const read of [...this.#open]) this.#finish(read, { type: 'refused', code: 'LOADING', message });
+  }
+
+  #repeatAll(): void {
+    this.#mustRepeat = this.#leader.isInScript;
+    const { state } = this.#replica;
+    const hasStream = ({ command, isWaiting }: WaitingRead): boolean =>
+      isWaiting && (state.refuses(command) || command.keys.some((key) => state.isStream(key)));
+    this.#repeat([...this.#open].filter(hasStream));
+  }
+
+  #wait(read: WaitingRead, repeated: Command): void {
+    const ending = read.ending ?? (this.#byKey.hasRoomFor(read.command) ? null : TOO_MANY_WAIT);
+    if (ending) {
+      this.#reply(read, ending);
+      return;
+    }
+    const { timeoutMs } = readWaitOf(read.command);
+    read.isWaiting = true;
+
+    this.#repeated.set(read.command, repeated);
+    read.command = repeated;
+    this.#byKey.add(read);
+    if (timeoutMs === 0) return;
+    read.cancelTimeout = this.#clock.schedule(Math.min(timeoutMs, DELAY_MS_MAX), () => this.#reply(read, NULL_ARRAY));
+  }
+
+  #repeat(reads: Iterable<WaitingRead>): void {
+    const { state } = this.#replica;
+    if (this.#leader.isInScript) this.#mustRepeat = true;
+    for (const read of this.#leader.isInScript ? [] : [...reads]) {
+      const reply = read.isAnswered ? NULL_ARRAY : state.read(read.command, state.timeMs);
+      if (reply === NULL_ARRAY) continue;
+      read.isAnswered = true;
+      this.#leader.whenCommitted((failure) => {
+        read.isAnswered = false;
+        if (failure) this.#mustRepeat = true;
+        else this.#reply(read, reply);
+      });
+    }
+  }
+
+  #reply(read: WaitingRead, reply: Reply): void {
+    this.#finish(read, { type: 'replied', reply });
+  }
+
+  #finish(read: WaitingRead, outcome: Outcome): void {
+    if (!this.#open.delete(read)) return;
+    read.cancelTimeout();
+    if (read.isWaiting) this.#byKey.remove(read);
+    read.done(outcome);
+  }
+}

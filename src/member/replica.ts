@@ -1,0 +1,434 @@
+/**
+ * One member's replica: an event loop around the pure core (docs/how-it-works/architecture.md, "The path of a write").
+ *
+ * External events (frames, commands, ticks, completed syncs) are only queued when they happen. The next turn passes them all to
+ * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
+ * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
+ */
+import { isFilledGap } from '../consensus/core.ts';
+import type { Effects, Entry, Event, Member, CoreStatus, DurableState, LogBase, Protocol } from '../consensus/core.ts';
+import type { StateMachine } from '../store/state-machine.ts';
+import { findMember } from '../consensus/configuration.ts';
+import { assert } from '../base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../base/build.ts';
+import type { Clock } from '../base/clock.ts';
+import type { MemberId } from '../base/ids.ts';
+import type { PeerRecord, WriteAheadLog } from '../disk/types.ts';
+import type { PeerFrame } from '../net/peer/frame.ts';
+import { Backlog } from './backlog.ts';
+import { LogTime } from './writes/log-time.ts';
+import type { TimeAhead } from './writes/log-time.ts';
+import type { NodeLimits } from '../api/node-settings.ts';
+import { CoreHost } from './core-host.ts';
+import type { CoreInForce, ProtocolEnd } from './core-host.ts';
+import { APPLY_BYTES_PER_TURN, APPLY_MS_PER_TURN, FRAME_BYTES_WAITING_MAX, FRAMES_WAITING_MAX, SLOW_APPLY_MS } from './limits.ts';
+import { PeerRecords } from './membership/peer-memories.ts';
+import type { PeerAddress, PeerNetwork } from './ports.ts';
+import { phasesOf } from './replica-component.ts';
+import type { ReplicaComponent, ReplicaEvents } from './replica-component.ts';
+import type { ReceivedSnapshot } from './snapshots/receiver.ts';
+
+export interface ReplicaParts {
+  readonly inForce: CoreInForce;
+  readonly state: StateMachine;
+  readonly appliedIndex: number;
+  readonly clock: Clock;
+  readonly limits: NodeLimits;
+  readonly peerMemory: readonly PeerRecord[];
+  readonly events: ReplicaEvents;
+}
+
+export class Replica {
+  readonly #host: CoreHost;
+  readonly #clock: Clock;
+  readonly #events: ReplicaEvents;
+  readonly #time = new LogTime();
+  readonly #memories: PeerRecords;
+  readonly #parts: ReplicaComponent[] = [];
+  #phases = phasesOf([]);
+  #state: StateMachine;
+  #termAtStart: number;
+  #appliedIndex: number;
+  #status: CoreStatus;
+  #log: WriteAheadLog | null = null;
+
+  #frames: { readonly from: Member; readonly message: unknown }[] = [];
+  #frameBytes = 0;
+  #noted: Event[] = [];
+  readonly #backlog: Backlog;
+  readonly #backlogBytesMax: number;
+  /** The time that this process has spent applying entries. */
+  applyingMs = 0;
+  /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
+  #isApplyingSlow = false;
+  /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
+  #protocolEnd: ProtocolEnd | null = null;
+  #turnScheduled = false;
+  #inTurn = false;
+  #stopped = false;
+
+  constructor(parts: ReplicaParts) {
+    this.#clock = parts.clock;
+    this.#events = parts.events;
+    // Less than the log keeps, because a snapshot needs the last applied entry.
+    this.#backlogBytesMax = parts.limits.logMemoryBytesMax / 2;
+    this.#state = parts.state;
+
+    this.#appliedIndex = parts.appliedIndex;
+    this.#memories = new PeerRecords(parts.peerMemory);
+    this.#host = new CoreHost(parts.inForce, this.#memories);
+    this.#status = this.#host.status();
+    this.#termAtStart = this.#status.term;
+    this.#backlog = new Backlog(this.#status.lastIndex);
+    this.#time.advanceTo(parts.state.timeMs, parts.clock.monotonicMs());
+    this.#findProtocolEnd(parts.appliedIndex, true);
+  }
+
+  start(log: WriteAheadLog, network: PeerNetwork): void {
+    this.#log = log;
+    this.#host.start(log, network);
+    this.wake();
+  }
+
+  register(...parts: readonly ReplicaComponent[]): void {
+    this.#parts.push(...parts);
+    this.#phases = phasesOf(this.#parts);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#host.stop();
+  }
+
+  get protocol(): Protocol {
+    return this.#host.protocol;
+  }
+
+  /** The index since which the cluster uses this protocol; 0 if it always has. */
+  get protocolSince(): number {
+    return this.#host.since;
+  }
+
+  /** True from when the entry that ends this protocol is in the log. */
+  get isSwitchingProtocol(): boolean {
+    return (this.#status.configuration.protocol?.since ?? 0) > this.protocolSince;
+  }
+
+  get protocolEnd(): LogBase | null {
+    return this.#protocolEnd?.base ?? null;
+  }
+
+  get status(): CoreStatus {
+    return this.#status;
+  }
+
+  /** Unlike `status`, this includes the proposals of the current turn. */
+  get lastIndex(): number {
+    return this.#host.status().lastIndex;
+  }
+
+  /** The term in which this member started, or switched protocols. */
+  get termAtStart(): number {
+    return this.#termAtStart;
+  }
+
+  get state(): StateMachine {
+    return this.#state;
+  }
+
+  get appliedIndex(): number {
+    return this.#appliedIndex;
+  }
+
+  /** True while the log writes something to disk. */
+  get isWriting(): boolean {
+    return this.#host.isWriting;
+  }
+
+  /** Size of the committed entries that are not applied yet. They may still increase the size of the state. */
+  get unappliedBytes(): number {
+    return this.#backlog.payloadBytes;
+  }
+
+  get network(): PeerNetwork {
+    return this.#host.network;
+  }
+
+  get memories(): PeerRecords {
+    return this.#memories;
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped;
+  }
+
+  /** The current log time (rule S13). */
+  timeMs(): number {
+    return this.#time.nowMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  /** The log time for an entry that is proposed now. */
+  stampMs(): number {
+    return this.#time.stampMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  timeAhead(): TimeAhead | null {
+    return this.#time.ahead(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  clockOffsetMs(): number | null {
+    return this.#time.ownOffsetMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  configurationAt(index: number): LogBase['configuration'] {
+    return this.#host.configurationAt(index);
+  }
+
+  termAt(index: number): number | null {
+    return this.#host.termAt(index);
+  }
+
+  /** Processes a frame from an authenticated peer. @throws MalformedBytesError; the caller must then close the connection */
+  onFrame(from: PeerAddress, frame: PeerFrame, sentAtMs: number): void {
+    if (this.#stopped) return;
+    // Log time uses only the clocks of members. Otherwise a replaced machine would count twice, with its old and its new id.
+    if (findMember(this.#status.configuration, from.id)) this.#time.observe(from.id, sentAtMs, this.#clock.monotonicMs());
+    if (frame.type !== 'protocol') {
+      this.#events.frame(from, frame);
+      return;
+    }
+    if (this.#frames.length >= FRAMES_WAITING_MAX || this.#frameBytes >= FRAME_BYTES_WAITING_MAX) return;
+    const message = this.#host.receive(from, frame);
+    if (message === null) {
+      this.#events.otherProtocol(from, frame.since, frame.bytes.length === 0);
+      return;
+    }
+    if (this.#isBehind && this.protocol.codec.lane(message) === 'bulk') return;
+    this.#frames.push({ from: this.#memberOf(from), message });
+    this.#frameBytes += frame.bytes.length;
+    this.wake();
+  }
+
+  /**
+   * A follower may write entries faster than it applies them. While too many wait, it ignores further ones, and the leader sends them again
+   * (rule S17).
+   */
+  get #isBehind(): boolean {
+    return this.#backlog.newMemoryBytes > this.#backlogBytesMax && this.#status.role === 'follower';
+  }
+
+  onUnreachable(id: MemberId): void {
+    this.enqueue({ type: 'peer-unreachable', id });
+  }
+
+  onTick(): void {
+    this.enqueue({ type: 'tick' });
+  }
+
+  onPersisted(sequence: number): void {
+    this.#host.onPersisted(sequence);
+    this.wake();
+  }
+
+  /** Queues an event for the next turn. */
+  enqueue(event: Event): void {
+    if (this.#stopped) return;
+    this.#noted.push(event);
+    this.wake();
+  }
+
+  /** Passes an event to the core immediately. Only allowed in `propose`. */
+  step(event: Event): void {
+    assert(this.#inTurn, 'step is only called within a turn');
+    this.#perform(this.#host.step(event));
+  }
+
+  wake(): void {
+    if (this.#turnScheduled || this.#stopped) return;
+    this.#turnScheduled = true;
+    this.#clock.schedule(0, () => this.#turn());
+  }
+
+  /** Replaces the state with a received snapshot if the core accepts it. Returns whether it did. */
+  offerSnapshot(snapshot: ReceivedSnapshot): boolean {
+    if (this.#stopped || this.#inTurn || this.#host.isReplacing) return false;
+    if ((snapshot.base.configuration.protocol?.since ?? 0) > this.protocolSince) {
+      if (snapshot.base.index < this.#appliedIndex) {
+        this.#rollBack();
+        return false;
+      }
+      this.#install(snapshot);
+      this.#protocolEnd = { base: snapshot.base, isSnapshot: true };
+      this.wake();
+      return true;
+    }
+    this.#inTurn = true;
+    const from = this.#memberOf(snapshot.from);
+    const effects = this.#host.step({ type: 'snapshot-received', from, leaderTerm: snapshot.leaderTerm, base: snapshot.base });
+    const installed = effects.install !== null;
+    if (installed) this.#install(snapshot);
+    this.#perform(effects);
+    this.#inTurn = false;
+    this.wake();
+    return installed;
+  }
+
+  /**
+   * Continues the log with another protocol after `protocolEnd` (rule S23). Clients only notice that their commands take a little
+   * longer. `record` durably notes the new protocol.
+   */
+  async switchProtocol(record: () => Promise<void>, create: (state: DurableState) => CoreInForce): Promise<void> {
+    const end = this.#protocolEnd;
+    assert(end !== null, 'a protocol is replaced after its last entry');
+    if (!(await this.#host.replace(end, record, create))) return;
+    this.#protocolEnd = null;
+    this.#termAtStart = this.#host.status().term;
+    this.#noted = [];
+    this.#frames = this.#host.takeEarly().map(({ from, message }) => ({ from: this.#memberOf(from), message }));
+    this.#frameBytes = 0;
+    this.#backlog.remove();
+    this.wake();
+  }
+
+  #findProtocolEnd(index: number, isSnapshot: boolean): void {
+    const term = this.#host.termAt(index);
+    if (term === null) return;
+    const configuration = this.#host.configurationAt(index);
+    if ((configuration.protocol?.since ?? 0) > this.protocolSince)
+      this.#protocolEnd = { base: { index, term, configuration }, isSnapshot };
+  }
+
+  #install({ state, base }: ReceivedSnapshot): void {
+    assert(base.index >= this.#appliedIndex, 'an installed snapshot never rolls back what was applied');
+    this.#state = state;
+
+    this.#appliedIndex = base.index;
+    // The snapshot contains everything that was waiting.
+    this.#backlog.remove();
+    this.#time.advanceTo(state.timeMs, this.#clock.monotonicMs());
+    for (const part of this.#parts) part.installed?.(base);
+  }
+
+  #memberOf(address: PeerAddress): Member {
+    const known = this.#status.configuration.members.find((member) => member.id === address.id);
+    return known ?? { id: address.id, name: address.name, role: 'learner' };
+  }
+
+  #turn(): void {
+    this.#turnScheduled = false;
+    if (this.#stopped || this.#log === null || this.#host.isReplacing) return;
+    this.#inTurn = true;
+    const before = this.#status;
+    const nowMs = this.#clock.monotonicMs();
+    this.#perform(this.#host.reportClock(nowMs));
+    this.#perform(this.#host.confirmPersisted());
+    const noted = this.#noted;
+    this.#noted = [];
+    for (const event of noted) this.#perform(this.#host.step(event));
+    const frames = this.#frames;
+    this.#frames = [];
+    this.#frameBytes = 0;
+    for (const { from, message } of frames) this.#perform(this.#host.step({ type: 'receive', from, message }));
+    this.#status = this.#host.status();
+    for (const propose of this.#phases.propose) propose(this.#status);
+    this.#applyCommitted();
+    this.#status = this.#host.status();
+    for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);
+    this.#announce(before);
+    this.#inTurn = false;
+  }
+
+  #perform(effects: Effects | null): void {
+    if (effects === null) return;
+    for (const answer of effects.answers) for (const answered of this.#phases.answered) answered(answer);
+    for (const entry of effects.committed) this.#backlog.add(entry);
+    for (const wanted of effects.snapshotsToSend) this.#events.snapshotWanted(wanted);
+    if (effects.mustRestart) this.#rollBack();
+  }
+
+  #rollBack(): void {
+    if (this.#stopped) return;
+    this.stop();
+    this.#events.rolledBack();
+  }
+
+  #applyCommitted(): void {
+    if (this.#backlog.entries.length === 0) return;
+    // Disk writes and messages leave when the turn ends. If they go first, slow entries are applied while the disk works.
+    if (this.#isApplyingSlow && this.isWriting) {
+      this.#isApplyingSlow = false;
+      this.wake();
+      return;
+    }
+    const startedMs = this.#clock.monotonicMs();
+    let [bytes, count, passedMs] = [0, 0, 0];
+
+    for (const entry of this.#backlog.entries) {
+      // What follows the last entry of a protocol has no effect.
+      if (this.#protocolEnd !== null) break;
+      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN;
+      // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
+      if (isSpent && !isFilledGap(this.#backlog.entries[count - 1]?.term)) break;
+      this.#apply(entry);
+      bytes += entry.payload.length;
+      count += 1;
+      passedMs = this.#clock.monotonicMs() - startedMs;
+    }
+    if (count === 0) return;
+    this.applyingMs += passedMs;
+    this.#isApplyingSlow = passedMs >= SLOW_APPLY_MS;
+    this.#backlog.remove(count);
+    if (this.#backlog.entries.length > 0) this.wake();
+  }
+
+  #apply(entry: Entry): void {
+    if (this.#stopped) return;
+    assert(entry.index === this.#appliedIndex + 1, 'entries are applied in order, without gaps');
+
+    if (entry.kind === 'command') {
+      const levelBefore = this.#state.featureLevel;
+      try {
+        this.#state.apply(
+          entry.index,
+          entry.payload,
+          this.#phases.awaits.some((awaits) => awaits()),
+        );
+        this.#checkFeatureLevel();
+      } catch (error) {
+        this.stop();
+        this.#events.poisoned(entry.index, error);
+        return;
+      }
+      this.#time.advanceTo(this.#state.timeMs, this.#clock.monotonicMs());
+      if (this.#state.featureLevel !== levelBefore) this.#raise(this.#state.featureLevel);
+    }
+    this.#appliedIndex = entry.index;
+    if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
+    for (const applied of this.#phases.applied) applied(entry);
+  }
+
+  /**
+   * A member that was downgraded too late may find an entry that raised the level beyond what its build supports. It must stop
+   * (rule S16).
+   */
+  #checkFeatureLevel(): void {
+    const { featureLevel } = this.#state;
+    if (featureLevel <= FEATURE_LEVEL_MAX) return;
+    throw new Error(`it raises the feature level to ${featureLevel}, but this version supports only up to ${FEATURE_LEVEL_MAX}`);
+  }
+
+  #raise(level: number): void {
+    this.#log?.setFeatureLevel(level);
+    this.#events.featureLevelRaised(level);
+  }
+
+  #announce(before: CoreStatus): void {
+    const now = this.#status;
+    this.#memories.observe(now);
+    const sameLeader = before.leader?.id === now.leader?.id;
+    if (before.role !== now.role || before.term !== now.term || !sameLeader) this.#events.roleChanged(now);
+    if (before.configuration === now.configuration) return;
+    this.#time.keep(now.configuration.members.map(({ id }) => id));
+    this.#events.configurationChanged(now);
+  }
+}

@@ -1,0 +1,456 @@
+/**
+ * A running member of a cluster with an open log: it connects the replica and its parts, the network and snapshots, and drives
+ * them with a periodic tick. The storage node starts it once the cluster is known.
+ */
+import type { SnapshotToSend } from '../consensus/core.ts';
+import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../base/build.ts';
+import type { MemberId } from '../base/ids.ts';
+import type { WriteAheadLog } from '../disk/types.ts';
+import type { PeerFrame } from '../net/peer/frame.ts';
+import type { PeerIdentity, RefusalCode } from '../net/peer/handshake.ts';
+import { AdminHandler } from './membership/admin-part.ts';
+import { FullHandover } from './membership/full-handover.ts';
+import { ChannelPart } from './channels/channel-part.ts';
+import { SubscriberCounts } from './channels/subscriber-counts.ts';
+import { BlockedPart } from './writes/blocked-part.ts';
+import { FailedWaiters } from './writes/failed-waiters.ts';
+import { CommandHandler } from './writes/command-part.ts';
+import { CommitTimes } from './writes/commit-times.ts';
+import { DiskWatch } from './integrity/disk-watch.ts';
+import { HOLD_MS, TICK_MS } from './limits.ts';
+import { routeFrame } from './frame-routes.ts';
+import { MembershipWatch } from './membership/membership-watch.ts';
+import { isOutdatedVolume } from './membership/peer-memories.ts';
+import { ProtocolSwitch } from './membership/protocol-switch.ts';
+import type { PeerAddress, PeerHandler } from './ports.ts';
+import { CommitNotices } from './reads/commit-notices.ts';
+import { ReadHandler } from './reads/read-part.ts';
+import { WaitingReads } from './reads/waiting-reads.ts';
+import { WaitHandler } from './membership/replicas-part.ts';
+import { Replica } from './replica.ts';
+import { RequestNumbers } from './writes/request-numbers.ts';
+import { Scrubber } from './integrity/scrubber.ts';
+import { StateHashes } from './integrity/state-hashes.ts';
+import { SnapshotReceiver } from './snapshots/receiver.ts';
+import type { ReceivedSnapshot } from './snapshots/receiver.ts';
+import { SnapshotSaver } from './snapshots/save.ts';
+import { SnapshotSender } from './snapshots/sender.ts';
+import { SnapshotTaker } from './snapshots/taker.ts';
+import { WriteThrottleLog } from './writes/write-pace.ts';
+import { LogTail } from './snapshots/log-tail.ts';
+import type { OpenedParts, RunningMemberParts } from './serving-parts.ts';
+import { Relay } from './shards/relay.ts';
+import { ShardPart } from './shards/shard-part.ts';
+import { SpaceChanges } from './spaces/space-changes.ts';
+import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
+import { Watchdog } from './watchdog.ts';
+import { Leader } from './writes/leader.ts';
+
+export class RunningMember implements PeerHandler {
+  readonly replica: Replica;
+  readonly leader: Leader;
+  readonly watchdog: Watchdog;
+  readonly commands: CommandHandler;
+  readonly commitTimes: CommitTimes;
+  readonly blocked: BlockedPart;
+  readonly channels: ChannelPart;
+  readonly reads: ReadHandler;
+  readonly waitingReads: WaitingReads;
+  readonly replicas: WaitHandler;
+  readonly admin: AdminHandler;
+  readonly shards: ShardPart;
+  readonly membership: MembershipWatch;
+  readonly saver: SnapshotSaver;
+  readonly tail: LogTail;
+  readonly diskWatch: DiskWatch;
+  readonly scrubber: Scrubber;
+  /** Number of rejected peer connections since the start. */
+  peerRefusals = 0;
+  readonly #parts: RunningMemberParts;
+  readonly #log: WriteAheadLog;
+  readonly #hashes: StateHashes;
+  readonly #subscribers: SubscriberCounts;
+  readonly #failedWaiters: FailedWaiters;
+  readonly #sender: SnapshotSender;
+  readonly #receiver: SnapshotReceiver;
+  readonly #taker: SnapshotTaker;
+  readonly #fullHandover: FullHandover;
+  readonly protocolSwitch: ProtocolSwitch;
+  #ticks = 0;
+  #cancelTick: () => void = () => undefined;
+  #leaderSeenAtMs: number;
+  #electionsStarted = 0;
+  #leadershipsWon = 0;
+  #healed = false;
+  /** The last index of the log when it was complete again. */
+  #repairedIndex: number | null = null;
+  #replayed = false;
+  #stopped = false;
+
+  constructor(parts: RunningMemberParts, opened: OpenedParts) {
+    const { clock } = parts.ports;
+    const { limits } = parts.config;
+    this.#parts = parts;
+    this.#log = opened.log;
+    this.#leaderSeenAtMs = clock.monotonicMs();
+    const replicaEvents = {
+      roleChanged: () => this.#onRoleChanged(),
+      configurationChanged: () => this.#keepConnections(),
+      poisoned: (index: number, error: unknown) => parts.events.poisoned(index, error),
+      featureLevelRaised: (level: number) => parts.log.info({ event: 'feature-level-raised', level }, 'feature level raised'),
+      rolledBack: () => parts.events.rolledBack(),
+      snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
+      otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
+      frame: (from: PeerAddress, frame: PeerFrame) => {
+        const { commands, reads, replicas, membership, channels, watchdog } = this;
+        const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
+        routeFrame({ commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
+      },
+    };
+
+    this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
+    const numbers = new RequestNumbers(parts.ports.random.split());
+    this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
+    opened.state.superviseBy(this.watchdog, limits.dataBytesMax);
+    const leaderParts = { ...parts, replica: this.replica, numbers, limits, watchdog: this.watchdog };
+    this.leader = new Leader(leaderParts);
+    this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
+    this.commitTimes = new CommitTimes(clock);
+    this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
+    this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
+    this.reads = new ReadHandler(this.leader, leaderParts, () => this.commands.write({ type: 'tick' }, () => undefined));
+    this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock);
+    this.admin = new AdminHandler(this.replica, numbers);
+    this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
+    this.replicas = new WaitHandler(this.replica, numbers, clock);
+    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target), this.watchdog);
+    this.#subscribers = new SubscriberCounts(this.replica, numbers, parts.subscriptions, this.watchdog);
+    const { replica, commands, waitingReads } = this;
+    this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
+    this.replica.register(this.shards);
+    // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
+    this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
+    this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
+    this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
+    this.#hashes = new StateHashes(this.replica, {
+      diverged: (divergence) => parts.events.diverged(divergence),
+      otherDiffers: (id, index) =>
+        parts.log.error({ event: 'state-differs', id, index }, 'the data of another member differs from the majority'),
+    });
+    this.replica.register(this.#hashes);
+    this.membership = new MembershipWatch(this.replica, this.admin, (id, removedAt) => parts.events.removed(id, removedAt));
+    this.#sender = new SnapshotSender({
+      files: { newest: (indexMin) => this.#taker.newestFrom(indexMin), open: (snapshot) => opened.files.open(snapshot) },
+      network: () => this.replica.network,
+      clock,
+      bytesPerSecond: limits.snapshotBytesPerSecond,
+      suspectedDamage: () => this.scrubber.checkSnapshot(),
+      finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
+    });
+    this.#receiver = new SnapshotReceiver({
+      files: opened.files,
+      clock,
+      reply: (to, receipt) => {
+        this.replica.network.send(to, 'control', receipt);
+      },
+      received: (snapshot) => this.#onSnapshot(snapshot),
+      failed: (from, reason) =>
+        parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
+    });
+    this.#taker = new SnapshotTaker({ replica: this.replica, files: opened.files, log: opened.log, limits, report: parts.log });
+    this.saver = new SnapshotSaver({
+      replica: this.replica,
+      admin: this.admin,
+      clock,
+      membership: parts.membership,
+      name: parts.config.name,
+      files: opened.files,
+      taker: this.#taker,
+    });
+    this.scrubber = new Scrubber({
+      disk: parts.ports.disk,
+      log: opened.log,
+      files: opened.files,
+      clock,
+      bytesPerSecond: limits.scrubBytesPerSecond,
+      report: parts.log,
+      replace: () => this.#taker.takeNew(),
+    });
+    this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
+    this.replica.register(this.#taker, this.tail);
+    this.protocolSwitch = new ProtocolSwitch({
+      ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },
+      sendSnapshot: (wanted) => void this.#sender.send(wanted),
+      switched: () => {
+        this.leader.onProtocolSwitched();
+        this.commands.onProtocolSwitched();
+        this.admin.abandon('switching-protocol');
+        // After a snapshot, nothing that the old protocol wrote is needed any more.
+        void this.#taker.takeNew();
+      },
+    });
+    this.replica.register(this.protocolSwitch);
+    this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
+    this.diskWatch = new DiskWatch({
+      disk: parts.ports.disk,
+      segmentBytes: limits.segmentBytes,
+      unfinishedBytes: () => opened.files.unfinishedBytes,
+    });
+  }
+
+  async start(): Promise<void> {
+    const network = await this.#parts.ports.openNetwork(this);
+    this.replica.start(this.#log, network);
+    this.#keepConnections();
+    this.#scheduleTick();
+  }
+
+  /** Milliseconds since this member last had a leader; 0 while it has one. */
+  get leaderlessMs(): number {
+    return this.replica.status.leader ? 0 : this.#parts.ports.clock.monotonicMs() - this.#leaderSeenAtMs;
+  }
+
+  /** Progress of applying the log after a start; null once everything committed before the start is applied. */
+  get replay(): { readonly appliedIndex: number; readonly commitIndex: number } | null {
+    const { appliedIndex, status } = this.replica;
+    return this.#replayed || appliedIndex >= status.commitIndex ? null : { appliedIndex, commitIndex: status.commitIndex };
+  }
+
+  get needsSnapshot(): boolean {
+    return this.#receiver.isNeeded;
+  }
+
+  /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
+  get isLoading(): boolean {
+    return this.replica.status.leader ? this.replay !== null : !this.#replayed && this.leaderlessMs < HOLD_MS;
+  }
+
+  /** Disk space that the log must leave free for the next snapshot (rule S17). */
+  get snapshotBytes(): number {
+    return this.diskWatch.snapshotBytes(this.replica.state.dataBytes);
+  }
+
+  get electionsStarted(): number {
+    return this.#electionsStarted;
+  }
+
+  get leadershipsWon(): number {
+    return this.#leadershipsWon;
+  }
+
+  get coldSegments(): WriteAheadLog['coldSegments'] {
+    return this.#log.coldSegments;
+  }
+
+  get logDiskBytes(): number {
+    return this.#log.diskBytes;
+  }
+
+  get logBatches(): number {
+    return this.#log.batches;
+  }
+
+  get logSyncs(): WriteAheadLog['syncs'] {
+    return this.#log.syncs;
+  }
+
+  /** Takes a snapshot now, regardless of the size of the log. */
+  async takeSnapshot(): Promise<void> {
+    await this.#taker.take();
+  }
+
+  identity(): PeerIdentity {
+    const { identity, membership, config } = this.#parts;
+    return {
+      clusterId: membership.clusterId,
+      generation: membership.generation,
+      id: identity.memberId,
+      name: config.name,
+      featureLevelMin: FEATURE_LEVEL_MIN,
+      featureLevelMax: FEATURE_LEVEL_MAX,
+      featureLevel: this.replica.state.featureLevel,
+    };
+  }
+
+  remembered(id: MemberId): ReturnType<PeerHandler['remembered']> {
+    return this.replica.memories.of(id);
+  }
+
+  /** Rule S12: before any other frame, a peer sends what it remembers of our disk. */
+  onAcknowledgedPosition(from: PeerAddress, remembered: ReturnType<PeerHandler['remembered']>): void {
+    if (!remembered || this.#stopped) return;
+    const { termAtStart } = this.replica;
+    const { term, position: own, healing } = this.replica.status;
+    // Entries known to be lost to damage do not indicate an older disk (rule S11); an older term still does.
+    const last = healing ? remembered.position : own;
+    if (!isOutdatedVolume({ term, termAtStart, last }, remembered)) return;
+    const { position } = remembered;
+    this.#parts.events.outdatedVolume(
+      `this disk is outdated: in term ${remembered.term}, ${from.name} recorded that this member had synced entry ${position.index} (term ${position.term}), ` +
+        `but the disk ends at entry ${own.index} (term ${own.term}), and its current term is ${term}`,
+    );
+  }
+
+  onFrame(from: PeerAddress, frame: PeerFrame, sentAtMs: number): void {
+    if (this.#stopped) return;
+    this.#failedWaiters.onReachable(from.id);
+    this.replica.onFrame(from, frame, sentAtMs);
+  }
+
+  onUnreachable(id: MemberId): void {
+    this.replica.onUnreachable(id);
+    this.commands.onUnreachable(id);
+    this.#failedWaiters.onUnreachable(id);
+    this.channels.onUnreachable(id);
+    this.reads.onUnreachable(id);
+    this.#sender.onUnreachable(id);
+  }
+
+  onInboundClosed(id: MemberId): void {
+    this.commands.onUnreachable(id);
+    this.#failedWaiters.onUnreachable(id);
+  }
+
+  onExited(id: MemberId): void {
+    this.watchdog.onBusy(id, 0);
+    this.#subscribers.onExited(id);
+    this.replica.enqueue({ type: 'leader-exited', id });
+  }
+
+  onShardLink(link: ShardLink): ShardLinkEvents {
+    return this.shards.accept(link);
+  }
+
+  onRefused(peer: { readonly name: string; readonly id: MemberId | null }, code: RefusalCode, message: string): void {
+    if (this.#stopped) return;
+    this.peerRefusals += 1;
+    this.#parts.log.warn({ event: 'peer-rejected', peer: peer.name, code, message }, 'peer connection rejected');
+    if (code === 'higher-generation') this.#parts.events.higherGeneration(message);
+  }
+
+  /** Waits until all calls are answered, including those forwarded by other members, for at most `graceMs`. */
+  async drain(graceMs: number): Promise<void> {
+    const deadlineMs = this.#parts.ports.clock.monotonicMs() + graceMs;
+    while ((this.shards.release() || this.#parts.admission.calls > 0) && this.#parts.ports.clock.monotonicMs() < deadlineMs) {
+      await new Promise<void>((resolve) => this.#parts.ports.clock.schedule(TICK_MS, resolve));
+    }
+  }
+
+  async stop(): Promise<void> {
+    if (this.#stopped) return;
+    this.#stopped = true;
+    this.#cancelTick();
+    this.replica.stop();
+    this.leader.abandon('this member is stopping');
+    this.watchdog.abandon();
+    this.commands.abandon('this member is stopping');
+    this.blocked.abandon('this member is stopping');
+    this.channels.abandon();
+    this.#subscribers.abandon();
+    this.reads.abandon('this member is stopping');
+    this.waitingReads.abandon('this member is stopping');
+    this.replicas.abandon();
+    this.admin.abandon();
+    this.shards.abandon();
+    this.#sender.stop();
+    await this.#receiver.stop();
+    await this.scrubber.stop();
+    await this.#taker.stop();
+    await this.replica.network.close();
+    await this.#log.close();
+  }
+
+  #scheduleTick(): void {
+    this.#cancelTick = this.#parts.ports.clock.schedule(TICK_MS, () => {
+      if (this.#stopped) return;
+      this.#scheduleTick();
+      this.#onTick();
+    });
+  }
+
+  #onTick(): void {
+    const nowMs = this.#parts.ports.clock.monotonicMs();
+    this.#ticks += 1;
+    if (this.replica.status.leader) this.#leaderSeenAtMs = nowMs;
+    this.watchdog.beforeTick(nowMs);
+    this.replica.onTick();
+    this.leader.expire(nowMs);
+    this.commands.expire(nowMs);
+    this.blocked.expire();
+    this.#failedWaiters.expire();
+    this.channels.expire(nowMs);
+    this.#subscribers.onTick();
+    this.reads.expire(nowMs);
+    this.replicas.expire(nowMs);
+    this.shards.onTick(nowMs);
+    if (this.#ticks % TICKS_PER_SECOND !== 0) return;
+    this.membership.check(this.leaderlessMs);
+    this.#checkHealed();
+    this.#checkReplay();
+    this.#sender.expire(nowMs);
+    this.#receiver.expire(nowMs);
+    this.scrubber.check(nowMs);
+    void this.#checkDisk();
+  }
+
+  /** Once a leader reports the commit index, the log after the snapshot is applied, which may take a while. */
+  #checkReplay(): void {
+    const { replay } = this;
+    if (replay) this.#parts.log.info({ event: 'log-replaying', ...replay }, 'applying the log');
+    if (replay || this.#replayed || this.replica.status.leader === null) return;
+    this.#replayed = true;
+    // Users restart the members to clear this count.
+    this.replica.state.resetCrossSlotCalls();
+  }
+
+  /** The repair ends only when all missing entries are on disk. Before that, a crash could lose the restored entries again. */
+  #checkHealed(): void {
+    const { lostThroughTerm } = this.#parts.identity;
+    if (lostThroughTerm === null || this.#healed) return;
+    const { healing, lastIndex, durableIndex } = this.replica.status;
+    if (healing) return;
+    this.#repairedIndex ??= lastIndex;
+    if (durableIndex < this.#repairedIndex) return;
+    this.#healed = true;
+    this.#parts.events.healed();
+  }
+
+  async #checkDisk(): Promise<void> {
+    await this.diskWatch.check(this.replica.state.dataBytes);
+    if (this.diskWatch.isFull && (await this.saver.cancelOlderThan(this.#taker.lastIndex)))
+      await this.diskWatch.check(this.replica.state.dataBytes);
+    if (this.#stopped) return;
+    this.#taker.check(this.diskWatch.isFull);
+    this.commands.setDiskFull(this.diskWatch.isFull);
+    if (this.diskWatch.isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
+  }
+
+  #onRoleChanged(): void {
+    const { role, term, leader } = this.replica.status;
+    if (role === 'candidate') this.#electionsStarted += 1;
+    if (role === 'leader') this.#leadershipsWon += 1;
+    this.#parts.log.info({ event: 'role-changed', role, term, leader: leader?.name ?? null }, 'role changed');
+    this.shards.notify();
+    this.commands.roleChanged(this.replica.status, this.#parts.ports.clock.monotonicMs());
+  }
+
+  #keepConnections(): void {
+    const { id, configuration } = this.replica.status;
+    this.replica.network.setPeers(configuration.members.filter((member) => member.id !== id));
+  }
+
+  #onSnapshot(snapshot: ReceivedSnapshot): void {
+    snapshot.state.superviseBy(this.watchdog, this.#parts.config.limits.dataBytesMax);
+    const installed = this.replica.offerSnapshot(snapshot);
+    const { base } = snapshot;
+    this.#parts.log.info(
+      { event: 'snapshot-received', index: base.index, term: base.term, installed, from: snapshot.from.name },
+      'received a snapshot',
+    );
+    const state = installed ? 'installed' : 'refused';
+    const receipt = { type: 'snapshot-receipt', transfer: snapshot.transfer, receivedBytes: 0, state } as const;
+    this.replica.network.send(snapshot.from, 'control', receipt);
+  }
+}
+
+const TICKS_PER_SECOND = 1000 / TICK_MS;

@@ -1,0 +1,110 @@
+/** A connection to a member of another shard, shared by all clients of this member. */
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { RequestMap } from '../../base/request-map.ts';
+import { keepReceived } from '../../net/peer/length-prefix.ts';
+import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
+import type { PeerNetwork } from '../ports.ts';
+import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
+import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts } from './requests.ts';
+import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
+
+export class LinkClient implements ShardLinkEvents {
+  readonly member: string;
+  /** The latest one; null until the connection is open. */
+  notice: Notice | null = null;
+  isClosed = false;
+  readonly #clock: Clock;
+  readonly #link: ShardLink | null;
+  readonly #changed: (notice: Notice | null) => void;
+  readonly #open = new RequestMap<
+    number,
+    { readonly request: ShardRequest; readonly stream: number; readonly done: ShardCallback }
+  >();
+  #requests = 0;
+  #streams = 0;
+  #heardAtMs: number;
+  #pingedAtMs = 0;
+
+  /** @param changed called with each notice, and with null once the connection is closed */
+  constructor(member: string, network: PeerNetwork, clock: Clock, changed: (notice: Notice | null) => void) {
+    this.member = member;
+    this.#clock = clock;
+    this.#changed = changed;
+    this.#heardAtMs = clock.monotonicMs();
+    this.#link = network.dialShard(member, this);
+    this.isClosed = this.#link === null;
+  }
+
+  get isUsable(): boolean {
+    return !this.isClosed && this.notice?.isStopping === false;
+  }
+
+  get isIdle(): boolean {
+    return this.#open.size === 0;
+  }
+
+  openStream(): Stream {
+    const stream = (this.#streams += 1);
+    return {
+      send: (request, round, done) => {
+        const id = (this.#requests += 1);
+        this.#open.set(id, { request, stream, done });
+        this.#send({ type: 'request', id, stream, round, request });
+      },
+      stopWaiting: (reply) => this.#send({ type: 'stop-waiting', stream, reply }),
+      close: () => {
+        this.#send({ type: 'close', stream });
+        for (const [id, open] of this.#open.entries()) if (open.stream === stream) this.#finish(id, GONE);
+      },
+    };
+  }
+
+  /** Called on every tick. */
+  expire(nowMs: number): void {
+    if (nowMs - this.#heardAtMs >= (this.notice ? SILENCE_MS : CONNECT_MS)) this.close();
+    else if (this.notice && nowMs - this.#pingedAtMs >= PING_MS) {
+      this.#pingedAtMs = nowMs;
+      this.#send({ type: 'ping' });
+    }
+  }
+
+  close(): void {
+    this.#link?.destroy();
+    this.onClosed();
+  }
+
+  onMessage(bytes: Buffer): void {
+    this.#heardAtMs = this.#clock.monotonicMs();
+    const message = decodeMessage(keepReceived(bytes));
+    if (message.type === 'answer') this.#finish(message.id, message.outcome);
+    else if (message.type === 'notice') this.#changed((this.notice = message.notice));
+    else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
+  }
+
+  onProgress(): void {
+    this.#heardAtMs = this.#clock.monotonicMs();
+  }
+
+  onClosed(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.#changed(null);
+    const message = `the connection to ${this.member} was lost`;
+    for (const [id, { request }] of this.#open.entries()) {
+      if (!isRepeatable(request)) this.#finish(id, { type: 'unknown', message });
+      // XREAD would silently miss the entries that were added in between.
+      else this.#finish(id, isBlocking(request) ? { type: 'refused', code: 'LOADING', message } : DEFERRED);
+    }
+  }
+
+  #finish(id: number, outcome: ShardOutcome): void {
+    this.#open.take(id)?.done(outcome);
+  }
+
+  #send(message: Message): void {
+    if (!this.isClosed) this.#link?.sendParts(messageParts(message));
+  }
+}
+
+const GONE: ShardOutcome = { type: 'unknown', message: 'the client is gone' };

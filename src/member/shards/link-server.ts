@@ -1,0 +1,151 @@
+/** Serves a member of another shard. Each of its clients has a stream, which works like a connection of a local client. */
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { SlotMap } from '../../base/slots.ts';
+import { keepReceived } from '../../net/peer/length-prefix.ts';
+import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
+import { outcomeBytes } from '../writes/forwarding.ts';
+import { Gate } from './gate.ts';
+import { PING_MS, SILENCE_MS } from './limits.ts';
+import { decodeMessage, isBlocking, messageParts } from './requests.ts';
+import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
+import type { ShardPart } from './shard-part.ts';
+import type { LocalNode } from './local-node.ts';
+
+/** Limit for the unsent bytes of a link, and for the replies of one pipeline. Further reads are rejected, and the sender repeats them. */
+const LINK_REPLY_BYTES_MAX = 8 * 1024 * 1024;
+
+interface ServedStream {
+  readonly gate: Gate;
+  open: number;
+  isBlocked: boolean;
+  /** Since it last had no open request. */
+  replyBytes: number;
+}
+
+export class LinkServer implements ShardLinkEvents {
+  readonly #link: ShardLink;
+  readonly #node: LocalNode;
+  readonly #shards: ShardPart;
+  readonly #streams = new Map<number, ServedStream>();
+  /** Open requests that aren't blocked. */
+  #running = 0;
+  #receivedAtMs: number;
+  #sentNotice: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
+  #sentMap: SlotMap | null = null;
+  isClosed = false;
+
+  constructor(link: ShardLink, node: LocalNode, shards: ShardPart) {
+    this.#link = link;
+    this.#node = node;
+    this.#shards = shards;
+    this.#receivedAtMs = node.clock.monotonicMs();
+    this.notify(true);
+  }
+
+  /** Sends a notice if something has changed. Claims can be long, so they are sent only when the other member needs them. */
+  notify(withClaims = false): void {
+    const { number, leader, isStopping, map } = this.#shards;
+    const hasClaims = withClaims && map !== this.#sentMap;
+    if (!hasClaims && this.#sentNotice?.leader === leader && this.#sentNotice.isStopping === isStopping) return;
+    this.#sentNotice = { leader, isStopping };
+    if (hasClaims) this.#sentMap = map;
+    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims: hasClaims ? map.claims : [] } });
+  }
+
+  /** The blocked commands of a member that has failed must not consume elements. */
+  expire(nowMs: number): void {
+    if (nowMs - this.#receivedAtMs >= SILENCE_MS) this.#link.destroy();
+  }
+
+  /** This member is stopping, so blocked commands continue on another one. */
+  releaseWaiting(): void {
+    this.notify();
+    for (const { gate, isBlocked } of this.#streams.values()) if (isBlocked) gate.stopWaiting('timeout');
+  }
+
+  onMessage(bytes: Buffer): void {
+    this.#receivedAtMs = this.#node.clock.monotonicMs();
+    const message = decodeMessage(keepReceived(bytes));
+    switch (message.type) {
+      case 'ping':
+        this.#send(message);
+        break;
+      case 'request':
+        this.#onRequest(message);
+        break;
+      case 'stop-waiting':
+        this.#streams.get(message.stream)?.gate.stopWaiting(message.reply);
+        break;
+      case 'close':
+        this.#streams.get(message.stream)?.gate.close();
+        this.#streams.delete(message.stream);
+        break;
+      default:
+        throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
+    }
+  }
+
+  /** The pings of the other member wait behind its long request, so it gets answers without them. */
+  onProgress(): void {
+    const nowMs = this.#node.clock.monotonicMs();
+    if (nowMs - this.#receivedAtMs < PING_MS) return;
+    this.#receivedAtMs = nowMs;
+    this.#send({ type: 'ping' });
+  }
+
+  onClosed(): void {
+    this.isClosed = true;
+    for (const { gate } of this.#streams.values()) gate.close();
+    this.#streams.clear();
+  }
+
+  #onRequest({ id, stream: number, round, request }: Message & { readonly type: 'request' }): void {
+    const stream = this.#streamOf(number);
+    const { gate } = stream;
+    const mayBlock = isBlocking(request);
+    // WAIT can take for ever, and gets no answer if its stream is closed.
+    const running = mayBlock || request.type === 'replicas' ? 0 : 1;
+    // A full member defers requests, so that they use memory on the sender instead. Each link may still run one at a time: otherwise, two
+    // members that are full of requests for each other would wait for ever.
+    const isCrowded = this.#node.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
+    const answer = (given: ShardOutcome): void => {
+      const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
+      const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : this.#signed(given);
+      if (outcome.type === 'deferred' || request.type === 'describe' || request.type === 'covering') this.notify(true);
+      stream.open -= 1;
+      stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
+      if (mayBlock) stream.isBlocked = false;
+      this.#running -= running;
+      this.#send({ type: 'answer', id, outcome });
+    };
+    stream.open += 1;
+    if (mayBlock) stream.isBlocked = true;
+    this.#running += running;
+    if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
+    else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
+  }
+
+  /** The client is connected to another member, which "this member" in a message must not seem to mean. */
+  #signed(outcome: ShardOutcome): ShardOutcome {
+    if (outcome.type === 'replied' || outcome.type === 'deferred') return outcome;
+    return { ...outcome, message: `from ${this.#shards.name} of shard ${this.#shards.number}: ${outcome.message}` };
+  }
+
+  #streamOf(number: number): ServedStream {
+    const known = this.#streams.get(number);
+    if (known) return known;
+    const stream = { gate: new Gate(this.#node, this.#node.connectLocally()), open: 0, isBlocked: false, replyBytes: 0 };
+    this.#streams.set(number, stream);
+    return stream;
+  }
+
+  #limited(request: ShardRequest, stream: ServedStream): ShardRequest {
+    if (request.type !== 'read') return request;
+    const isCrowded = (): boolean => Math.max(stream.replyBytes, this.#link.waitingBytes) >= LINK_REPLY_BYTES_MAX;
+    return { ...request, replyBytesMax: () => (isCrowded() ? 0 : (request.replyBytesMax?.() ?? 0)) };
+  }
+
+  #send(message: Message): void {
+    if (!this.isClosed) this.#link.sendParts(messageParts(message));
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * Completes the move that the source's log has started (rule S25). It runs on the leader, and keeps nothing on disk: after any failure, the
+ * leader of that time starts to copy again, or learns from the target that it has decided.
+ */
+import { Keyspace } from '../../store/keyspace.ts';
+import { changeChunks, CHUNK_BYTES } from '../../store/shard/changes.ts';
+import type { Outgoing } from '../../store/shard/shard-state.ts';
+import { TARGET_FULL } from '../../store/shard/steps.ts';
+import type { ShardStep } from '../../store/shard/steps.ts';
+import { asBuffer, ByteWriter, parseJson } from '../../base/bytes.ts';
+import type { Reply } from '../../base/reply.ts';
+import { slotsText } from '../../base/slots.ts';
+import type { SlotClaim } from '../../base/slots.ts';
+import type { Outcome } from '../calls/command-service.ts';
+import type { Log } from '../log.ts';
+import type { Replica } from '../replica.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { MOVE_RETRY_MS } from './limits.ts';
+import type { ShardPart } from './shard-part.ts';
+import type { LocalNode } from './local-node.ts';
+
+/** The slots are sealed once a round has copied no more than this, so that the last one is short. */
+const SEAL_BYTES_MAX = 2 * CHUNK_BYTES;
+/** A round that copies more than this share of the previous one isn't catching up. */
+const CATCHING_UP_SHARE = 0.75;
+/** After so many such rounds, writes are throttled. After as many again, the slots are sealed anyway. */
+const SLOW_ROUNDS_MAX = 2;
+/** Chunks on their way at the same time. They share the target's disk syncs. */
+const OPEN_CHUNKS_MAX = 4;
+
+/** An election in either shard interrupts an attempt, which is no reason for concern. */
+const TOLERATED_FAILURES = 2;
+
+const NO_BYTES = Buffer.alloc(0);
+
+class AttemptFailed extends Error {}
+
+export class Mover {
+  /** Attempts of this move that have failed. */
+  #failures = 0;
+  /** Why the last one failed; null once another one has completed a round of copying. */
+  #reason: string | null = null;
+  readonly #shards: ShardPart;
+  readonly #replica: Replica;
+  readonly #node: LocalNode;
+  readonly #log: Log;
+  #isRunning = false;
+  #retryAtMs = 0;
+
+  constructor(shards: ShardPart, replica: Replica, node: LocalNode, log: Log) {
+    this.#shards = shards;
+    this.#replica = replica;
+    this.#node = node;
+    this.#log = log;
+  }
+
+  /** Why the move keeps failing; null if it doesn't. */
+  get problem(): string | null {
+    return this.#failures > TOLERATED_FAILURES || this.#reason === TARGET_FULL ? this.#reason : null;
+  }
+
+  /** Called regularly. */
+  check(nowMs: number): void {
+    const outgoing = this.#shards.committed?.outgoing;
+    if (!outgoing) [this.#failures, this.#reason] = [0, null];
+    if (!outgoing || this.#isRunning || !this.#shards.isLeader || nowMs < this.#retryAtMs) return;
+    this.#isRunning = true;
+    void this.#attempt(outgoing).finally(() => (this.#isRunning = false));
+  }
+
+  async #attempt(outgoing: Outgoing): Promise<void> {
+    const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
+    const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
+    const { clock } = this.#node;
+    try {
+      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.#reason = null));
+      replyOf(await this.#shards.commitStep({ type: 'learn', claims }));
+      if (claims.some(({ shard }) => shard !== this.#shards.number))
+        this.#log.info({ event: 'slots-moved', ...move }, 'moved slots');
+    } catch (error) {
+      if (!(error instanceof AttemptFailed)) throw error;
+      if (error.message !== this.#reason)
+        this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
+      this.#failures += 1;
+      this.#reason = error.message;
+      // Waiting wouldn't help, and sealed slots would stay unavailable.
+      if (error.message === TARGET_FULL)
+        await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });
+      else this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
+    } finally {
+      dispatcher.close();
+    }
+  }
+}
+
+class Attempt {
+  readonly #shards: ShardPart;
+  readonly #replica: Replica;
+  readonly #dispatcher: Dispatcher;
+  readonly #outgoing: Outgoing;
+  readonly #term: number;
+  readonly #token: string;
+  /** The keys as the target has them. */
+  #sent = new Keyspace();
+  #chunks = 0;
+
+  constructor(shards: ShardPart, replica: Replica, dispatcher: Dispatcher, outgoing: Outgoing) {
+    this.#shards = shards;
+    this.#replica = replica;
+    this.#dispatcher = dispatcher;
+    this.#outgoing = outgoing;
+    this.#term = replica.status.term;
+    this.#token = shards.random.hex(16);
+  }
+
+  /** Returns the target's decision. @throws AttemptFailed */
+  async run(onProgress: () => void): Promise<readonly SlotClaim[]> {
+    const { slots, epoch, phase } = this.#outgoing;
+    const move = { source: this.#shards.number, slots, epoch };
+    const begun = replyOf(
+      await this.#send(phase === 'cancelling' ? { type: 'refuse', ...move } : { type: 'begin', ...move, token: this.#token }),
+    );
+    if (begun.type === 'bulk') return decisionIn(begun);
+    if (phase !== 'sealed') {
+      await this.#catchUp(onProgress);
+      await this.#enter('sealed');
+    }
+    await this.#copyChanges();
+    const writes = new ByteWriter();
+    for (const { first, last } of slots)
+      for (const count of this.#sent.slotWrites.counts.subarray(first, last + 1)) writes.uint32(count);
+    const step = { type: 'take-over', token: this.#token, chunks: this.#chunks, timeMs: this.#replica.timeMs() } as const;
+    return decisionIn(replyOf(await this.#send(step, writes.view())));
+  }
+
+  async #catchUp(onProgress: () => void): Promise<void> {
+    let [before, slowRounds] = [Number.POSITIVE_INFINITY, 0];
+    while (slowRounds < 2 * SLOW_ROUNDS_MAX) {
+      const bytes = await this.#copyChanges();
+      onProgress();
+      if (bytes <= SEAL_BYTES_MAX) return;
+      if (bytes > before * CATCHING_UP_SHARE && (slowRounds += 1) === SLOW_ROUNDS_MAX) await this.#enter('throttled');
+      before = bytes;
+    }
+  }
+
+  /** Returns the number of bytes. */
+  async #copyChanges(): Promise<number> {
+    const now = this.#replica.state.frozenKeys();
+    const open: Promise<Outcome>[] = [];
+    let bytes = 0;
+    for (const chunk of changeChunks(this.#sent, now, this.#outgoing.slots)) {
+      open.push(this.#send({ type: 'chunk', token: this.#token, chunks: this.#chunks }, chunk));
+      this.#chunks += 1;
+      bytes += chunk.length;
+      for (const outcome of open.splice(0, open.length - OPEN_CHUNKS_MAX + 1)) replyOf(await outcome);
+    }
+    for (const outcome of open) replyOf(await outcome);
+    this.#sent = now;
+    return bytes;
+  }
+
+  async #enter(phase: 'throttled' | 'sealed'): Promise<void> {
+    replyOf(await this.#shards.commitStep({ type: 'phase', epoch: this.#outgoing.epoch, phase }));
+  }
+
+  async #send(step: ShardStep, payload: Buffer = NO_BYTES): Promise<Outcome> {
+    const { epoch, slots, target } = this.#outgoing;
+    const current = this.#shards.state?.outgoing;
+    const isSame = current?.epoch === epoch && slotsText(current.slots) === slotsText(slots);
+    if (!this.#shards.isLeader || this.#replica.status.term !== this.#term) return failure('the leader changed');
+    if (!isSame || (current.phase === 'cancelling' && step.type !== 'refuse')) return failure('the move was cancelled');
+    return new Promise((resolve) => this.#dispatcher.send({ type: 'shard', step, payload }, resolve, target));
+  }
+}
+
+function failure(message: string): Outcome {
+  return { type: 'unknown', message };
+}
+
+/** @throws AttemptFailed unless the step has succeeded */
+function replyOf(outcome: Outcome): Reply {
+  if (outcome.type === 'refused' && outcome.code === 'OOM') throw new AttemptFailed(TARGET_FULL);
+  if (outcome.type !== 'replied') throw new AttemptFailed(outcome.message);
+  if (outcome.reply.type === 'error') throw new AttemptFailed(outcome.reply.message);
+  return outcome.reply;
+}
+
+function decisionIn(reply: Reply): readonly SlotClaim[] {
+  if (reply.type !== 'bulk') throw new AttemptFailed('the target did not decide');
+  return parseJson(asBuffer(reply.bytes)) as readonly SlotClaim[];
+}

@@ -1,0 +1,106 @@
+/**
+ * The newest applied entries, for the archiver. Every member keeps them, so the archive has no gap after a failover. Each comes with
+ * the state hash after it, which a restore must reproduce. A slow archiver never holds up writes: it misses entries instead.
+ */
+import type { LogPage } from '../../api/admin-calls.ts';
+import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
+import type { Entry } from '../../consensus/core.ts';
+import { isPart } from '../../store/changes/entry.ts';
+import { asBuffer } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+
+/** A page ends with the entry that exceeds this size. */
+const PAGE_BYTES = 1024 * 1024;
+/** An archiver that hasn't asked for this long is gone. */
+const ARCHIVER_SILENCE_MS_MAX = 10_000;
+const NO_BYTES = new Uint8Array(0);
+
+interface AppliedEntry {
+  readonly timeMs: number;
+  readonly stateHash: string;
+  readonly payload: Uint8Array;
+}
+
+export class LogTail implements ReplicaComponent {
+  readonly #replica: Replica;
+  readonly #bytesMax: number;
+  readonly #entries = new Map<number, AppliedEntry>();
+  /** The entries follow this index. */
+  #baseIndex = 0;
+  #baseHash = '';
+  #bytes = 0;
+  readonly #clock: Clock;
+  /** The archiver's last request. */
+  #asked = { after: 0, atMs: Number.NEGATIVE_INFINITY };
+  /** The parts of a long entry arrive faster than any archiver reads, so one such entry gets extra room. */
+  #partsBytes = 0;
+  #extraBytes = 0;
+
+  constructor(replica: Replica, bytesMax: number, clock: Clock) {
+    this.#clock = clock;
+    this.#replica = replica;
+    this.#bytesMax = bytesMax;
+    this.installed();
+  }
+
+  /** PrimaryReplica applies entries that a failover may still discard. They must not reach the archive. */
+  get lastIndex(): number {
+    return Math.min(this.#replica.appliedIndex, this.#replica.status.commitIndex);
+  }
+
+  installed(): void {
+    this.#entries.clear();
+    this.#bytes = this.#partsBytes = this.#extraBytes = 0;
+    this.#baseIndex = this.#replica.appliedIndex;
+    this.#baseHash = this.#replica.state.stateHash;
+  }
+
+  applied(entry: Entry): void {
+    const { timeMs, stateHash } = this.#replica.state;
+    const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
+    this.#entries.set(entry.index, { timeMs, stateHash, payload });
+    this.#bytes += payload.length + ENTRY_MEMORY_BYTES;
+    if (isPart(payload)) {
+      this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;
+      this.#extraBytes = Math.max(this.#extraBytes, this.#partsBytes);
+    }
+    if (!this.#replica.state.hasParts) this.#partsBytes = 0;
+    this.#trim();
+  }
+
+  #trim(): void {
+    while (this.#bytes > this.#bytesMax) {
+      const oldest = this.#entries.get(this.#baseIndex + 1);
+      if (!oldest || (this.#bytes <= this.#bytesMax + this.#extraBytes && this.#isOldestAwaited)) return;
+      this.#baseIndex += 1;
+      this.#baseHash = oldest.stateHash;
+      this.#entries.delete(this.#baseIndex);
+      this.#bytes -= oldest.payload.length + ENTRY_MEMORY_BYTES;
+    }
+    this.#extraBytes = this.#partsBytes;
+  }
+
+  get #isOldestAwaited(): boolean {
+    return this.#asked.after === this.#baseIndex && this.#clock.monotonicMs() - this.#asked.atMs < ARCHIVER_SILENCE_MS_MAX;
+  }
+
+  stateHashAt(index: number): string | null {
+    return index === this.#baseIndex ? this.#baseHash : (this.#entries.get(index)?.stateHash ?? null);
+  }
+
+  entriesAfter(after: number): LogPage['entries'] {
+    if (after < this.#baseIndex) return null;
+    this.#asked = { after, atMs: this.#clock.monotonicMs() };
+    this.#trim();
+    const page = [];
+    for (let index = after + 1, bytes = 0; index <= this.lastIndex && bytes < PAGE_BYTES; index += 1) {
+      const entry = this.#entries.get(index);
+      if (!entry) break;
+      page.push({ ...entry, payload: asBuffer(entry.payload).toString('base64') });
+      bytes += entry.payload.length + ENTRY_MEMORY_BYTES;
+    }
+    return page;
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * A copy of the state for `quorate snapshot save`. It contains everything that was acknowledged before the call. The leader
+ * confirms with a quorum that it leads, applies what was committed by then, and sends a snapshot file from its disk. Unlike a clone
+ * of the state, the file uses no memory, however slowly the client reads it.
+ */
+import { BUILD_VERSION } from '../../base/build.ts';
+import type { Clock } from '../../base/clock.ts';
+import { freeMemory } from '../../base/free-memory.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
+import { DiskError } from '../../disk/disk.ts';
+import { encodeOrigin } from '../../disk/saved-snapshot.ts';
+import type { SnapshotFiles, SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { Membership } from '../../disk/types.ts';
+import type { AdminHandler } from '../membership/admin-part.ts';
+import type { Replica } from '../replica.ts';
+import type { SnapshotTaker } from './taker.ts';
+
+export const CONCURRENT_SAVES_MAX = 4;
+
+const READ_BYTES = 256 * 1024;
+const APPLIED_CHECK_MS = 10;
+
+export interface SnapshotCopy {
+  /** The copy contains all entries up to this index. */
+  readonly index: number;
+  /** Of the state in memory from which the snapshot was taken; null if this process didn't take it. */
+  readonly stateHash: string | null;
+  /** The complete file. A piece is only valid until the next one is requested. */
+  readonly bytes: AsyncIterable<Uint8Array>;
+  /** Must be called after the bytes have been read, or if they won't be read. */
+  readonly end: () => void;
+}
+
+export interface SnapshotSaverParts {
+  readonly replica: Replica;
+  readonly admin: AdminHandler;
+  readonly clock: Clock;
+  readonly membership: Membership;
+  readonly name: string;
+  readonly files: Pick<SnapshotFiles, 'open'>;
+  readonly taker: Pick<SnapshotTaker, 'newestFrom' | 'stateHashAt'>;
+}
+
+/** `snapshot-failed`: the snapshot could not be written to the disk, or not be read. */
+export type SaveRefusalReason = 'not-leader' | 'busy' | 'snapshot-failed';
+
+export class SnapshotSaver {
+  readonly #parts: SnapshotSaverParts;
+  /** Number of calls that have not ended. */
+  #calls = 0;
+  readonly #sources = new Map<SnapshotSource, StoredSnapshot>();
+
+  constructor(parts: SnapshotSaverParts) {
+    this.#parts = parts;
+  }
+
+  async save(): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
+    if (this.#calls >= CONCURRENT_SAVES_MAX) return refuse('busy');
+    this.#calls += 1;
+    const copy = await this.#begin();
+    if (!copy.ok) this.#calls -= 1;
+    return copy;
+  }
+
+  async #begin(): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
+    const { replica, admin, clock, files, taker } = this.#parts;
+    const confirmedIndex = await admin.confirmIndex();
+    // While clients write, the leader always has committed entries that it hasn't applied yet.
+    while (confirmedIndex !== null && replica.appliedIndex < confirmedIndex && !replica.isStopped)
+      await new Promise<void>((resolve) => clock.schedule(APPLIED_CHECK_MS, resolve));
+    if (confirmedIndex === null || replica.isStopped) return refuse(replica.status.role === 'leader' ? 'busy' : 'not-leader');
+    try {
+      const snapshot = await taker.newestFrom(confirmedIndex);
+      return snapshot ? succeed(this.#copyOf(snapshot, await files.open(snapshot))) : refuse('snapshot-failed');
+    } catch (error) {
+      if (error instanceof DiskError) return refuse('snapshot-failed');
+      throw error;
+    }
+  }
+
+  #copyOf(snapshot: StoredSnapshot, source: SnapshotSource): SnapshotCopy {
+    this.#sources.set(source, snapshot);
+    let ended = false;
+    const end = (): void => {
+      if (!ended) this.#calls -= 1;
+      ended = true;
+      void this.#close(source);
+    };
+    const { index } = snapshot.header.base;
+    return { index, stateHash: this.#parts.taker.stateHashAt(index), bytes: this.#read(snapshot, source), end };
+  }
+
+  async *#read({ fileBytes }: StoredSnapshot, source: SnapshotSource): AsyncGenerator<Uint8Array, void, undefined> {
+    const { clock, membership, name } = this.#parts;
+    const { clusterId, generation } = membership;
+    yield encodeOrigin({ clusterId, generation, takenFrom: name, version: BUILD_VERSION, takenAtMs: clock.wallMs() });
+    for (let offset = 0; offset < fileBytes; offset += READ_BYTES) {
+      if (!this.#sources.has(source)) throw new DiskError('ENOSPC', 'the backup was cancelled, because the disk is full');
+      const piece = await source.read(offset, Math.min(READ_BYTES, fileBytes - offset));
+      yield piece;
+      freeMemory(piece);
+    }
+  }
+
+  /**
+   * A file that was replaced by a newer snapshot still uses disk space while it is being sent. If the disk is full, writes come
+   * first (rule S17). Returns whether this freed any space.
+   */
+  async cancelOlderThan(index: number): Promise<boolean> {
+    const outdated = [...this.#sources].filter(([, { header }]) => header.base.index < index);
+    await Promise.all(outdated.map(([source]) => this.#close(source)));
+    return outdated.length > 0;
+  }
+
+  async #close(source: SnapshotSource): Promise<void> {
+    if (this.#sources.delete(source)) await source.close();
+  }
+}

@@ -1,0 +1,456 @@
+/**
+ * The lifecycle of a storage node: its data folder, the running member once the cluster is known, and the status of both. A node
+ * that cannot serve keeps running and reports the reason (rules S11, S12, S15, S16), so that users and the operator can see it.
+ */
+import type { BootstrapRequest, JoinRequest, RecoverRequest, RestoreRequest } from '../api/admin-calls.ts';
+import type { Halt, NodeState } from '../api/node-status.ts';
+import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
+import type { FolderReport } from '../backup/recovery/folder-report.ts';
+import { inspectFolder } from '../backup/recovery/inspect-folder.ts';
+import { QUORUM_UNKNOWN, recoverRunningMember } from '../backup/recovery/recover-own.ts';
+import type { Recovered } from '../backup/recovery/recover.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { present } from '../base/assert.ts';
+import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../base/build.ts';
+import type { MemberId } from '../base/ids.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import { CURRENT_FOLDER, openDataFolder } from '../disk/data-folder.ts';
+import type { DataFolder, MembershipRefusal } from '../disk/data-folder.ts';
+import type { LogDamage } from '../disk/types.ts';
+import { Subscriptions } from './channels/subscriptions.ts';
+import { Admission } from './writes/admission.ts';
+import { WriteGaps } from './calls/write-gaps.ts';
+import type { EtcdActivity } from '../etcd/server/etcd-metrics.ts';
+import type { AdminRefusalReason } from './membership/admin-part.ts';
+import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
+import type { Log } from './log.ts';
+import type { NodeConfig } from './node-config.ts';
+import { NodeService } from './calls/node-service.ts';
+import { recordPoison, POISON_STARTS_MAX, readPoison } from './integrity/poison.ts';
+import type { Poison } from './integrity/poison.ts';
+import { haltOf, haltOfFence } from './integrity/halts.ts';
+import { readinessOf } from './readiness.ts';
+import type { Readiness } from './readiness.ts';
+import type { NodePorts } from './ports.ts';
+import { canRepair, openMember } from './open-serving.ts';
+import { keepEvidence } from './integrity/evidence.ts';
+import { describeDivergence } from './integrity/state-hashes.ts';
+import type { Divergence } from './integrity/state-hashes.ts';
+import type { RunningMember } from './running-member.ts';
+import type { RunningMemberEvents } from './serving-parts.ts';
+import type { StateMachine } from '../store/state-machine.ts';
+import { acceptsRestore, installRestored } from '../server/restore-upload.ts';
+
+/** How long a shutdown waits for a new leader, and then for open calls. */
+export const TRANSFER_MS_MAX = 5000;
+export const DRAIN_MS_MAX = 5000;
+
+export interface StorageNodeParts {
+  readonly config: NodeConfig;
+  readonly ports: NodePorts;
+  readonly dataFolder: DataFolder;
+  readonly log: Log;
+  /**
+   * Called when the process must exit because nothing may be acknowledged any more (rule S10) or an entry cannot be applied (rule
+   * S15).
+   */
+  readonly fatal: (reason: string) => void;
+}
+
+export class StorageNode {
+  readonly config: NodeConfig;
+  readonly ports: NodePorts;
+  readonly startedAtMs: number;
+  /** Kept while `#serving` is replaced: calls wait while the member reopens its data. */
+  readonly admission: Admission;
+  readonly writeGaps: WriteGaps;
+  readonly subscriptions: Subscriptions;
+  readonly spaceListeners = new Set<() => void>();
+  /** Set by the server of the etcd API. */
+  etcdActivity: (() => EtcdActivity) | null = null;
+  /** Set by the server of the S3 API. */
+  chunkClient: ChunkClient | null = null;
+  readonly #log: Log;
+  readonly #fatal: (reason: string) => void;
+  #dataFolder: DataFolder;
+  #serving: RunningMember | null = null;
+  #halt: Halt | null = null;
+  #stopping = false;
+  /** Set when an operation on the data folder failed, so that its content is unknown and the process must exit. */
+  #failed: Error | null = null;
+  #poison: Poison | null = null;
+  #divergence: string | null = null;
+  #firstFeatureLevel = 1;
+  /** The last queued operation. Operations that open, close or change the serving member run one at a time. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: StorageNodeParts) {
+    this.config = parts.config;
+    this.ports = parts.ports;
+    this.#log = parts.log;
+    this.#fatal = parts.fatal;
+    this.#dataFolder = parts.dataFolder;
+    const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
+    this.subscriptions = new Subscriptions(dataBytesMax);
+    this.writeGaps = new WriteGaps(this.ports.clock);
+    this.admission = new Admission(requestsMax, requestBytesMax);
+    this.startedAtMs = parts.ports.clock.wallMs();
+  }
+
+  get dataFolder(): DataFolder {
+    return this.#dataFolder;
+  }
+
+  get serving(): RunningMember | null {
+    return this.#serving;
+  }
+
+  /** Set once a divergence of the members' states was detected (rule S15). */
+  get divergence(): string | null {
+    return this.#divergence;
+  }
+
+  get halt(): Halt | null {
+    return this.#halt;
+  }
+
+  get state(): NodeState {
+    if (this.#stopping) return 'stopping';
+    if (this.#halt) return 'halted';
+    if (!this.#serving) return this.#dataFolder.identity.membership ? 'joining' : 'awaiting-membership';
+    const { id, configuration } = this.#serving.replica.status;
+    return configuration.members.some((member) => member.id === id) ? 'member' : 'joining';
+  }
+
+  /** Opens the member if the data folder belongs to a cluster. A new folder waits for `found` or `join`. */
+  async start(): Promise<void> {
+    await this.#runExclusively(async () => {
+      const poison = await readPoison(this.ports.disk, CURRENT_FOLDER);
+      this.#poison = poison.ok ? poison.value : null;
+      const { fenced, membership, memberId } = this.#dataFolder.identity;
+      this.#log.info(
+        { event: 'data-folder-opened', memberId, name: this.config.name, clusterId: membership?.clusterId ?? null },
+        'opened the data folder',
+      );
+      if (fenced !== null) {
+        this.#halted(haltOfFence(fenced));
+      } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
+        const { index, starts, message } = this.#poison;
+        const text = `entry ${index} could not be applied in ${starts} consecutive starts: ${message}`;
+        this.#halted({ reason: 'PoisonEntry', message: text, needsReplacement: false });
+      } else if (membership) await this.#open();
+    });
+  }
+
+  async bootstrap(request: BootstrapRequest): Promise<Result<null, MembershipRefusal>> {
+    const members = request.members.map(({ id, name }) => ({ id, name, role: 'voter' as const }));
+    const bootstrap = { epoch: request.epoch, configuration: { index: 0, members, removed: [] } };
+    return this.#runExclusivelyOrExit(async () => {
+      const accepted = await this.#dataFolder.bootstrap(request.clusterId, request.generation, bootstrap);
+      if (!accepted.ok) return refuse(accepted.reason);
+      this.#firstFeatureLevel = request.featureLevel ?? NEW_CLUSTER_FEATURE_LEVEL;
+      await this.#dataFolder.beginWithProtocol(request.protocol ?? this.config.protocol);
+      if (!this.#serving && !this.#halt) await this.#open();
+      return succeed(null);
+    });
+  }
+
+  async join(request: JoinRequest): Promise<Result<null, MembershipRefusal>> {
+    return this.#runExclusivelyOrExit(async () => {
+      await this.#stopIfOlder(request);
+      const accepted = await this.#dataFolder.join(request.clusterId, request.generation);
+      if (!accepted.ok) return refuse(accepted.reason);
+      await this.#dataFolder.beginWithProtocol(request.protocol ?? this.config.protocol);
+      if (!this.#serving && !this.#halt) await this.#open();
+      if (request.leader) this.#serving?.membership.setKnownLeader(request.leader);
+      return succeed(null);
+    });
+  }
+
+  /** Returns false, and changes nothing, unless this member is empty. */
+  async restore(request: RestoreRequest, state: StateMachine): Promise<boolean> {
+    return this.#runExclusivelyOrExit(async () => {
+      if (this.#stopping || !acceptsRestore(this.#dataFolder.identity, request.memberId)) return false;
+      this.#dataFolder = await installRestored(this.ports, this.config.name, request, state);
+      await this.#open(state);
+      return true;
+    });
+  }
+
+  /** A caller with the admin token reported a higher generation of our cluster (rule S5). */
+  async #stopIfOlder({ clusterId, generation }: JoinRequest): Promise<void> {
+    const { membership } = this.#dataFolder.identity;
+    if (membership?.clusterId !== clusterId || generation.number <= membership.generation.number) return;
+    await this.#fence('HigherGeneration', `this cluster has a newer generation: ${generation.number} (${generation.id})`);
+  }
+
+  /** Returns what an operator needs to know before recovering from the loss of a quorum. */
+  async inspect(): Promise<FolderReport> {
+    return this.#runExclusively(async () => (await inspectFolder(this.ports.disk, this.config.name)).report);
+  }
+
+  /**
+   * Rule S5: someone decided that the quorum is permanently lost, and this member continues alone. If it is rejected, nothing has
+   * changed.
+   */
+  async recover(request: RecoverRequest): Promise<Result<Recovered, string>> {
+    // There may be no leader only because an election is in progress.
+    while (this.#isAwaitingLeader) await new Promise<void>((resolve) => this.ports.clock.schedule(TICK_MS, resolve));
+    return this.#runExclusivelyOrExit(async () => {
+      if (this.#stopping) return refuse('this member is stopping');
+      const leader = this.#serving?.replica.status.leader ?? null;
+      if (leader !== null) return refuse(`there is still a quorum: ${leader.name} is the leader`);
+      if (this.#halt?.reason === 'HigherGeneration')
+        return refuse(`${this.#halt.message}; start the member that was recovered then, because it has the newer writes`);
+      if (!this.#serving && request.quorumIsLost !== true) return refuse(QUORUM_UNKNOWN);
+      await this.#close();
+      const { disk, random } = this.ports;
+      const recovered = await recoverRunningMember({ ...this.ports, path: this.config.name, chunks: this.chunkClient }, request);
+      if (recovered.ok) {
+        const opened = await openDataFolder(disk, random);
+        this.#dataFolder = present(opened.ok ? opened.value : null, 'the folder has just been written');
+        [this.#halt, this.#divergence, this.#poison] = [null, null, null];
+        this.#log.warn(
+          { event: 'recovered', ...recovered.value },
+          'recovered: this member is now the only member of the cluster',
+        );
+      }
+      if (this.#halt === null) await this.#open();
+      return recovered;
+    });
+  }
+
+  get #isAwaitingLeader(): boolean {
+    const serving = this.#serving;
+    if (!serving || this.#stopping) return false;
+    return serving.replica.status.leader === null && serving.leaderlessMs < RECOVER_LEADERLESS_MS;
+  }
+
+  /** Rule S16: allowed only if every member of the latest configuration supports the level. */
+  async raiseFeatureLevel(
+    level: number,
+  ): Promise<Result<null, AdminRefusalReason | 'feature-level-unsupported' | 'feature-level-skipped'>> {
+    const serving = this.#serving;
+    if (serving?.replica.status.role !== 'leader') return refuse('not-leader');
+    const { state, status, network } = serving.replica;
+    if (level === state.featureLevel) return succeed(null);
+    if (level !== state.featureLevel + 1) return refuse('feature-level-skipped');
+    const supports = (id: MemberId): boolean => {
+      const max = id === status.id ? FEATURE_LEVEL_MAX : network.supportedLevels(id)?.max;
+      return max !== undefined && max >= level;
+    };
+    if (!status.configuration.members.every((member) => supports(member.id))) return refuse('feature-level-unsupported');
+    return new Promise((resolve) => {
+      serving.commands.proposeOperation({ type: 'raise-feature-level', level }, (outcome) => {
+        if (outcome.type === 'replied') resolve(succeed(null));
+        else resolve(refuse(outcome.type === 'unknown' ? 'unknown' : 'not-leader'));
+      });
+    });
+  }
+
+  readiness(): Readiness {
+    return readinessOf(this);
+  }
+
+  /**
+   * The first step of a shutdown: reports the node as not ready, and transfers leadership if another voter can take over. Never
+   * throws.
+   */
+  async prepareStop(): Promise<void> {
+    this.#stopping = true;
+    const serving = this.#serving;
+    if (!serving) return;
+    const { status } = serving.replica;
+    const others = status.configuration.members.some((member) => member.role === 'voter' && member.id !== status.id);
+    if (status.role !== 'leader' || !others) return;
+    const timeout = new Promise<null>((resolve) => this.ports.clock.schedule(TRANSFER_MS_MAX, () => resolve(null)));
+    const result = await Promise.race([serving.admin.transferLeadership(null), timeout]);
+    this.#log.info(
+      { event: 'leadership-handed-over', handedOver: result?.ok ?? false },
+      'tried to transfer leadership before stopping',
+    );
+  }
+
+  /** Waits for open calls and closes the log. Call `prepareStop` first. */
+  async stop(): Promise<void> {
+    this.#stopping = true;
+    await this.#serving?.drain(DRAIN_MS_MAX);
+    await this.#runExclusively(async () => this.#close());
+  }
+
+  async #open(snapshotState?: StateMachine): Promise<void> {
+    const { membership } = this.#dataFolder.identity;
+    if (!membership) return;
+    await this.#dataFolder.beginWithProtocol(this.config.protocol);
+    const { identity } = this.#dataFolder;
+    const { config, ports, admission, subscriptions, spaceListeners } = this;
+    const target = new NodeService(this, 0);
+    const clients = { admission, subscriptions, spaceListeners, target };
+    const parts = {
+      config,
+      membership,
+      folder: CURRENT_FOLDER,
+      ports,
+      ...clients,
+      log: this.#log,
+      firstFeatureLevel: this.#firstFeatureLevel,
+    };
+    let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);
+    if (!opened.ok && canRepair(opened.reason)) {
+      // Save this before the damaged part is overwritten, so that the next start still knows that acknowledged entries were lost
+      // (rule S11).
+      await this.#dataFolder.recordLoss(opened.reason.damage.newestTerm);
+      opened = await openMember({ ...parts, identity: this.#dataFolder.identity, events: this.#events() });
+    }
+    if (!opened.ok) {
+      await this.#damaged(opened.reason.damage);
+      return;
+    }
+    this.#serving = opened.value;
+    const { lastIndex, term } = opened.value.replica.status;
+    this.#log.info({ event: 'log-opened', lastIndex, term, appliedIndex: opened.value.replica.appliedIndex }, 'opened the log');
+  }
+
+  async #damaged(damage: LogDamage): Promise<void> {
+    const message = `${damage.file} at byte ${damage.offset}: ${damage.message}`;
+    switch (damage.type) {
+      case 'unknown-format':
+        this.#halted({ reason: 'UnknownFormat', message, needsReplacement: false });
+        return;
+      case 'foreign':
+        this.#halted({ reason: 'ForeignFolder', message, needsReplacement: false });
+        return;
+      case 'corrupt':
+      case 'gap':
+        // The damage may hide our newest vote, so this id must never vote again, whatever the next start finds (rule S11).
+        await this.#dataFolder.fence(`LogCorrupt: ${message}`);
+        this.#halted({ reason: 'LogCorrupt', message, needsReplacement: true });
+        return;
+    }
+  }
+
+  #halted(halt: Halt): void {
+    this.#halt = halt;
+    this.#log.error({ event: 'halted', reason: halt.reason, message: halt.message }, 'member halted');
+  }
+
+  async #close(): Promise<void> {
+    const serving = this.#serving;
+    this.#serving = null;
+    await serving?.stop();
+  }
+
+  #events(): RunningMemberEvents {
+    return {
+      removed: (id, removedAt) => this.#begin(async () => this.#startOver(id, removedAt)),
+      outdatedVolume: (message) => this.#begin(async () => this.#fence('OutdatedVolume', message)),
+      higherGeneration: (message) => this.#begin(async () => this.#fence('HigherGeneration', message)),
+      poisoned: (index, error) => this.#begin(async () => this.#onPoison(index, error)),
+      diverged: (divergence) => this.#begin(async () => this.#onDivergence(divergence)),
+      healed: () => this.#begin(async () => this.#onHealed()),
+      protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
+      rolledBack: () => this.#begin(async () => this.#reopen()),
+      logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
+    };
+  }
+
+  /**
+   * Rule S3: a confirmed leader reported that this member was removed. Moves the old data folder aside and joins again under a
+   * new id.
+   */
+  async #startOver(id: MemberId, removedAt: number): Promise<void> {
+    const { identity } = this.#dataFolder;
+    if (this.#stopping || !this.#serving || !identity.membership) return;
+    // The report may arrive more than once. By then, the data folder may already have a new id.
+    if (identity.memberId !== id) return;
+    const { clusterId, generation } = identity.membership;
+    this.#log.warn(
+      { event: 'removed', memberId: identity.memberId, removedAt },
+      'this member was removed from the cluster; moving its data folder aside',
+    );
+    const reserveBytes = this.#serving.diskWatch.reserveBytes(this.#serving.replica.state.dataBytes);
+    await this.#close();
+    const outcome = await this.#dataFolder.setAside(reserveBytes);
+    this.#dataFolder = outcome.fresh;
+    const { memberId } = outcome.fresh.identity;
+    this.#log.info(
+      { event: 'data-folder-replaced', memberId, asideFolder: outcome.asideFolder, oldBytes: outcome.oldBytes },
+      'created a new data folder with a new ID',
+    );
+    await this.#dataFolder.join(clusterId, generation);
+    if (identity.protocol) await this.#dataFolder.beginWithProtocol(identity.protocol);
+    await this.#open();
+  }
+
+  /** Applies the log again, without the entries that a failover has discarded. */
+  async #reopen(): Promise<void> {
+    if (this.#stopping || !this.#serving) return;
+    this.#log.warn({ event: 'rolled-back' }, 'a new leader lacks writes that were applied here; applying the log without them');
+    const { appliedIndex } = this.#serving.replica;
+    await this.#close();
+    await this.#open();
+    // The log on disk now ends where the histories diverge.
+    this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
+  }
+
+  async #onHealed(): Promise<void> {
+    await this.#dataFolder.recordRecovery();
+    this.#log.info(
+      { event: 'log-healed', memberId: this.#dataFolder.identity.memberId },
+      'restored the entries that the damaged log had lost',
+    );
+  }
+
+  /** Rule S15: a member in the minority stops serving. Without a majority, all members continue and report the divergence. */
+  async #onDivergence(divergence: Divergence): Promise<void> {
+    const message = describeDivergence(divergence);
+    this.#divergence ??= message;
+    this.#log.error({ event: 'state-differs', ...divergence }, 'members have different states');
+    await keepEvidence(this.ports.disk, CURRENT_FOLDER, divergence);
+    if (divergence.verdict === 'minority') await this.#fence('StateDiverged', message);
+  }
+
+  async #fence(reason: 'OutdatedVolume' | 'HigherGeneration' | 'StateDiverged', message: string): Promise<void> {
+    if (this.#halt || this.#stopping) return;
+    await this.#dataFolder.fence(`${reason}: ${message}`);
+    this.#halted(haltOf(reason, message));
+    await this.#close();
+  }
+
+  async #onPoison(index: number, error: unknown): Promise<void> {
+    const message = errorMessage(error);
+    const poison = await recordPoison(this.ports.disk, CURRENT_FOLDER, this.#poison, index, message);
+    this.#fatal(`failed to apply entry ${index} (${poison.starts} consecutive starts): ${message}`);
+  }
+
+  /** Starts an operation without waiting for it. */
+  #begin(act: () => Promise<void>): void {
+    // `#runExclusivelyOrExit` has already reported the error as fatal.
+    this.#runExclusivelyOrExit(act).catch(() => null);
+  }
+
+  /**
+   * After a failure here the content of the disk is unknown: the process exits, and the next start opens whatever is on disk
+   * (rule S10).
+   */
+  async #runExclusivelyOrExit<Value>(act: () => Promise<Value>): Promise<Value> {
+    return this.#runExclusively(async () => {
+      // An earlier operation failed; do nothing more until the process exits.
+      if (this.#failed !== null) throw this.#failed;
+      try {
+        return await act();
+      } catch (error) {
+        this.#failed = error instanceof Error ? error : new Error(String(error));
+        this.#fatal(`cannot use the data folder: ${this.#failed.message}`);
+        throw this.#failed;
+      }
+    });
+  }
+
+  async #runExclusively<Value>(act: () => Promise<Value>): Promise<Value> {
+    const turn = this.#last.then(act);
+    this.#last = turn.catch(() => null);
+    return turn;
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Watches the time while a command runs (rule S18). A script that takes long is run again with pauses, so that the member keeps working.
+ * For all other slow work, the member tells the others that it is busy, and they don't take its silence for a failure.
+ */
+import { SCRIPT_TIMED_OUT } from '../store/budget.ts';
+import type { Command } from '../store/command.ts';
+import type { PausedScript } from '../store/executor.ts';
+import type { Supervisor } from '../store/pace.ts';
+import type { Clock } from '../base/clock.ts';
+import { errorMessage } from '../base/error-message.ts';
+import type { MemberId } from '../base/ids.ts';
+import { errorReply } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import { BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS } from './limits.ts';
+import type { Replica } from './replica.ts';
+
+/** A simulated clock stands still while a script runs, so the script's questions count too. */
+const QUICK_QUESTIONS_MAX = 20_000;
+const SLICE_QUESTIONS_MAX = 2000;
+
+const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
+
+const STOPPING = errorReply('LOADING this member is stopping; nothing was changed; it is safe to retry');
+
+export class Watchdog implements Supervisor {
+  subscribersOf: Supervisor['subscribersOf'] = () => 0;
+  readonly #replica: Replica;
+  readonly #clock: Clock;
+  readonly #scriptMsMax: number;
+  /** Until when each of them is busy. */
+  readonly #busyPeers = new Map<MemberId, number>();
+  /** Since when the event loop has been waiting; null if it isn't known to wait. */
+  #busySinceMs: number | null = null;
+  #hasAnnounced = false;
+  readonly #slowScripts = new WeakSet<Command>();
+  /** Ends one of the paused scripts with a reply. */
+  readonly #paused = new Set<(reply: Reply) => void>();
+  /** For the running script. Its time counts from its first question, because most scripts never ask. */
+  #limit = { ms: 0, questions: 0, pauseMs: 0, pauseQuestions: 0 };
+  #askedSinceMs: number | null = null;
+  #askedMs = 0;
+  #questions = 0;
+
+  constructor(replica: Replica, clock: Clock, scriptMsMax: number) {
+    this.#replica = replica;
+    this.#clock = clock;
+    this.#scriptMsMax = scriptMsMax;
+  }
+
+  /** Call this before a script's first attempt. False if that has already turned out to be slow. */
+  tryQuickly(script: Command): boolean {
+    this.#allow(QUICK_SCRIPT_MS, QUICK_QUESTIONS_MAX);
+    return !this.#slowScripts.has(script);
+  }
+
+  wasSlow(script: Command): void {
+    this.#slowScripts.add(script);
+  }
+
+  /** For the scripts of a transaction. */
+  allowWithoutPause(): void {
+    this.#allow(Math.min(this.#scriptMsMax, BUSY_MS_MAX / 2));
+  }
+
+  #allow(ms: number, questions = Infinity, pauseMs = Infinity, pauseQuestions = Infinity): void {
+    this.#limit = { ms, questions, pauseMs, pauseQuestions };
+    this.#askedSinceMs = null;
+    this.#questions = 0;
+  }
+
+  /**
+   * Runs a script in later turns of the event loop, until it ends, is killed or reaches its time limit.
+   *
+   * @returns a function that drops it without a call of `done`
+   */
+  runSlowly(resume: PausedScript, done: (reply: Reply, hasEnded: boolean) => void): () => void {
+    const deadlineMs = this.#clock.monotonicMs() + this.#scriptMsMax;
+    const drop = (): void => {
+      cancel();
+      this.#paused.delete(stop);
+    };
+    const stop = (reply: Reply, hasEnded = false): void => {
+      drop();
+      done(reply, hasEnded);
+    };
+    const runSlice = (): void => {
+      const startedMs = this.#clock.monotonicMs();
+      // It can't pause everywhere, for example not in the comparator of a sort.
+      this.#allow(Math.min(deadlineMs - startedMs, BUSY_MS_MAX / 2), Infinity, SCRIPT_SLICE_MS, SLICE_QUESTIONS_MAX);
+      let reply: Reply | null;
+      try {
+        reply = startedMs < deadlineMs ? resume() : SCRIPT_TIMED_OUT;
+      } catch (error) {
+        stop(errorReply(`ERR internal error (${errorMessage(error)}); nothing was changed`));
+        return;
+      }
+      if (reply) stop(reply, reply !== SCRIPT_TIMED_OUT);
+      else cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
+    };
+    let cancel = this.#clock.schedule(0, runSlice);
+    this.#paused.add(stop);
+    return drop;
+  }
+
+  /** SCRIPT KILL. Returns the number of scripts that were running. */
+  killScripts(): number {
+    const paused = [...this.#paused];
+    for (const stop of paused) stop(KILLED);
+    return paused.length;
+  }
+
+  /** Ends the scripts that only read. */
+  abandon(): void {
+    for (const stop of [...this.#paused]) stop(STOPPING);
+  }
+
+  mayScriptContinue(): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    this.#noteWork(nowMs, 0);
+    this.#askedMs = nowMs - (this.#askedSinceMs ??= nowMs);
+    this.#questions += 1;
+    return this.#askedMs < this.#limit.ms && this.#questions < this.#limit.questions;
+  }
+
+  shouldScriptPause(): boolean {
+    return this.#askedMs >= this.#limit.pauseMs || this.#questions >= this.#limit.pauseQuestions;
+  }
+
+  onWork(expectedMs: number): void {
+    this.#noteWork(this.#clock.monotonicMs(), expectedMs);
+  }
+
+  /** For work outside of commands, which is usually too short to look at the clock. */
+  expect(ms: number): void {
+    if (ms >= BUSY_NOTICE_MS) this.onWork(ms);
+  }
+
+  #noteWork(nowMs: number, expectedMs: number): void {
+    if (this.#busySinceMs === null) {
+      this.#busySinceMs = nowMs;
+      this.#clock.schedule(0, () => {
+        if (this.#hasAnnounced) this.#announce(0);
+        [this.#busySinceMs, this.#hasAnnounced] = [null, false];
+      });
+    }
+    if (this.#hasAnnounced || nowMs - this.#busySinceMs + expectedMs < BUSY_NOTICE_MS) return;
+    this.#hasAnnounced = true;
+    this.#announce(BUSY_MS_MAX);
+  }
+
+  #announce(forMs: number): void {
+    if (this.#replica.isStopped) return;
+    const { network, status } = this.#replica;
+    for (const member of status.configuration.members) {
+      // Release 0.2.0 doesn't know the frame.
+      if (member.id !== status.id && (network.supportedLevels(member.id)?.max ?? 0) > 1)
+        network.send(member, 'control', { type: 'busy', forMs });
+    }
+    network.flush();
+  }
+
+  onBusy(peer: MemberId, forMs: number): void {
+    if (forMs === 0) this.#busyPeers.delete(peer);
+    else this.#busyPeers.set(peer, this.#clock.monotonicMs() + Math.min(forMs, BUSY_MS_MAX));
+  }
+
+  isBusy(peer: MemberId | undefined): boolean {
+    return peer !== undefined && this.#busyPeers.has(peer);
+  }
+
+  /** Call this before each tick of the core. */
+  beforeTick(nowMs: number): void {
+    for (const [id, untilMs] of this.#busyPeers) {
+      if (nowMs < untilMs) this.#replica.enqueue({ type: 'peer-busy', id });
+      else this.#busyPeers.delete(id);
+    }
+  }
+}

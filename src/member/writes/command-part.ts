@@ -1,0 +1,333 @@
+/**
+ * The operations that wait for a turn: those that other members have forwarded, and those of this member that couldn't run on their
+ * arrival. The leader runs them (leader.ts), and other members forward them once (rule S14).
+ *
+ * They wait longer only for space, in the log or at the leader (each follower has a share of its requestBytesMax), and for a slow script.
+ * If the term changes, those that were not sent are rejected. Their connection still has them and knows their order (client-calls.ts).
+ */
+import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
+import type { Operation } from '../../store/operation.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import { earlyDeadlineError } from './early-deadlines.ts';
+import { ForwardTable } from './forward-table.ts';
+import { AnswerAssembler, receiveForwardRequests, forwardRequestFrame } from './forwarding.ts';
+import type { ForwardedRequest } from './forwarding.ts';
+import type { NodeLimits } from '../../api/node-settings.ts';
+import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
+import { AnswerOutbox } from './answer-outbox.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { Admission } from './admission.ts';
+import { addsData, operationBytes } from './operations.ts';
+import type { OrderedOperation, WaitingOperation } from './operations.ts';
+import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
+import type { PeerAddress } from '../ports.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { Command } from '../../store/command.ts';
+import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
+import type { Leader, LeaderParts } from './leader.ts';
+
+/** Why writes that need more space are rejected (rule S17). */
+export type Fullness = 'no' | 'memory' | 'disk';
+
+export class CommandHandler implements ReplicaComponent {
+  readonly #replica: Replica;
+  readonly #leader: Leader;
+  readonly #clock: Clock;
+  readonly #watchdog: Watchdog;
+  readonly #limits: NodeLimits;
+  readonly #forwards: ForwardTable;
+  readonly #admission: Admission;
+  readonly #firstFeatureLevel: number;
+  /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
+  #arrived: WaitingOperation[] = [];
+  /** The term that `#writes` are meant for. */
+  #term = 0;
+  #writes: WaitingOperation[] = [];
+  /** They go before `#writes`. */
+  readonly #undone: WaitingOperation[] = [];
+  readonly #answers: AnswerOutbox;
+  readonly #assemblers = new Map<MemberId, AnswerAssembler>();
+  #diskFull = false;
+  #tickInFlight = false;
+  /** Nothing that waits here has to go first, and no write needs a check. */
+  #mayOvertake = false;
+
+  /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
+  constructor(leader: Leader, { replica, numbers, ports, limits, admission, watchdog }: LeaderParts, firstFeatureLevel: number) {
+    this.#watchdog = watchdog;
+    this.#replica = replica;
+    this.#leader = leader;
+    this.#admission = admission;
+    this.#clock = ports.clock;
+    this.#limits = limits;
+    this.#firstFeatureLevel = firstFeatureLevel;
+    this.#forwards = new ForwardTable(numbers, limits.scriptMsMax);
+    this.#answers = new AnswerOutbox((to, frame) => replica.network.send(to, 'bulk', frame));
+    leader.onUndone = (write) => {
+      this.#undone.push(write);
+      this.keepOrder();
+    };
+  }
+
+  /** The leader, if a command that has just arrived may run without waiting for a turn. */
+  leaderFor({ definition }: Command): Leader | null {
+    if (!this.#mayOvertake || !this.#leader.isReady) return null;
+    // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).
+    return definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
+  }
+
+  /** The next turn may end the wait of a blocked command, and no write may give it an element before. */
+  keepOrder(): void {
+    this.#mayOvertake = false;
+    this.#replica.wake();
+  }
+
+  get fullness(): Fullness {
+    const { dataBytes } = this.#replica.state;
+    if (dataBytes >= this.#leader.dataLimit.bytesAt(dataBytes)) return 'memory';
+    return this.#diskFull ? 'disk' : 'no';
+  }
+
+  get dataBytesMax(): number {
+    return this.#limits.dataBytesMax;
+  }
+
+  setDiskFull(full: boolean): void {
+    this.#diskFull = full;
+    if (full) this.keepOrder();
+  }
+
+  write(operation: OrderedOperation, done: OutcomeCallback): void {
+    this.#arrived.push({ operation, done });
+    if (operation.type === 'stop-waiting') this.keepOrder();
+    this.#replica.wake();
+  }
+
+  /** Puts these writes before the other unsent ones of this member. Only during a turn, before `propose`. */
+  writeFirst(writes: readonly { readonly operation: OrderedOperation; readonly done: OutcomeCallback }[]): void {
+    this.#arrived = [...writes, ...this.#arrived];
+  }
+
+  get hasUnsentWrites(): boolean {
+    return this.#arrived.length + this.#writes.length > 0;
+  }
+
+  /** Removes a member's blocked commands before any waiting write runs. Only for the leader, during a turn. */
+  forgetWaiters(member: string, done: OutcomeCallback): void {
+    const writes = this.#writes;
+    this.#writes = [{ operation: { type: 'forget-waiters', member, currentProcess: 0 }, done }];
+    for (const write of writes) {
+      if (write.operation.type !== 'blocking' || write.operation.waiter.member !== member) this.#writes.push(write);
+      else write.done({ type: 'refused', code: 'LOADING', message: 'the leader lost its connection to this member' });
+    }
+  }
+
+  /** @throws MalformedBytesError */
+  onForwardRequest(from: PeerAddress, bytes: Uint8Array): void {
+    const { term, requests } = receiveForwardRequests(bytes);
+    const status = this.#replica.status;
+    const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
+    for (const { request, operation } of requests) {
+      const answer = (outcome: Outcome): void => this.#answer(from, request, outcome);
+      if (status.role !== 'leader' || status.term !== term) {
+        answer({ type: 'refused', code: 'LOADING', message: 'the command was forwarded to a former leader' });
+        continue;
+      }
+      const bytes = operationBytes(operation);
+      this.#admission.enter(bytes);
+      const done = (outcome: Outcome): void => {
+        this.#admission.leave(bytes);
+        answer(outcome);
+      };
+      this.#writes.push({ operation, done, deadlineMs, origin: { member: from.id, request } });
+    }
+    this.#replica.wake();
+  }
+
+  /** @throws MalformedBytesError */
+  onForwardAnswer(from: MemberId, frame: ForwardAnswerFrame): void {
+    const assembler = this.#assemblers.get(from) ?? new AnswerAssembler();
+    this.#assemblers.set(from, assembler);
+    for (const { request, outcome } of assembler.push(frame)) this.#forwards.answered(from, request, outcome);
+    if (this.#arrived.length > 0) this.#replica.wake();
+  }
+
+  /** A connection to or from this member broke, so its answers may be lost. */
+  onUnreachable(id: MemberId): void {
+    this.#assemblers.delete(id);
+    this.#forwards.unreachable(id, this.#clock.monotonicMs());
+  }
+
+  /** Called on every tick. */
+  expire(nowMs: number): void {
+    const leader = this.#replica.status.leader?.id;
+    if (leader && this.#watchdog.isBusy(leader)) this.#forwards.postpone(leader, nowMs);
+    this.#forwards.expire(nowMs);
+    this.#refuseLate(nowMs);
+    if (this.#answers.retry(nowMs)) this.#replica.wake();
+    this.#expireKeys();
+  }
+
+  roleChanged({ leader, term }: CoreStatus, nowMs: number): void {
+    if (leader) this.#forwards.followed(term, nowMs, this.#replica.protocol.isGapless);
+  }
+
+  /** Nothing that was forwarded under the old protocol can take effect any more. */
+  onProtocolSwitched(): void {
+    this.#forwards.passed(Number.POSITIVE_INFINITY);
+  }
+
+  abandon(message: string): void {
+    this.#forwards.abandon(message);
+    this.#refuseUnsent(message);
+  }
+
+  propose(status: CoreStatus): void {
+    this.#mayOvertake = false;
+    this.#leader.observe(status);
+    if (this.#undone.length > 0) this.#writes = [...this.#undone.splice(0), ...this.#writes];
+    if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
+    this.#term = status.term;
+    if (status.role === 'leader') this.#runWaiting(status);
+    else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
+    else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');
+  }
+
+  #runWaiting(status: CoreStatus): void {
+    const leader = this.#leader;
+    if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster(status);
+    if (!leader.isReady) return;
+    const writes = [...this.#writes, ...this.#arrived];
+    [this.#writes, this.#arrived] = [[], []];
+    const ahead = this.#replica.timeAhead();
+    const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
+    for (const [position, write] of writes.entries()) {
+      const { operation, done } = write;
+      const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
+      if (isLate || !this.#leader.isReady) {
+        this.#writes = [...writes.slice(position), ...this.#writes];
+        if (isLate) this.#replica.wake();
+        return;
+      }
+      // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
+      const reply = ahead && earlyDeadlineError(operation, ahead);
+      if (reply) done({ type: 'replied', reply });
+      else if (this.#diskFull && addsData(operation))
+        done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
+      else leader.execute(write);
+    }
+    this.#mayOvertake = !ahead && !this.#diskFull && this.#arrived.length === 0;
+  }
+
+  /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
+  #beginCluster({ configuration }: CoreStatus): void {
+    const { network, state } = this.#replica;
+    const supported = configuration.members.map(({ id }) => network.supportedLevels(id)?.max ?? FEATURE_LEVEL_MAX);
+    const level = Math.min(this.#firstFeatureLevel, ...supported);
+    if (level > 1 && state.drafts.isEmpty)
+      this.#leader.execute({ operation: { type: 'raise-feature-level', level }, done: () => undefined });
+  }
+
+  awaits(): boolean {
+    return this.#forwards.bytes > 0;
+  }
+
+  applied(entry: Entry): void {
+    if (this.#forwards.bytes === 0) return;
+    const { state, status, protocol } = this.#replica;
+    for (const { member, request, reply } of entry.kind === 'command' ? state.outcomes : [])
+      if (member === status.id && this.#forwards.isOpen(request)) this.#forwards.applied(request, reply());
+    if (protocol.isGapless) this.#forwards.passed(entry.term);
+  }
+
+  installed(): void {
+    this.#forwards.covered();
+  }
+
+  settle(): void {
+    this.#answers.flush(this.#clock.monotonicMs());
+  }
+
+  #forward(leader: Member, { term, configuration }: CoreStatus): void {
+    if (this.#arrived.length === 0) return;
+    const nowMs = this.#clock.monotonicMs();
+    const shareBytes = this.#limits.requestBytesMax / Math.max(1, configuration.members.length);
+    let requests: ForwardedRequest[] = [];
+    let bytes = 0;
+    let isReachable = true;
+    const flush = (): void => {
+      if (requests.length === 0) return;
+      const frame = forwardRequestFrame(term, requests);
+      // If a frame could not be sent, later ones must not be sent either, to keep the order.
+      isReachable &&= this.#replica.network.send(leader, 'bulk', frame);
+      if (!isReachable) for (const { request } of requests) this.#forwards.notSent(request);
+      requests = [];
+      bytes = 0;
+    };
+    let sent = 0;
+    for (const { operation, done } of this.#arrived) {
+      if (this.#forwards.bytes >= shareBytes) break;
+      sent += 1;
+      requests.push(this.#forwards.begin(operation, leader.id, term, nowMs, done));
+      bytes += operationBytes(operation);
+      if (bytes >= this.#limits.entryBytesMax) flush();
+    }
+    this.#arrived = this.#arrived.slice(sent);
+    flush();
+  }
+
+  #refuseUnsent(message: string): void {
+    const unsent = [...this.#undone.splice(0), ...this.#writes, ...this.#arrived];
+    this.#writes = [];
+    this.#arrived = [];
+    for (const { done } of unsent) done({ type: 'refused', code: 'LOADING', message });
+  }
+
+  /**
+   * Rejects writes that have waited too long. Otherwise, their clients would soon get an unknown outcome, and might retry them
+   * (rule S14).
+   */
+  #refuseLate(nowMs: number): void {
+    const isLate = ({ deadlineMs = Number.POSITIVE_INFINITY }: WaitingOperation): boolean => nowMs >= deadlineMs;
+    const late = this.#writes.filter(isLate);
+    if (late.length === 0) return;
+    this.#writes = this.#writes.filter((write) => !isLate(write));
+    for (const { done } of late)
+      done({
+        type: 'refused',
+        code: 'LOADING',
+        message: this.#leader.isInScript
+          ? 'the leader is running a slow script'
+          : 'timed out waiting for space in the log of the leader',
+      });
+  }
+
+  /** Removes expired keys even if nobody reads them, and the parts of an entry that was never finished, to free their memory. */
+  #expireKeys(): void {
+    const { status, state } = this.#replica;
+    if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped) return;
+    const deadlineMs = state.nextDeadlineMs();
+    const hasLeftovers = state.hasParts && state.drafts.isEmpty;
+    if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;
+    this.#tickInFlight = true;
+    const done = (): void => {
+      this.#tickInFlight = false;
+    };
+    this.#writes.push({ operation: { type: 'tick' }, done });
+    this.#replica.wake();
+  }
+
+  /** For operations of the leader itself, such as a step of a shard or raising the feature level. They are never forwarded. */
+  proposeOperation(operation: Operation, done: OutcomeCallback): void {
+    this.#writes.push({ operation, done });
+    this.#replica.wake();
+  }
+
+  #answer(to: PeerAddress, request: number, outcome: Outcome): void {
+    this.#answers.add(to, request, outcome);
+    this.#replica.wake();
+  }
+}

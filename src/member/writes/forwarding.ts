@@ -1,0 +1,206 @@
+/**
+ * Writes that a follower forwards to the leader (rule S14: only once). Requests contain the term of the leader that they are
+ * meant for, and a leader of another term rejects them. So a frame that was delayed in a buffer during an election can't take
+ * effect after later writes.
+ */
+import { decodeBatch, writeSingleBatch } from '../../store/batch-codec.ts';
+import { present } from '../../base/assert.ts';
+import { ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../base/bytes.ts';
+import type { BytePart, ByteWriter } from '../../base/bytes.ts';
+import { LONG_FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
+import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
+import { readReply, writeReply } from '../../base/reply-codec.ts';
+import { keepReceived } from '../../net/peer/length-prefix.ts';
+import type { OutgoingFrame } from '../../net/peer/peer-network.ts';
+import { replyBytes } from '../../redis/resp/encoder.ts';
+import type { OrderedOperation } from './operations.ts';
+import type { Outcome } from '../calls/command-service.ts';
+
+export interface ForwardedRequest {
+  /** Unique since the sender started. */
+  readonly request: number;
+  readonly operation: OrderedOperation;
+}
+
+export interface ForwardedAnswer {
+  readonly request: number;
+  readonly outcome: Outcome;
+}
+
+/** The order defines their codes in frames. */
+const refusalCodes = ['LOADING', 'OOM', 'CROWDED'] as const;
+
+export function encodeForwardRequests(term: number, requests: readonly ForwardedRequest[]): Buffer {
+  return joinParts(requestParts(term, requests));
+}
+
+/** The frame refers to long arguments. It can be sent once. */
+export function forwardRequestFrame(term: number, requests: readonly ForwardedRequest[]): OutgoingFrame {
+  const [first, ...rest] = requestParts(term, requests);
+  return { type: 'forward-request', bytes: present(first, 'requests begin with their term').bytes, rest };
+}
+
+function requestParts(term: number, requests: readonly ForwardedRequest[]): BytePart[] {
+  const writer = new PartsWriter(1024).uint53(term).uint32(requests.length);
+  for (const { request, operation } of requests) {
+    const isRead = operation.type === 'read-after-write';
+    const carried = isRead ? operation.command : operation;
+    writer.uint53(request).uint8(isRead ? 1 : 0);
+    writeSingleBatch(writer, carried);
+  }
+  return writer.finish();
+}
+
+/** Decodes the bytes of a frame that has just arrived. The requests stay valid. @throws MalformedBytesError */
+export function receiveForwardRequests(bytes: Uint8Array): ReturnType<typeof decodeForwardRequests> {
+  return decodeForwardRequests(keepReceived(bytes));
+}
+
+/** @throws MalformedBytesError */
+export function decodeForwardRequests(bytes: Uint8Array): {
+  readonly term: number;
+  readonly requests: readonly ForwardedRequest[];
+} {
+  const reader = new ByteReader(bytes);
+  const term = reader.uint53();
+  const count = reader.uint32();
+  const requests: ForwardedRequest[] = [];
+  for (let position = 0; position < count; position += 1) {
+    const request = reader.uint53();
+    const isRead = reader.uint8() === 1;
+    const [operation] = decodeBatch(reader.bytes()).operations;
+    if (operation && !isRead) requests.push({ request, operation });
+    else if (operation?.type === 'command') {
+      requests.push({ request, operation: { type: 'read-after-write', command: operation } });
+    } else throw new MalformedBytesError('a forwarded request carries no operation');
+  }
+  reader.end();
+  return { term, requests };
+}
+
+export function encodeForwardAnswers(answers: readonly ForwardedAnswer[]): Buffer {
+  return joinParts(answerParts(answers));
+}
+
+function answerParts(answers: readonly ForwardedAnswer[]): BytePart[] {
+  const writer = new PartsWriter(1024).uint32(answers.length);
+  for (const { request, outcome } of answers) writeOutcome(writer.uint53(request), outcome);
+  return writer.finish();
+}
+
+export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
+  if (outcome.type === 'replied') writeReply(writer.uint8(0), outcome.reply);
+  else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
+  else writer.uint8(2).text(outcome.message);
+}
+
+/** Approximate size of answers that are encoded together. A single answer may be longer. */
+const GROUP_BYTES = 1024 * 1024;
+/** The most that one frame contains: a longer group is sent in several frames. */
+const PIECE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The frames that contain these answers, in the order in which they must be sent. */
+export function* answerFrames(answers: readonly ForwardedAnswer[]): Generator<ForwardAnswerFrame, void, undefined> {
+  for (const group of groupAnswers(answers)) {
+    const parts = answerParts(group);
+    const totalBytes = partsLength(parts);
+    let offset = 0;
+    for (const bytes of piecesOf(parts)) {
+      yield { type: 'forward-answer', offset, totalBytes, bytes };
+      offset += bytes.length;
+    }
+  }
+}
+
+/** Only a piece that spans several parts is a copy. */
+function* piecesOf(parts: readonly BytePart[]): Generator<Buffer, void, undefined> {
+  let piece: BytePart[] = [];
+  let roomBytes = PIECE_BYTES_MAX;
+  for (const { bytes, isShared } of parts) {
+    for (let at = 0; at < bytes.length;) {
+      const taken = bytes.subarray(at, at + roomBytes);
+      piece.push({ bytes: taken, isShared });
+      at += taken.length;
+      roomBytes -= taken.length;
+      if (roomBytes > 0) continue;
+      yield joinParts(piece);
+      piece = [];
+      roomBytes = PIECE_BYTES_MAX;
+    }
+  }
+  if (piece.length > 0) yield joinParts(piece);
+}
+
+/** Divides the answers into groups that are encoded together. */
+export function groupAnswers(answers: readonly ForwardedAnswer[]): ForwardedAnswer[][] {
+  const groups: ForwardedAnswer[][] = [];
+  let group: ForwardedAnswer[] = [];
+  let bytes = 0;
+  for (const answer of answers) {
+    const size = outcomeBytes(answer.outcome);
+    if (group.length > 0 && bytes + size > GROUP_BYTES) {
+      groups.push(group);
+      group = [];
+      bytes = 0;
+    }
+    group.push(answer);
+    bytes += size;
+  }
+  if (group.length > 0) groups.push(group);
+  return groups;
+}
+
+/**
+ * Reassembles the answers of one leader. If a frame of a group is lost, the whole group is dropped: its requests time out with an
+ * unknown outcome.
+ */
+export class AnswerAssembler {
+  #group: Buffer | null = null;
+  #receivedBytes = 0;
+
+  /** Returns the answers of the group that this frame completes; none if more frames follow. @throws MalformedBytesError */
+  push({ offset, totalBytes, bytes }: Omit<ForwardAnswerFrame, 'type'>): readonly ForwardedAnswer[] {
+    if (totalBytes > LONG_FRAME_BYTES_MAX || offset + bytes.length > totalBytes)
+      throw new MalformedBytesError(
+        `${bytes.length} bytes at ${offset} do not fit into forwarded answers of ${totalBytes} bytes`,
+      );
+    if (offset === 0) {
+      this.#group = Buffer.allocUnsafe(totalBytes);
+      this.#receivedBytes = 0;
+    }
+    const group = this.#group;
+    if (offset !== this.#receivedBytes || totalBytes !== group?.length) return [];
+    group.set(bytes, offset);
+    this.#receivedBytes += bytes.length;
+    if (this.#receivedBytes < totalBytes) return [];
+    this.#group = null;
+    return decodeForwardAnswers(group);
+  }
+}
+
+/** Approximate encoded size. */
+export function outcomeBytes(outcome: Outcome): number {
+  return outcome.type === 'replied' ? replyBytes(outcome.reply) : outcome.message.length + 16;
+}
+
+/** @throws MalformedBytesError */
+export function decodeForwardAnswers(bytes: Uint8Array): ForwardedAnswer[] {
+  const reader = new ByteReader(bytes);
+  const count = reader.uint32();
+  const answers: ForwardedAnswer[] = [];
+  for (let position = 0; position < count; position += 1) {
+    answers.push({ request: reader.uint53(), outcome: readOutcome(reader) });
+  }
+  reader.end();
+  return answers;
+}
+
+/** @throws MalformedBytesError */
+export function readOutcome(reader: ByteReader): Outcome {
+  const type = reader.uint8();
+  if (type === 0) return { type: 'replied', reply: readReply(reader) };
+  if (type === 2) return { type: 'unknown', message: reader.text() };
+  const code = refusalCodes[reader.uint8()];
+  if (type !== 1 || !code) throw new MalformedBytesError('a forwarded outcome is of an unknown kind');
+  return { type: 'refused', code, message: reader.text() };
+}

@@ -1,0 +1,404 @@
+/**
+ * Runs commands on the leader as they arrive, proposes their changes, and holds their replies until those are committed (rule S27). If
+ * this member stops leading first, it undoes them.
+ */
+import type { Answer, CoreStatus, Entry, LogBase } from '../../consensus/core.ts';
+import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
+import type { Command } from '../../store/command.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import type { Operation, Origin } from '../../store/operation.ts';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { NodeLimits } from '../../api/node-settings.ts';
+import type { OutcomeCallback } from '../calls/command-service.ts';
+import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN } from '../limits.ts';
+import type { Log } from '../log.ts';
+import type { NodePorts } from '../ports.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { Watchdog } from '../watchdog.ts';
+import type { Admission } from './admission.ts';
+import { DataLimit } from './data-limit.ts';
+import { keptBytes, operationBytes } from './operations.ts';
+import type { WaitingOperation } from './operations.ts';
+import type { RequestNumbers } from './request-numbers.ts';
+import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
+import type { Failure } from './rounds.ts';
+import { WriteThrottler } from './write-pace.ts';
+
+export interface LeaderParts {
+  readonly replica: Replica;
+  readonly numbers: RequestNumbers;
+  readonly ports: NodePorts;
+  readonly limits: NodeLimits;
+  readonly admission: Admission;
+  readonly watchdog: Watchdog;
+  readonly log: Log;
+}
+
+const TICK: Operation = { type: 'tick' };
+/** How much earlier than its arrival the log time of an operation may be. */
+const TIME_AGE_MS_MAX = 10;
+
+export class Leader implements ReplicaComponent {
+  readonly admission: Admission;
+  readonly dataLimit: DataLimit;
+  /** Called when the state has gone back, or may be read again after a script. */
+  onStateChanged: () => void = () => undefined;
+  /** Called in their order for operations of `execute` that the log didn't take. They have to run again before all later ones. */
+  onUndone: (waiting: WaitingOperation) => void = ({ done }) => done(UNDONE);
+  readonly #parts: LeaderParts;
+  readonly #replica: Replica;
+  readonly #clock: Clock;
+  readonly #throttle: WriteThrottler;
+  readonly #orphans = new Orphans();
+  /** The term in which this member leads and has applied all entries of earlier leaders; null if there is none. */
+  #term: number | null = null;
+  #appliedTerm = 0;
+  #isAccepting = false;
+  /** An entry raises the feature level, and the next one depends on that. */
+  #isRaising = false;
+  /** Ends the script that has paused in the open entry; null if there is none. */
+  #cancelScript: (() => void) | null = null;
+  #current: Round | null = null;
+  /** The rounds before the current one, oldest first. */
+  #closed: Round[] = [];
+  /** How many more bytes may be uncommitted. */
+  #roomBytes = 0;
+  /** The core's answer to the last proposal. */
+  #answer: Answer | null = null;
+  #proposedAtMs = Number.NEGATIVE_INFINITY;
+  /** A timer ends the gathering. */
+  #willWake = false;
+  /** The log time for the reads of this turn; null before the first one. */
+  #readTimeMs: number | null = null;
+  /** Neither that time nor the one of the open entry is older than this, on the monotonic clock. */
+  #timedAtMs = 0;
+
+  constructor(parts: LeaderParts) {
+    this.#parts = parts;
+    this.#replica = parts.replica;
+    this.#clock = parts.ports.clock;
+    this.admission = parts.admission;
+    this.#throttle = new WriteThrottler(parts.admission);
+    this.dataLimit = new DataLimit(parts.limits.dataBytesMax, parts.ports.memory);
+  }
+
+  /** Whether an operation may run now. */
+  get isReady(): boolean {
+    return this.#isAccepting && !this.#isRaising && !this.#cancelScript && this.#roomBytes > 0 && !this.#throttle.isSpent;
+  }
+
+  /** A script has paused halfway, so nothing may read the keys. */
+  get isInScript(): boolean {
+    return this.#cancelScript !== null;
+  }
+
+  /** The round of the operation that has just run. Its reply must wait for that. */
+  get round(): Round {
+    if (!this.#current) this.#replica.wake();
+    return (this.#current ??= new Round(this.#term ?? 0));
+  }
+
+  /** Runs an operation, or a read in order with them. Only while `isReady`. */
+  execute(waiting: WaitingOperation): void {
+    const { operation, done, origin } = waiting;
+    const command = operation.type === 'read-after-write' ? operation.command : operation;
+    const reply = command.type === 'command' ? this.run(command, origin) : this.#write(command, origin);
+    const finish: OutcomeCallback = (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome));
+    if (reply) this.round.waiters.push((failure) => finish(failure ?? { type: 'replied', reply }));
+    else if (command.type === 'command') this.#runSlowly(command, finish, origin);
+  }
+
+  /**
+   * Runs a command, whose reply must then wait for `round`. Only while `isReady`.
+   *
+   * @returns null for a script that takes too long to run without a pause. It has had no effect.
+   */
+  run(command: Command, origin?: Origin, replyBytesMax?: number): Reply | null {
+    const { isScript } = command.definition;
+    if (isScript && !this.#parts.watchdog.tryQuickly(command)) return null;
+    const reply = command.action.type === 'write' ? this.#write(command, origin) : this.#read(command, replyBytesMax);
+    if (!isScript || reply !== SCRIPT_TIMED_OUT) return reply;
+    this.#parts.watchdog.wasSlow(command);
+    return null;
+  }
+
+  /**
+   * Call this before a command runs. The operations of an entry share its time, so after a slow command or a stall of the process, their
+   * keys would expire early (rule S13).
+   */
+  catchUp(arrivedAtMs: number): void {
+    if (arrivedAtMs - this.#timedAtMs <= TIME_AGE_MS_MAX || this.#cancelScript) return;
+    this.#seal();
+    this.#timedAtMs = arrivedAtMs;
+    this.#readTimeMs = null;
+  }
+
+  /** Calls back once all that the state now contains is committed, or lost. That is usually at once, except on a leader. */
+  whenCommitted(waiter: (failure: Failure) => void): void {
+    const { drafts } = this.#replica.state;
+    const round = drafts.isEmpty ? null : drafts.isOpen ? this.round : this.#closed.findLast(({ entry }) => entry);
+    if (round) round.waiters.push(waiter);
+    else waiter(null);
+  }
+
+  #read(command: Command, replyBytesMax?: number): Reply {
+    const { state } = this.#replica;
+    return state.read(command, this.#timeForRead(command), replyBytesMax);
+  }
+
+  /** An expired key is deleted by a log entry before any client learns that it is gone (rule S13). */
+  #timeForRead(command: Command): number {
+    // A connection's reads arrive before the turn ends, and a turn follows each of them.
+    const nowMs = (this.#readTimeMs ??= this.#replica.timeMs());
+    if (this.#replica.state.mustTickFirst(command, nowMs)) this.#write(TICK);
+    return nowMs;
+  }
+
+  #write(operation: Operation, origin?: Origin): Reply {
+    const { drafts } = this.#replica.state;
+    const { type } = operation;
+    const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
+    const beginsEntry = isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level';
+    if (beginsEntry || drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
+    if (!drafts.isOpen) this.#begin(type === 'tick', isLong ? operation : null);
+    if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
+    if (type === 'raise-feature-level') {
+      this.#isRaising = true;
+      this.round.waiters.push(() => (this.#isRaising = false));
+    }
+    try {
+      return drafts.run(operation, origin);
+    } catch (error) {
+      return this.#failed(error);
+    }
+  }
+
+  #begin(hasTick: boolean, long: Operation | null = null): void {
+    const { state, lastIndex } = this.#replica;
+    const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
+    const { dataBytes } = state;
+    const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
+    const timeMs = this.#replica.stampMs();
+    this.#timedAtMs = this.#clock.monotonicMs();
+    this.#readTimeMs = null;
+    state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });
+  }
+
+  /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */
+  #failed(error: unknown): Reply {
+    const message = errorMessage(error);
+    this.#parts.log.error({ event: 'command-failed', error: error instanceof Error ? error.stack : message }, 'a command failed');
+    this.#dropOpen();
+    return errorReply(`ERR internal error (${message}); nothing was changed`);
+  }
+
+  /** Undoes the open entry. Its other operations are sent again. */
+  #dropOpen(): void {
+    const round = this.#current;
+    this.#current = null;
+    this.#replica.state.drafts.undo(0);
+    if (round) this.#clock.schedule(0, () => round.end(LOST));
+    this.onStateChanged();
+  }
+
+  #runSlowly(script: Command, done: OutcomeCallback, origin?: Origin): void {
+    const { state } = this.#replica;
+    const { watchdog } = this.#parts;
+    if (script.action.type !== 'write') {
+      const paused = state.startRead(script, this.#timeForRead(script));
+      this.round.waiters.push((failure) => {
+        if (failure) done(failure);
+        else watchdog.runSlowly(paused, (reply) => done({ type: 'replied', reply }));
+      });
+      return;
+    }
+    this.#seal();
+    this.#begin(false);
+    let reply: Reply = SCRIPT_TIMED_OUT;
+    const finish = (failure: Failure): void => done(failure ?? { type: 'replied', reply });
+    this.round.waiters.push(finish);
+    this.#cancelScript = watchdog.runSlowly(state.drafts.start(script, origin), (result, hasEnded) => {
+      this.#cancelScript = null;
+      reply = result;
+      // The round stays, like one of reads.
+      if (!hasEnded) state.drafts.undo(0);
+      this.onStateChanged();
+      this.#replica.wake();
+    });
+  }
+
+  /** Closes the current round if it has an entry. */
+  #seal(): void {
+    const { drafts } = this.#replica.state;
+    if (!drafts.isOpen) return;
+    const { round } = this;
+    round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
+    const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);
+    this.#throttle.proposed(bytes);
+    this.#roomBytes -= bytes;
+    this.#closed.push(round);
+    this.#current = null;
+  }
+
+  /** Call this in each turn before operations run, and before entries are applied. */
+  observe(status: CoreStatus): void {
+    const isLeader = status.role === 'leader' && this.#appliedTerm === status.term;
+    if (this.#term !== null && (!isLeader || this.#term !== status.term)) this.#resign();
+    this.#term = isLeader ? status.term : null;
+    // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
+    this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
+    const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
+    this.#roomBytes = isWaiting ? 0 : this.#parts.limits.uncommittedBytesMax - status.uncommittedBytes;
+    this.#readTimeMs = null;
+    if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
+  }
+
+  #resign(): void {
+    const rounds = this.#takeRounds(0);
+    const nowMs = this.#clock.monotonicMs();
+    [this.#term, this.#isAccepting] = [null, false];
+    this.#replica.state.drafts.undo();
+    // An entry confirms the reads before it.
+    let reads: Round['waiters'] = [];
+    for (const round of rounds) {
+      reads.push(...round.waiters);
+      if (round.index === 0) continue;
+      round.waiters.splice(0, Infinity, ...reads);
+      reads = [];
+      this.#orphans.add(round, nowMs);
+    }
+    this.onStateChanged();
+    for (const waiter of reads) waiter(LOST);
+  }
+
+  /** Removes the closed rounds from a position on, and the current one. */
+  #takeRounds(position: number): Round[] {
+    const rounds = [...this.#closed.splice(position), ...(this.#current ? [this.#current] : [])];
+    this.#cancelScript?.();
+    this.#current = this.#cancelScript = null;
+    return rounds;
+  }
+
+  propose(): void {
+    if (this.#current && !this.#cancelScript) {
+      if (!this.#replica.state.drafts.isOpen) {
+        this.#closed.push(this.#current);
+        this.#current = null;
+      } else if (!this.#isGathering()) this.#seal();
+    }
+    let bytes = 0;
+    for (const [position, round] of this.#closed.entries()) {
+      if (!round.entry && round.request === 0) this.#confirm(round);
+      for (const payload of round.entry && round.index === 0 ? round.entry.payloads.slice(round.proposed) : []) {
+        if (bytes >= PROPOSED_BYTES_PER_TURN) this.#replica.wake();
+        if (bytes >= PROPOSED_BYTES_PER_TURN || !this.#proposePayload(round, payload, position)) return;
+        bytes += payload.length;
+      }
+    }
+  }
+
+  /**
+   * While the disk writes, commands gather in the open entry. With many clients, this saves all members much of their work. A slow disk
+   * doesn't hold them up for long, because the other members can commit without it.
+   */
+  #isGathering(): boolean {
+    if (!this.#replica.isWriting) return false;
+    const leftMs = this.#proposedAtMs + GATHER_MS_MAX - this.#clock.monotonicMs();
+    if (leftMs <= 0) return false;
+    if (!this.#willWake) {
+      this.#willWake = true;
+      this.#clock.schedule(leftMs, () => {
+        this.#willWake = false;
+        this.#replica.wake();
+      });
+    }
+    return true;
+  }
+
+  #confirm(round: Round): void {
+    round.request = this.#parts.numbers.next();
+    this.#replica.step({ type: 'read', request: round.request, mayBeStale: this.#replica.protocol.isAsynchronous === true });
+  }
+
+  /** False if it has to wait, or was undone. */
+  #proposePayload(round: Round, payload: Buffer, position: number): boolean {
+    const expectedIndex = round.entry?.index ?? null;
+    // A change of the members has taken its place.
+    const isMisplaced = expectedIndex !== null && expectedIndex !== this.#replica.lastIndex + 1;
+    const answer = isMisplaced ? null : this.#ask(payload);
+    if (answer?.type === 'proposed') {
+      round.proposed += 1;
+      if (round.proposed === round.entry?.payloads.length) round.index = answer.index;
+      this.#proposedAtMs = this.#clock.monotonicMs();
+      return true;
+    }
+    this.#roomBytes = 0;
+    if (answer?.type === 'refused' && answer.reason === 'busy') return false;
+    const rounds = this.#takeRounds(position);
+    this.#replica.state.drafts.undo(rounds.filter(({ entry }) => entry).length);
+    this.onStateChanged();
+    for (const each of rounds) each.end(UNDONE);
+    return false;
+  }
+
+  #ask(payload: Buffer): Answer | null {
+    const request = this.#parts.numbers.next();
+    this.#replica.step({ type: 'propose', request, payload });
+    return this.#answer?.request === request ? this.#answer : null;
+  }
+
+  answered(answer: Answer): void {
+    this.#answer = answer;
+    if (answer.type === 'proposed') return;
+    const round = this.#closed.find(({ request }) => request === answer.request);
+    if (round && answer.type === 'read-ready') round.isConfirmed = true;
+    else if (round) round.request = 0;
+  }
+
+  applied(entry: Entry): void {
+    const { state, protocol, status } = this.#replica;
+    if (entry.term > this.#appliedTerm) {
+      this.#appliedTerm = entry.term;
+      if (status.role === 'leader') this.#replica.wake();
+    }
+    if (!this.#orphans.isEmpty) this.#orphans.applied(entry, state, protocol.isGapless);
+    // The reads before an entry arrived before it was appended, so it confirms them (rule S14).
+    const count = this.#closed.findIndex(({ index }) => index === entry.index) + 1;
+    for (const round of this.#closed.splice(0, count)) round.end(null);
+    if (count > 0 && !this.isReady) this.#replica.wake();
+  }
+
+  settle(status: CoreStatus): void {
+    if (status.transferTarget !== null || this.#replica.isSwitchingProtocol) this.#isAccepting = false;
+    while (this.#closed[0]?.isConfirmed) this.#closed.shift()?.end(null);
+  }
+
+  /** The new state has no drafts. */
+  installed({ index }: LogBase): void {
+    if (this.#term !== null) this.#resign();
+    this.#orphans.covered(index);
+  }
+
+  /** Called on every tick. */
+  expire(nowMs: number): void {
+    this.#throttle.tick(this.#replica.status);
+    this.dataLimit.measure(this.#replica.state.dataBytes);
+    if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
+  }
+
+  /** Nothing that was proposed under the old protocol can take effect any more. */
+  onProtocolSwitched(): void {
+    if (this.#term !== null) this.#resign();
+    this.#orphans.endAll(LOST);
+  }
+
+  /** The member stops, so the outcome of all open proposals is unknown. */
+  abandon(message: string): void {
+    if (this.#term !== null) this.#resign();
+    this.#orphans.endAll({ type: 'unknown', message });
+  }
+}

@@ -1,0 +1,84 @@
+/** What waits to be run by the leader, and how much room it needs. */
+import type { Key } from '../../store/key.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import type { Operation, Origin } from '../../store/operation.ts';
+import { SPACE_MACHINES } from '../../store/spaces/machines.ts';
+import type { OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
+
+/** Everything that the leader executes in order of arrival. */
+export type OrderedOperation = Operation | ReadAfterWrite;
+
+export interface WaitingOperation {
+  readonly operation: OrderedOperation;
+  readonly done: OutcomeCallback;
+  /** The operation is rejected if it has not run by then. */
+  readonly deadlineMs?: number;
+  /** Who forwarded it to this member. */
+  readonly origin?: Origin;
+}
+
+/** Approximate size of an operation in the log. */
+export function operationBytes(operation: OrderedOperation): number {
+  switch (operation.type) {
+    case 'read-after-write':
+      return partsBytes(operation.command.arguments);
+    case 'command':
+      return partsBytes(operation.arguments);
+    case 'transaction':
+      return operation.commands.reduce(
+        (sum, command) => sum + partsBytes(command.arguments),
+        keysBytes(operation.watches.map(({ key }) => key)),
+      );
+    case 'blocking':
+      return partsBytes(operation.command.arguments);
+    case 'tick':
+    case 'forget-history':
+    case 'raise-feature-level':
+    case 'stop-waiting':
+    case 'forget-waiters':
+    case 'notify-events':
+      return 32;
+    case 'shard':
+      return 256 + operation.payload.length;
+    case 'space':
+      return 32 + operation.payload.length;
+  }
+}
+
+/** The long strings of a command such as SET, which are stored in the memory in which they have arrived. */
+export function keptBytes(operation: Operation): number {
+  if (operation.type !== 'command' || !operation.definition.categories.includes('string')) return 0;
+  return operation.arguments.reduce((sum, { length }) => sum + (length > LONG_ARGUMENT_BYTES_MIN ? length : 0), 0);
+}
+
+/** Whether the operation may need more space for its data. */
+export function addsData(operation: OrderedOperation): boolean {
+  switch (operation.type) {
+    case 'command':
+      // What a script will write is unknown.
+      return (
+        operation.action.type === 'write' && (operation.action.grows || operation.definition.categories.includes('scripting'))
+      );
+    case 'shard':
+      return operation.step.type === 'chunk';
+    case 'space':
+      return SPACE_MACHINES[operation.space].addsData(operation.payload);
+    case 'blocking':
+      return addsData(operation.command);
+    case 'transaction':
+      return operation.commands.some(addsData);
+    default:
+      return false;
+  }
+}
+
+/** Size of a command. */
+export function partsBytes(parts: readonly Uint8Array[]): number {
+  let bytes = 8;
+  for (const part of parts) bytes += part.length + 4;
+  return bytes;
+}
+
+export function keysBytes(keys: readonly Key[]): number {
+  return partsBytes(keys.map(({ bytes }) => bytes));
+}

@@ -1,0 +1,409 @@
+/**
+ * The TCP server for client sessions. The replies of a turn are sent in one write. If a client does not read its replies, the
+ * server first stops reading from it, and disconnects it at `clientUnreadBytesMax`. A password is optional (rule S19).
+ */
+import { createServer } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
+import type { NodeLimits } from '../../api/node-settings.ts';
+import type { Address } from '../../base/address-book.ts';
+import { assert } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { localAddressOf, remoteAddressOf } from '../../system/socket-addresses.ts';
+import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
+import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
+import type { CommandService } from '../../member/calls/command-service.ts';
+import { ClientRegistry } from './client-state.ts';
+import { InputTurns } from './input-turns.ts';
+import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import { ClientSession } from './session.ts';
+import type { DisconnectReason } from './session-carrier.ts';
+import { SocketOutput } from './socket-output.ts';
+import { UnauthenticatedClients } from '../../net/strangers.ts';
+import type { UnauthenticatedClient } from '../../net/strangers.ts';
+import { UNREAD_CHECK_MS } from './unread-replies.ts';
+import type { TlsGate } from '../../net/tls/gate.ts';
+
+const KEEP_ALIVE_MS = 300_000;
+const LISTEN_BACKLOG = 511;
+const COMMANDS_IN_FLIGHT_MAX = 1024;
+const PIPELINE_BYTES_MAX = 16 * 1024 * 1024;
+/** After we end a connection, the client has this long to close it; then we do. */
+const LINGER_MS = 1000;
+/** When the server closes, clients have this long to finish a transaction that they have begun. */
+const OPEN_TRANSACTION_MS_MAX = 1000;
+/** Maximum number of rejected connections that are still being sent the error; further ones are closed without it. */
+const REJECTED_CONNECTIONS_MAX = 128;
+const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+
+/** Events for logs and metrics; they never contain secrets or values (rule S19). */
+export interface ClientServerEvents {
+  disconnected(address: string, reason: DisconnectReason | 'too-many-clients'): void;
+  failed(error: Error): void;
+}
+
+export interface ClientServerOptions {
+  readonly host: string;
+  /** 0 selects any free port. */
+  readonly port: number;
+  /** The address for clients of Redis Cluster, if there is one. */
+  readonly cluster?: Address | undefined;
+  /** See ClientRegistry. */
+  readonly idOffset?: number;
+  /** Creates the service for a new connection. */
+  readonly connect: (isClusterClient: boolean) => CommandService;
+  readonly clock: Clock;
+  /** Called for each connection and each AUTH; null if clients need no password. If it throws, authentication fails. */
+  readonly passwords: () => readonly string[] | null;
+  readonly limits: Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'unreadBytesMax' | 'requestBytesMax'>;
+  readonly events: ClientServerEvents;
+  readonly expectWork?: SessionEnvironment['expectWork'];
+  readonly tlsGate?: TlsGate | undefined;
+}
+
+export class ClientServer {
+  readonly registry: ClientRegistry;
+  readonly #options: ClientServerOptions;
+  readonly #environment: Omit<SessionEnvironment, 'service'>;
+  readonly #server: Server;
+  readonly #clusterServer: Server;
+  readonly #connections = new Set<Connection>();
+  readonly #unauthenticated: UnauthenticatedClients;
+  readonly #inputTurns: InputTurns;
+  #cancelCheck: () => void = () => undefined;
+  #unflushed: Connection[] = [];
+  #rejected = 0;
+  #closing = false;
+  #whenEmpty: (() => void) | null = null;
+
+  constructor(options: ClientServerOptions) {
+    this.#options = options;
+    this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax, options.idOffset);
+    this.#unauthenticated = new UnauthenticatedClients(options.clock, options.limits.clientsMax);
+    this.#inputTurns = new InputTurns(options.clock);
+    this.#environment = {
+      registry: this.registry,
+      passwords: () => this.#passwords(),
+      expectWork: options.expectWork,
+      limits: {
+        commandsInFlightMax: COMMANDS_IN_FLIGHT_MAX,
+        pipelineBytesMax: PIPELINE_BYTES_MAX,
+        ...options.limits,
+      },
+    };
+    const sockets = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
+    this.#server = createServer(sockets, (socket) => this.#accept(socket));
+    options.tlsGate?.guard(this.#server);
+    // Its sockets take the same path, and are recognized by their port.
+    this.#clusterServer = createServer(sockets, (socket) => this.#server.emit('connection', socket));
+  }
+
+  /** Number of open connections. */
+  get count(): number {
+    return this.#connections.size;
+  }
+
+  /** The actual port. */
+  get port(): number {
+    const address = this.#server.address();
+    assert(address !== null && typeof address === 'object', 'a port is known once the server listens');
+    return (address satisfies AddressInfo).port;
+  }
+
+  /** Rejects with the system error, for example `EADDRINUSE`. */
+  async listen(): Promise<void> {
+    await this.#listenOn(this.#server, this.#options);
+    if (this.#options.cluster) await this.#listenOn(this.#clusterServer, this.#options.cluster);
+    this.#checkUnread();
+  }
+
+  async #listenOn(server: Server, { host, port }: Address): Promise<void> {
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject);
+      server.listen({ host, port, backlog: LISTEN_BACKLOG }, () => {
+        server.off('error', reject);
+        server.on('error', (error) => this.#options.events.failed(error));
+        resolve();
+      });
+    });
+  }
+
+  /** Stops accepting connections and commands, and closes each connection after its last reply, or after `graceMs`. */
+  async close(graceMs: number): Promise<void> {
+    if (this.#closing) return;
+    this.#closing = true;
+    if (this.#clusterServer.listening) this.#clusterServer.close();
+    const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const emptied = new Promise<void>((resolve) => {
+      this.#whenEmpty = resolve;
+    });
+    this.#options.tlsGate?.closeWaiting();
+    for (const connection of this.#connections) connection.drainAfterTransaction();
+    this.#checkEmpty();
+    const cancelDrain = this.#options.clock.schedule(OPEN_TRANSACTION_MS_MAX, () => {
+      for (const connection of this.#connections) connection.drain();
+    });
+    const cancel = this.#options.clock.schedule(graceMs, () => {
+      for (const connection of this.#connections) connection.destroy();
+    });
+    await emptied;
+    cancelDrain();
+    cancel();
+    this.#cancelCheck();
+    await stopped;
+  }
+
+  #checkUnread(): void {
+    this.registry.unread.check();
+    this.#cancelCheck = this.#options.clock.schedule(UNREAD_CHECK_MS, () => this.#checkUnread());
+  }
+
+  /** If the passwords cannot be read, none is valid, so that no client can authenticate (rule S19). */
+  #passwords(): readonly string[] | null {
+    try {
+      return this.#options.passwords();
+    } catch (error) {
+      this.#options.events.failed(error instanceof Error ? error : new Error(String(error)));
+      return [];
+    }
+  }
+
+  /** One task flushes all connections, because creating a task costs about as much as encoding a reply. */
+  #flushSoon(connection: Connection): void {
+    if (this.#unflushed.push(connection) > 1) return;
+    queueMicrotask(() => {
+      const unflushed = this.#unflushed;
+      this.#unflushed = [];
+      for (const each of unflushed) each.flush();
+    });
+  }
+
+  #checkEmpty(): void {
+    if (this.#connections.size === 0) this.#whenEmpty?.();
+  }
+
+  #accept(socket: Socket): void {
+    const address = remoteAddressOf(socket);
+    const { clientsMax } = this.#environment.limits;
+    if (this.#closing) {
+      socket.destroy();
+    } else if (this.#connections.size >= clientsMax && !this.#unauthenticated.refuseOldest()) {
+      this.registry.connectionsRefused += 1;
+      this.#options.events.disconnected(address, 'too-many-clients');
+      this.#reject(socket);
+    } else {
+      const environment = {
+        ...this.#environment,
+        service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
+      };
+      const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
+        authenticated: () => this.#unauthenticated.left(connection),
+        ready: () => this.#flushSoon(connection),
+        closed: () => {
+          this.#unauthenticated.left(connection);
+          this.#connections.delete(connection);
+          this.#checkEmpty();
+        },
+        disconnected: (reason) => this.#options.events.disconnected(address, reason),
+      });
+      this.#connections.add(connection);
+      if (!connection.isAuthenticated) this.#unauthenticated.arrived(connection);
+    }
+  }
+
+  #reject(socket: Socket): void {
+    socket.on('error', () => socket.destroy());
+    if (this.#rejected >= REJECTED_CONNECTIONS_MAX) {
+      socket.destroy();
+      return;
+    }
+    this.#rejected += 1;
+    socket.on('close', () => {
+      this.#rejected -= 1;
+    });
+    socket.write(TOO_MANY_CLIENTS);
+    closeGracefully(socket, this.#options.clock);
+  }
+}
+
+/**
+ * Ends our side and discards further input. Closing a socket with unread input would reset the connection, and the client might
+ * lose our last reply.
+ */
+function closeGracefully(socket: Socket, clock: Clock): void {
+  const cancel = clock.schedule(LINGER_MS, () => socket.destroy());
+  socket.on('close', cancel);
+  socket.end();
+  socket.resume();
+}
+
+interface ConnectionEvents {
+  /** Called when the client authenticates for the first time. */
+  authenticated(): void;
+  /** There is something to flush. */
+  ready(): void;
+  closed(): void;
+  disconnected(reason: DisconnectReason): void;
+}
+
+/** A socket and its session. */
+class Connection implements UnauthenticatedClient {
+  readonly #socket: Socket;
+  readonly #events: ConnectionEvents;
+  readonly #registry: ClientRegistry;
+  readonly #output: SocketOutput;
+  readonly #session: ClientSession;
+  readonly #clock: Clock;
+  #ended = false;
+  #isReading = true;
+  readonly #turns: InputTurns;
+  /** Pieces of input that wait for their turn. */
+  #waitingPieces = 0;
+  #isThrottled = false;
+  #drainsAfterTransaction = false;
+  #isAuthenticated: boolean;
+  #receivedBytes = 0;
+  /** Null unless a long command is arriving. */
+  #cancelInputCheck: (() => void) | null = null;
+
+  constructor(
+    socket: Socket,
+    address: string,
+    environment: SessionEnvironment,
+    clock: Clock,
+    turns: InputTurns,
+    events: ConnectionEvents,
+  ) {
+    this.#socket = socket;
+    this.#output = new SocketOutput(socket, environment.registry, () => this.#resume(), {
+      clock,
+      stalled: () => this.#session.client.disconnectSlowReader(),
+    });
+    this.#events = events;
+    this.#clock = clock;
+    this.#turns = turns;
+    const { registry } = environment;
+    this.#registry = registry;
+    const client = registry.open(address, localAddressOf(socket), environment.passwords() === null);
+    this.#isAuthenticated = client.authenticated;
+    this.#session = new ClientSession(client, environment, {
+      ready: () => events.ready(),
+      unreadBytes: () => this.#output.unreadBytes,
+      disconnect: (reason) => {
+        if (reason === 'slow-reader') registry.slowReadersDisconnected += 1;
+        events.disconnected(reason);
+        socket.destroy();
+      },
+    });
+    const input = new KeptInput();
+    // Commands keep views of their input until they are answered.
+    readBorrowed(socket, (bytes) => this.#receive(input.keep(bytes)));
+    socket.on('drain', () => this.#resume());
+    socket.on('end', () => turns.run(() => this.#session.finishInput()));
+    // A reset or broken pipe means that the client is gone; `close` follows every error.
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      this.#session.disconnect();
+      this.#cancelInputCheck?.();
+      registry.close(client);
+      events.closed();
+    });
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#isAuthenticated;
+  }
+
+  /** Disconnects a client that did not authenticate in time, or to make room for others. */
+  refuse(): void {
+    this.#events.disconnected('unauthenticated');
+    this.#socket.destroy();
+  }
+
+  drain(): void {
+    this.#drainsAfterTransaction = false;
+    this.#session.drain();
+  }
+
+  /** Clients can reconnect, but not between WATCH and EXEC: JuiceFS would fail with EIO. `flush` repeats this check. */
+  drainAfterTransaction(): void {
+    const { queuedCommands, watchedKeys, lastCommand } = this.#session.client;
+    this.#drainsAfterTransaction = queuedCommands >= 0 || watchedKeys > 0 || lastCommand === 'watch';
+    if (!this.#drainsAfterTransaction) this.drain();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  /** The client has read replies. */
+  #resume(): void {
+    this.#registry.unread.proceed();
+    this.#session.resume();
+    this.#updateFlowControl();
+  }
+
+  /** Sends all replies since the last flush in one write. */
+  flush(): void {
+    if (this.#socket.destroyed || this.#ended) return;
+    if (this.#drainsAfterTransaction) this.drainAfterTransaction();
+    const output = this.#session.takeOutput(this.#output);
+    if (output.length > 0) this.#output.send(output);
+    if (this.#session.isOver) {
+      this.#ended = true;
+      this.#output.finish(() => closeGracefully(this.#socket, this.#clock));
+    } else this.#updateFlowControl();
+  }
+
+  #receive(piece: Buffer): void {
+    this.#waitingPieces += 1;
+    this.#receivedBytes += piece.length;
+    this.#turns.run(() => {
+      this.#waitingPieces -= 1;
+      this.#session.receive(piece);
+      this.#updateFlowControl();
+    });
+    // Most clients send nothing after a short piece, so they need no system calls to pause and resume.
+    const sendsMore = piece.length >= PIECE_BYTES_MAX || this.#waitingPieces > 1;
+    if (!sendsMore || !this.#turns.isSpent || this.#isThrottled) return;
+    this.#setThrottled(true);
+    this.#turns.run(() => this.#setThrottled(false));
+  }
+
+  #setThrottled(isThrottled: boolean): void {
+    this.#isThrottled = isThrottled;
+    this.#updateFlowControl();
+  }
+
+  /** A client that stops in the middle of a long command would keep its memory from all others. */
+  #watchInput(): void {
+    const isArriving = this.#session.awaitsLongCommand;
+    if (isArriving === (this.#cancelInputCheck !== null)) return;
+    this.#cancelInputCheck?.();
+    this.#cancelInputCheck = null;
+    if (!isArriving) return;
+    const bytesBefore = this.#receivedBytes;
+    this.#cancelInputCheck = this.#clock.schedule(STALLED_CLIENT_MS, () => {
+      this.#cancelInputCheck = null;
+      if (this.#receivedBytes - bytesBefore >= STALLED_CLIENT_BYTES) this.#watchInput();
+      else {
+        this.#events.disconnected('slow-sender');
+        this.#socket.destroy();
+      }
+    });
+  }
+
+  /** Pauses reading while earlier input is unprocessed, so that TCP slows the client down. */
+  #updateFlowControl(): void {
+    if (!this.#isAuthenticated && this.#session.client.authenticated) {
+      this.#isAuthenticated = true;
+      this.#events.authenticated();
+    }
+    this.#watchInput();
+    if (this.#ended) return;
+    const wantsInput = this.#session.wantsInput && !this.#isThrottled;
+    if (wantsInput === this.#isReading) return;
+    this.#isReading = wantsInput;
+    if (wantsInput) this.#socket.resume();
+    else this.#socket.pause();
+  }
+}

@@ -1,0 +1,86 @@
+/** Reports the commands of one session to the statistics, the slow log and the clients that run MONITOR. */
+import type { Command, CommandArguments } from '../../store/command.ts';
+import { commandTable } from '../command-table.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { ClientRegistry, ClientState } from './client-state.ts';
+import { isAdministrative } from '../server-commands/local-commands.ts';
+import { quotedCommand } from './shown-command.ts';
+import { summaryOf } from '../server-commands/slow-log.ts';
+
+export class CommandReporter {
+  readonly #client: ClientState;
+  readonly #registry: ClientRegistry;
+  #words: CommandArguments = [];
+
+  constructor(client: ClientState, registry: ClientRegistry) {
+    this.#client = client;
+    this.#registry = registry;
+  }
+
+  arrived(name: string, words: CommandArguments): void {
+    this.#client.lastCommand = name;
+    this.#client.lastCommandAtMs = this.#registry.nowMs();
+    this.#registry.commandsBegun += 1;
+    this.#words = words;
+  }
+
+  /** @param mustWait its bytes are stored elsewhere until it can start. Only MONITOR needs all of its words. */
+  prepared(command: Command, mustWait: boolean): void {
+    this.#registry.commands.note(command, this.#client);
+    if (mustWait && this.#registry.monitors.size === 0) this.#words = summaryOf(this.#words);
+  }
+
+  /** The current command ran. */
+  ran(reply: Reply): void {
+    const { lastCommand, lastCommandAtMs } = this.#client;
+    this.#report(lastCommand, this.#words, reply, this.#registry.nowMs() - lastCommandAtMs);
+  }
+
+  /** A transaction ran this command. */
+  ranQueued(name: string, words: CommandArguments, reply: Reply): void {
+    this.#report(name, words, reply, 0);
+  }
+
+  rejected(name: string | null, reply: Reply): void {
+    this.#registry.commands.rejected(name, reply);
+  }
+
+  /** Returns a function that reports the current command later. */
+  later(): (reply: Reply, isRefused: boolean) => void {
+    const { lastCommand, lastCommandAtMs } = this.#client;
+    const words = this.#words;
+    // A command that waits may never end, so MONITOR shows it now.
+    const isShown = this.#registry.monitors.size > 0 && mayBlock(lastCommand);
+    if (isShown) this.#show(words);
+    return (reply, isRefused) => {
+      if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
+      else this.#report(lastCommand, words, reply, this.#registry.nowMs() - lastCommandAtMs, isShown);
+    };
+  }
+
+  #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number, isShown = false): void {
+    const { commands, slowLog, monitors } = this.#registry;
+    commands.ran(name, reply, milliseconds);
+    if (slowLog.isSlow(milliseconds) && !mayBlock(name)) {
+      slowLog.add({
+        unixSeconds: Math.floor(this.#registry.wallMs() / 1000),
+        microseconds: Math.round(milliseconds * 1000),
+        words,
+        clientAddress: this.#client.address,
+        clientName: this.#client.name,
+      });
+    }
+    if (monitors.size > 0 && !isShown && !isAdministrative(name)) this.#show(words);
+  }
+
+  #show(words: CommandArguments): void {
+    const seconds = (this.#registry.wallMs() / 1000).toFixed(6);
+    const line = `${seconds} [${this.#client.database} ${this.#client.address}] ${quotedCommand(words)}`;
+    for (const show of this.#registry.monitors.values()) show(line);
+  }
+}
+
+/** Whether a command takes long because it waits for something, not because it is slow. */
+function mayBlock(name: string): boolean {
+  return name === 'wait' || commandTable.get(name)?.flags.includes('blocking') === true;
+}

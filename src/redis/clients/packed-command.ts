@@ -1,0 +1,47 @@
+import { Command } from '../../store/command.ts';
+import { copyBytes } from '../../store/record.ts';
+import { BufferView } from '../../base/bytes.ts';
+
+/**
+ * Returns a function that returns the command. If it has to wait, only its bytes are kept until then: a command with thousands of
+ * arguments needs several times their length, because each is an object.
+ */
+export function keepCommand(command: Command, mustWait: boolean): () => Command {
+  return mustWait ? unpackerOf(command) : () => command;
+}
+
+/** Copies the bytes of a command. The returned function restores it on the first call. */
+export function packCommand(original: Command): () => Command {
+  const unpack = unpackerOf(original);
+  let command: Command | null = null;
+  return () => (command ??= unpack());
+}
+
+/**
+ * The function doesn't keep its result. V8 frees objects that have lived long, like this function after a wait, only in a full
+ * collection, and the words would stay in memory until then.
+ */
+function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
+  let length = 0;
+  for (const word of words) length += word.length;
+  const bytes = Buffer.allocUnsafe(length);
+  const lengths = new Uint32Array(words.length);
+  let [at, end] = [0, 0];
+  // Saves a native call for each short word, which `Buffer.concat` would make.
+  for (const word of words) {
+    copyBytes(word, 0, bytes, end, word.length);
+    lengths[at++] = word.length;
+    end += word.length;
+  }
+  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
+}
+
+function wordsIn({ buffer, byteOffset }: Buffer, lengths: Uint32Array): Buffer[] {
+  const words: Buffer[] = [];
+  let start = byteOffset;
+  for (const length of lengths) {
+    words.push(new BufferView(buffer, start, length));
+    start += length;
+  }
+  return words;
+}

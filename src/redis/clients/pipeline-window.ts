@@ -1,0 +1,93 @@
+/**
+ * Limits how many commands of one connection may be open at the same time. A read can join open writes, because the leader
+ * answers it in order with them (rule S14). A write can't join reads, unless they joined writes themselves. The window starts
+ * small and grows if replies turn out to be short, so that a pipeline of reads of large values can't produce more bytes than the
+ * connection may leave unread.
+ */
+import type { Command } from '../../store/command.ts';
+import type { Reply } from '../../base/reply.ts';
+import { replyBytes } from '../resp/encoder.ts';
+import { concernsAllShards } from '../shards/all-shards.ts';
+import type { Outcome } from '../../member/calls/command-service.ts';
+import type { SessionLimits } from '../server-commands/local-command.ts';
+
+/** `alone`: no other command may be open. `message`: subscribers get it after the effects of earlier writes. */
+export type Phase = 'read' | 'write' | 'message' | 'alone';
+
+/**
+ * A command for all shards runs alone, so that it keeps its place among those for any shard. That also applies to one shard: a scan can take
+ * a long time, and other clients are then served before the next one.
+ */
+export function phaseOf(command: Command): Phase {
+  if (concernsAllShards(command)) return 'alone';
+  return command.action.type === 'write' ? 'write' : 'read';
+}
+
+/** The maximum size of a value. */
+const EXPECTED_BYTES_FIRST = 8 * 1024 * 1024;
+const EXPECTED_BYTES_MIN = 64;
+/** The share of the limit for unread replies that open commands are expected to use at most. */
+const UNREAD_FRACTION = 0.5;
+
+/** Input of commands that have not started. Above the limit, reading pauses. */
+export const HELD_BYTES_MAX = 256 * 1024;
+
+export class PipelineWindow {
+  readonly #limits: SessionLimits;
+  readonly #isCrowded: () => boolean;
+  /** `write` while the open commands, including reads among them, are answered in the order of the log. */
+  #phase: Phase = 'alone';
+  #outstanding = 0;
+  #writes = 0;
+  #outstandingBytes = 0;
+  /** The expected size of a reply: that of the longest recent one, which halves with each shorter reply. */
+  #expectedBytes = EXPECTED_BYTES_FIRST;
+
+  /** @param isCrowded true while the member is at its limit of open commands: then each connection may have only one */
+  constructor(limits: SessionLimits, isCrowded: () => boolean) {
+    this.#limits = limits;
+    this.#isCrowded = isCrowded;
+  }
+
+  get isEmpty(): boolean {
+    return this.#outstanding === 0;
+  }
+
+  /** True if a read that starts now joins open writes. */
+  get hasWrites(): boolean {
+    return this.#writes > 0;
+  }
+
+  /** @param bytes size of the command's arguments */
+  admits(phase: Phase, bytes: number): boolean {
+    if (this.#outstanding === 0) return true;
+    const joinsWrites = phase === 'read' && this.hasWrites;
+    if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return false;
+    if (this.#isCrowded()) return false;
+    const { commandsInFlightMax, pipelineBytesMax, clientUnreadBytesMax } = this.#limits;
+    if (this.#outstanding >= commandsInFlightMax) return false;
+    if (this.#outstandingBytes + bytes > pipelineBytesMax) return false;
+    return (this.#outstanding + 1) * this.#expectedBytes <= clientUnreadBytesMax * UNREAD_FRACTION;
+  }
+
+  begun(phase: Phase, bytes: number): void {
+    if (this.#outstanding === 0) this.#phase = phase;
+    this.#outstanding += 1;
+    if (phase === 'write') this.#writes += 1;
+    this.#outstandingBytes += bytes;
+  }
+
+  /** Returns the approximate size of the reply. */
+  finished(phase: Phase, bytes: number, outcome: Outcome): number {
+    this.#outstanding -= 1;
+    if (phase === 'write') this.#writes -= 1;
+    this.#outstandingBytes -= bytes;
+    const replied = outcome.type === 'replied' ? lengthOf(outcome.reply) : 0;
+    this.#expectedBytes = Math.max(replied, this.#expectedBytes / 2, EXPECTED_BYTES_MIN);
+    return replied;
+  }
+}
+
+function lengthOf(reply: Reply): number {
+  return reply.type === 'integer' || reply.type === 'null' || reply.type === 'simple' ? EXPECTED_BYTES_MIN : replyBytes(reply);
+}

@@ -1,0 +1,104 @@
+/**
+ * Sends replies in the order of their commands, in whatever order the outcomes arrive (rule S14). Each is encoded in the protocol
+ * version that was active when its command started.
+ */
+import { freeMemory } from '../../base/free-memory.ts';
+import type { Reply } from '../../base/reply.ts';
+import { replyBytes, ReplyEncoder } from '../resp/encoder.ts';
+import type { OutputSink, RespVersion } from '../resp/encoder.ts';
+import { UnreadValues } from './unread-replies.ts';
+
+/** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
+type Protocol = RespVersion | null;
+
+/** Limits for finished replies that wait behind an open command, which can take seconds during a failover. */
+export const WAITING_REPLIES_MAX = 1024;
+const WAITING_BYTES_MAX = 256 * 1024;
+
+export interface ReplySlot {
+  reply: Reply | null;
+  readonly protocol: Protocol;
+  /** The size of a reply that was appended behind an open command; otherwise 0. */
+  waitingBytes: number;
+  next: ReplySlot | null;
+}
+
+export class ReplyQueue {
+  readonly values = new UnreadValues();
+  readonly #encoder = new ReplyEncoder();
+  /** The commands whose reply is not encoded yet, as a linked list. */
+  #first: ReplySlot | null = null;
+  #last: ReplySlot | null = null;
+  #waitingReplies = 0;
+  #waitingBytes = 0;
+
+  /** Whether a command has no reply yet. */
+  get isWaiting(): boolean {
+    return this.#first !== null;
+  }
+
+  /** Whether no further command should start, because its reply would have to wait, too (rule S17). */
+  get isFull(): boolean {
+    return this.#waitingReplies >= WAITING_REPLIES_MAX || this.#waitingBytes >= WAITING_BYTES_MAX;
+  }
+
+  get encodedBytes(): number {
+    return this.#encoder.length;
+  }
+
+  /** Reserves the next place in the order; `fill` fills it. */
+  reserve(protocol: Protocol): ReplySlot {
+    const slot: ReplySlot = { reply: null, protocol, waitingBytes: 0, next: null };
+    if (this.#last) this.#last.next = slot;
+    else this.#first = slot;
+    this.#last = slot;
+    return slot;
+  }
+
+  append(reply: Reply, protocol: Protocol): void {
+    if (!this.isWaiting) {
+      this.#encode(reply, protocol);
+      return;
+    }
+    const slot = this.reserve(protocol);
+    slot.reply = reply;
+    slot.waitingBytes = replyBytes(reply);
+    this.#waitingReplies += 1;
+    this.#waitingBytes += slot.waitingBytes;
+  }
+
+  fill(slot: ReplySlot, reply: Reply): void {
+    slot.reply = reply;
+    for (let first = this.#first; first?.reply; first = this.#first) {
+      const bytesBefore = this.#encoder.length;
+      this.#encode(first.reply, first.protocol);
+      this.values.add(first.reply, this.#encoder.length - bytesBefore);
+      this.#first = first.next;
+      if (first.waitingBytes > 0) this.#waitingReplies -= 1;
+      this.#waitingBytes -= first.waitingBytes;
+      // The slot may stay in memory, and must not keep a long value or later slots there.
+      first.reply = first.next = null;
+    }
+    if (this.#first === null) this.#last = null;
+  }
+
+  /** Sends a message to a subscriber now. It doesn't wait for the replies of earlier commands. */
+  push(reply: Reply, protocol: RespVersion): void {
+    this.#encoder.write(reply, protocol);
+  }
+
+  /** See ReplyEncoder. */
+  take(sink?: OutputSink): Buffer {
+    return this.#encoder.take(sink);
+  }
+
+  /** Frees the output that was not taken yet. */
+  discard(): void {
+    this.#encoder.discard();
+  }
+
+  #encode(reply: Reply, protocol: Protocol): void {
+    if (protocol !== null) this.#encoder.write(reply, protocol);
+    else if (reply.type === 'array') reply.memory?.forEach(freeMemory);
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too,
+ * and SCRIPT KILL reaches all members as a message does.
+ */
+import { helpReply } from '../command-docs.ts';
+import { NOT_BUSY } from '../commands/scripts.ts';
+import { assert, present } from '../../base/assert.ts';
+import { PATTERN_BYTES_MAX } from '../../store/limits.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { replyBytes } from '../resp/encoder.ts';
+import { callBytes } from '../../member/channels/channel-call.ts';
+import type { ChannelCall, ChannelResult } from '../../member/channels/channel-call.ts';
+import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
+import type { ClientRegistry, ClientState } from './client-state.ts';
+import type { CommandService } from '../../member/calls/command-service.ts';
+import { NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { SessionSubscriptions } from './session-subscriptions.ts';
+import type { OrderedCalls } from './session-transactions.ts';
+import { unknownSubcommand, wrongArity } from '../server-commands/local-command.ts';
+import type { SessionEnvironment } from '../server-commands/local-command.ts';
+
+interface SubscriptionCommand {
+  readonly kind: SubscriptionKind;
+  readonly ends: boolean;
+}
+
+export const subscriptionCommands: ReadonlyMap<string, SubscriptionCommand> = new Map([
+  ['subscribe', { kind: 'channel', ends: false }],
+  ['unsubscribe', { kind: 'channel', ends: true }],
+  ['psubscribe', { kind: 'pattern', ends: false }],
+  ['punsubscribe', { kind: 'pattern', ends: true }],
+  ['ssubscribe', { kind: 'shard', ends: false }],
+  ['sunsubscribe', { kind: 'shard', ends: true }],
+]);
+
+/** With more messages waiting behind it, a change of subscriptions is confirmed without the leader's answer. */
+const HELD_BYTES_MAX = 256 * 1024;
+
+export class SessionChannels {
+  readonly #client: ClientState;
+  readonly #service: CommandService;
+  readonly #registry: ClientRegistry;
+  readonly #push: (reply: Reply) => void;
+  readonly #calls: OrderedCalls;
+  readonly #subscriptions: SessionSubscriptions;
+  #isClosed = false;
+  /** While a change of subscriptions waits for the leader: the messages that must follow its replies. */
+  #unconfirmed: { readonly messages: Reply[]; bytes: number; readonly confirm: () => void } | null = null;
+
+  /** @param push sends a message to the client */
+  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: (reply: Reply) => void) {
+    this.#client = client;
+    this.#service = service;
+    this.#registry = registry;
+    this.#push = push;
+    this.#calls = calls;
+    this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
+      push: (items) => this.#deliver({ type: 'push', items }),
+      isClusterClient: service.cluster !== null,
+    });
+  }
+
+  get isSubscribed(): boolean {
+    return this.#subscriptions.count > 0;
+  }
+
+  monitor(): void {
+    this.#calls.inOrder('alone', 0, 0, () => {
+      this.#calls.answer(OK);
+      this.#registry.monitors.set(this.#client, (text) => this.#push({ type: 'simple', text }));
+    });
+  }
+
+  endAll(): void {
+    this.#subscriptions.endAll();
+    this.#registry.monitors.delete(this.#client);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.endAll();
+  }
+
+  /** As in Redis, there is one reply for each channel, and every script that starts after it counts the subscriber. */
+  changeSubscriptions(words: readonly Buffer[]): void {
+    const change = this.#changeOf(words);
+    this.#calls.inOrder('alone', 0, 0, () => {
+      const replies = change();
+      const messages: Reply[] = [];
+      let resume = (): void => undefined;
+      const answer = (): void => {
+        this.#unconfirmed = null;
+        for (const reply of replies) this.#calls.answer(reply);
+        for (const message of messages) this.#push(message);
+        resume();
+      };
+      const confirm = (): void => {
+        if (this.#unconfirmed?.confirm === confirm && !this.#isClosed) answer();
+      };
+      if (this.#service.subscriptions.observer?.whenCounted(confirm)) {
+        this.#unconfirmed = { messages, bytes: 0, confirm };
+        resume = this.#calls.pause();
+      } else answer();
+    });
+  }
+
+  #deliver(message: Reply): void {
+    const waiting = this.#unconfirmed;
+    if (!waiting) this.#push(message);
+    else {
+      waiting.messages.push(message);
+      waiting.bytes += replyBytes(message);
+      if (waiting.bytes > HELD_BYTES_MAX) waiting.confirm();
+    }
+  }
+
+  /** SCRIPT KILL and FUNCTION KILL outside of transactions. They don't wait for earlier commands, which may wait for the script. */
+  killScripts(): void {
+    const replied = new Promise<ChannelResult | null>((answer) => {
+      if (!this.#service.callChannels({ type: 'kill-scripts' }, answer)) answer(null);
+    });
+    this.#calls.inOrder('message', 0, 0, () => {
+      const done = this.#calls.begin('message', 0, 0, outcomeReply);
+      void replied.then((result) => done({ type: 'replied', reply: !result ? NOT_OPEN : result.counts[0] ? OK : NOT_BUSY }));
+    });
+  }
+
+  /** The change for a transaction. There, each command has one reply, so those for several channels are in an array. */
+  queuedChange(words: readonly Buffer[]): () => Reply {
+    const change = this.#changeOf(words.map((word) => Buffer.from(word)));
+    return () => {
+      const replies = change();
+      return replies.length === 1 ? present(replies[0], 'just counted') : arrayReply(replies);
+    };
+  }
+
+  #changeOf([, ...names]: readonly Buffer[]): () => readonly Reply[] {
+    const { kind, ends } = present(subscriptionCommands.get(this.#client.lastCommand), 'the session found this command');
+    return () => {
+      // A transaction can finish after its connection has closed, and nobody would end its subscriptions.
+      if (this.#isClosed) return [];
+      return ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names);
+    };
+  }
+
+  /** PUBLISH and SPUBLISH outside of transactions. */
+  publish(words: readonly Buffer[]): void {
+    const [, channel, message] = words.map((word) => Buffer.from(word));
+    assert(channel !== undefined && message !== undefined, 'the number of arguments was checked before');
+    const isSharded = this.#client.lastCommand === 'spublish';
+    this.#call({ type: 'publish', isSharded, channel, message }, ({ counts }) => integerReply(counts[0] ?? 0));
+  }
+
+  /** PUBSUB. */
+  inspect(words: readonly Buffer[]): void {
+    const parsed = parsePubsub(words);
+    if ('type' in parsed) this.#calls.answer(parsed);
+    else this.#call(...parsed);
+  }
+
+  #call(call: ChannelCall, reply: (result: ChannelResult) => Reply): void {
+    const key = listingKeyOf(call);
+    // Every member sends all its names, which the window can't tell from a reply such as that of NUMPAT.
+    const phase = key === null ? 'message' : 'alone';
+    const bytes = callBytes(call);
+    this.#calls.inOrder(phase, bytes, 0, () => {
+      const done = this.#calls.begin(phase, bytes, 0, outcomeReply);
+      const send = (answer: (result: ChannelResult | null) => void): void => {
+        if (!this.#service.callChannels(call, answer)) answer(null);
+      };
+      const answer = (result: ChannelResult | null): void => done({ type: 'replied', reply: result ? reply(result) : NOT_OPEN });
+      if (key === null) send(answer);
+      else this.#registry.channelListings.call(key, send, answer, () => this.#isClosed);
+    });
+  }
+}
+
+/** Equal for calls that list the same names; null for other calls. */
+function listingKeyOf(call: ChannelCall): string | null {
+  if (call.type === 'patterns') return call.type;
+  return call.type === 'channels' ? `${call.type} ${call.isSharded} ${call.pattern?.toString('latin1') ?? '*'}` : null;
+}
+
+/** The only commands that a RESP2 client with subscriptions may send. */
+const ALLOWED = new Set([...subscriptionCommands.keys(), 'ping', 'quit', 'reset']);
+
+/** The error for a command that a RESP2 client with subscriptions sends; null if the command is allowed. */
+export function refusalWhileSubscribed(name: string): Reply | null {
+  if (ALLOWED.has(name)) return null;
+  const allowed = '(P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET';
+  return errorReply(`ERR Can't execute '${name}': only ${allowed} are allowed in this context`);
+}
+
+/** What PUBSUB asks all members, and how to reply; or the reply if nothing has to be asked. */
+function parsePubsub(words: readonly Buffer[]): Reply | readonly [ChannelCall, (result: ChannelResult) => Reply] {
+  const [, subcommand = Buffer.alloc(0), ...rest] = words;
+  const name = subcommand.toString('latin1', 0, 32).toLowerCase();
+  const isSharded = name.startsWith('shard');
+  switch (name) {
+    case 'channels':
+    case 'shardchannels': {
+      const pattern = rest[0] ?? null;
+      if (rest.length > 1) return wrongArity(`pubsub|${name}`);
+      if (pattern && pattern.length > PATTERN_BYTES_MAX) return errorReply(`ERR pattern exceeds ${PATTERN_BYTES_MAX} bytes`);
+      return [{ type: 'channels', isSharded, pattern }, ({ names }) => arrayReply(names.map(bulkReply))];
+    }
+    case 'numsub':
+    case 'shardnumsub':
+      return [
+        { type: 'count', isSharded, channels: rest },
+        ({ counts }) => arrayReply(rest.flatMap((channel, at) => [bulkReply(channel), integerReply(counts[at] ?? 0)])),
+      ];
+    case 'numpat':
+      if (rest.length > 0) return wrongArity('pubsub|numpat');
+      return [{ type: 'patterns' }, ({ names }) => integerReply(names.length)];
+    case 'help':
+      return helpReply('pubsub');
+    default:
+      return unknownSubcommand('pubsub', subcommand);
+  }
+}

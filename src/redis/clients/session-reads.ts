@@ -1,0 +1,96 @@
+/**
+ * The reads of one session. They run without waiting as long as the client reads its replies. Otherwise a read may only return a short
+ * reply. One that would return more has no effect, and runs again as soon as there is room, together with all reads after it, in
+ * the same order (rule S14).
+ */
+import type { Command } from '../../store/command.ts';
+import { REPLY_BYTES_MAX, STREAMED } from '../../store/limits.ts';
+import type { ClientState } from './client-state.ts';
+import { CROWDED } from '../../member/calls/command-service.ts';
+import type { OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import { keepCommand } from './packed-command.ts';
+import { LONG_REPLY_BYTES } from './unread-replies.ts';
+
+/** No further command starts while the client has this many unread bytes. */
+const UNREAD_BYTES_SOFT_MAX = 1024 * 1024;
+
+interface PostponedRead {
+  readonly command: () => Command;
+  readonly done: OutcomeCallback;
+  readonly isReserved: boolean;
+}
+
+export class SessionReads {
+  readonly #client: ClientState;
+  readonly #environment: SessionEnvironment;
+  /** Reads without an outcome. */
+  #open = 0;
+  #postponed: PostponedRead[] = [];
+  #isWaiting = false;
+  /** The next read may return a reply of any length. */
+  #hasRoom = false;
+  #isClosed = false;
+
+  constructor(client: ClientState, environment: SessionEnvironment) {
+    this.#client = client;
+    this.#environment = environment;
+  }
+
+  /** Whether so many replies are unread that no command may start. */
+  get isBehind(): boolean {
+    return this.#client.unreadBytes() >= Math.min(UNREAD_BYTES_SOFT_MAX, this.#environment.limits.clientUnreadBytesMax / 4);
+  }
+
+  /** @param isReserved whether there is room for the reply, because the session has waited for it before the command started */
+  read(command: Command, done: OutcomeCallback, isReserved: boolean): void {
+    this.#open += 1;
+    const { service } = this.#environment;
+    service.read(
+      command,
+      (outcome) => {
+        this.#open -= 1;
+        if (this.#hasRoom) this.#useRoom();
+        const isCrowded = outcome.type === 'refused' && outcome.code === CROWDED;
+        if (isCrowded || (outcome.type === 'replied' && this.#postponed.length > 0))
+          this.#postponed.push({ command: keepCommand(command, true), done, isReserved });
+        else done(outcome);
+        this.resume();
+      },
+      () => this.#replyBytesMax(isReserved),
+    );
+  }
+
+  /** Call when the client has read replies. */
+  resume(): void {
+    if (this.#postponed.length === 0 || this.#open > 0 || this.#isWaiting || this.isBehind) return;
+    this.#isWaiting = true;
+    const { unread } = this.#environment.registry;
+    unread.whenRoom(() => {
+      this.#isWaiting = false;
+      if (this.#isClosed) return;
+      this.#hasRoom = true;
+      unread.reserve(REPLY_BYTES_MAX);
+      for (const { command, done, isReserved } of this.#postponed.splice(0)) this.read(command(), done, isReserved);
+    });
+  }
+
+  /** The connection is closed: reads that have not run yet return nothing. */
+  close(): void {
+    this.#isClosed = true;
+    this.#postponed = [];
+    if (this.#hasRoom) this.#useRoom();
+  }
+
+  #useRoom(): void {
+    this.#hasRoom = false;
+    this.#environment.registry.unread.release(REPLY_BYTES_MAX);
+  }
+
+  #replyBytesMax(isReserved: boolean): number {
+    if (this.#isClosed || this.#postponed.length > 0) return 0;
+    if (isReserved || this.#hasRoom || !(this.isBehind || this.#environment.registry.unread.isCrowded)) return STREAMED;
+    const { clientUnreadBytesMax } = this.#environment.limits;
+    return Math.max(0, Math.min(LONG_REPLY_BYTES, clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
+  }
+}

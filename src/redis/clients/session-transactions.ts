@@ -1,0 +1,236 @@
+/**
+ * MULTI, EXEC, DISCARD, WATCH and UNWATCH of one session. A transaction is one operation that contains the index of each watched
+ * key's last change, so that the result depends only on the log (rule S14). If the state of a watched key is uncertain, the
+ * transaction aborts.
+ */
+import type { Command } from '../../store/command.ts';
+import { Key } from '../../store/key.ts';
+import type { WatchedKey } from '../../store/operation.ts';
+import { assert } from '../../base/assert.ts';
+import { NULL_ARRAY, OK, arrayReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { ClientState } from './client-state.ts';
+import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import { outcomeReply } from '../../member/calls/outcome-reply.ts';
+import type { Phase } from './pipeline-window.ts';
+import {
+  ABORTED,
+  DISCARD_WITHOUT_MULTI,
+  EXEC_WITHOUT_MULTI,
+  NESTED_MULTI,
+  QUEUED,
+  QUEUES_FULL,
+  TRANSACTION_FULL,
+  WATCH_FULL,
+  WATCH_INSIDE_MULTI,
+  WRONG_EXEC,
+} from './session-replies.ts';
+import { Transaction, WatchSet } from './transaction.ts';
+import { commandBytes } from '../../store/command.ts';
+
+/** The session's functions for replies and calls in the order of the connection's commands. */
+export interface OrderedCalls {
+  answer(reply: Reply): void;
+  /** @param copiedBytes see `copiedBytesMax` */
+  inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void;
+  /** Returns the callback to pass to the service; `reply` converts the outcome to a reply. */
+  begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
+  /** Parses no further command until the returned function is called. */
+  pause(): () => void;
+  /** Closes the connection once the open commands are answered. */
+  end(): void;
+  /** Counts a queued command that was executed. */
+  ranQueued(name: string, words: readonly Buffer[], reply: Reply): void;
+}
+
+export class SessionTransactions {
+  readonly #client: ClientState;
+  readonly #environment: SessionEnvironment;
+  readonly #service: CommandService;
+  readonly #calls: OrderedCalls;
+  readonly #watches = new WatchSet();
+  #transaction: Transaction | null = null;
+
+  constructor(client: ClientState, environment: SessionEnvironment, calls: OrderedCalls) {
+    this.#client = client;
+    this.#environment = environment;
+    this.#service = environment.service;
+    this.#calls = calls;
+  }
+
+  /** True between MULTI and EXEC. */
+  get isOpen(): boolean {
+    return this.#transaction !== null;
+  }
+
+  /** The number of the database that the next command will run in. */
+  get database(): number {
+    return this.#transaction?.database ?? this.#client.database;
+  }
+
+  /** Call when a command is rejected: aborts the transaction that is being queued, if any. */
+  abort(): void {
+    if (!this.#transaction) return;
+    this.#environment.registry.queuedBytes -= this.#transaction.bytes;
+    this.#transaction.abort();
+  }
+
+  /** Ends the transaction and removes all watches. */
+  leave(): void {
+    this.#environment.registry.queuedBytes -= this.#transaction?.bytes ?? 0;
+    this.#transaction = null;
+    this.#client.queuedCommands = -1;
+    this.#client.queuedBytes = 0;
+    this.#forgetWatches();
+  }
+
+  multi(): void {
+    if (this.#transaction) {
+      this.#calls.answer(NESTED_MULTI);
+      return;
+    }
+    this.#transaction = new Transaction(this.#client.database, (this.#service.commandFacts()?.featureLevel ?? 1) === 1);
+    this.#client.queuedCommands = 0;
+    this.#calls.answer(OK);
+  }
+
+  queueData(command: Command): void {
+    this.#queue((transaction) => transaction.queueData(command));
+  }
+
+  /** `run` is called at EXEC, after the data commands have taken effect. */
+  queueLocal(run: () => Reply, words: readonly Buffer[]): void {
+    this.#queue((transaction) => transaction.queueLocal(run, words));
+  }
+
+  /** For EXEC with arguments. */
+  refuseExec(): void {
+    this.leave();
+    this.#calls.answer(WRONG_EXEC);
+  }
+
+  discard(): void {
+    if (!this.#transaction) {
+      this.#calls.answer(DISCARD_WITHOUT_MULTI);
+      return;
+    }
+    this.leave();
+    this.#calls.answer(OK);
+  }
+
+  unwatch(words: readonly Buffer[]): void {
+    if (this.#transaction) {
+      this.queueLocal(() => OK, words);
+      return;
+    }
+    this.#forgetWatches();
+    this.#calls.answer(OK);
+  }
+
+  watch(keys: readonly Buffer[]): void {
+    if (this.#transaction) this.#calls.answer(WATCH_INSIDE_MULTI);
+    else if (!this.#watches.hasRoom(keys)) this.#doubt(WATCH_FULL);
+    else this.#calls.inOrder('alone', commandBytes(keys), 0, () => this.#readRevisions(keys));
+  }
+
+  /** Waits for earlier reads, including those of WATCH: only then are the watched indexes known. */
+  exec(): void {
+    const transaction = this.#transaction;
+    if (!transaction) this.#calls.answer(EXEC_WITHOUT_MULTI);
+    else if (transaction.aborted) {
+      this.leave();
+      this.#calls.answer(ABORTED);
+    } else {
+      const { dataBytes: bytes, copiedBytes } = transaction;
+      this.#calls.inOrder('write', bytes, copiedBytes, () => this.#commit(transaction, bytes, copiedBytes));
+    }
+  }
+
+  #queue(take: (transaction: Transaction) => boolean): void {
+    const transaction = this.#transaction;
+    assert(transaction !== null, 'commands are queued between MULTI and EXEC');
+    const { registry, limits } = this.#environment;
+    const before = transaction.bytes;
+    const taken = take(transaction);
+    registry.queuedBytes += transaction.bytes - before;
+    if (taken && registry.queuedBytes <= limits.requestBytesMax) {
+      this.#client.queuedCommands = transaction.length;
+      this.#client.queuedBytes = transaction.bytes;
+      this.#calls.answer(QUEUED);
+    } else {
+      this.abort();
+      this.#calls.answer(taken ? QUEUES_FULL : TRANSACTION_FULL);
+    }
+  }
+
+  #forgetWatches(): void {
+    this.#watches.clear();
+    this.#client.watchedKeys = 0;
+  }
+
+  #doubt(reply: Reply): void {
+    this.#watches.inDoubt = true;
+    this.#calls.answer(reply);
+  }
+
+  #readRevisions(words: readonly Buffer[]): void {
+    const keys = words.map((word) => new Key(word, this.#client.database));
+    const { epoch } = this.#watches;
+    if (this.#watches.size === 0) this.#service.forgetWatches();
+    const reply = (outcome: Outcome): Reply => this.#watched(keys, epoch, outcome);
+    this.#service.lastTouches(keys, this.#calls.begin('read', commandBytes(words), 0, reply));
+  }
+
+  #watched(keys: readonly Key[], epoch: number, outcome: Outcome): Reply {
+    const isForgotten = epoch !== this.#watches.epoch;
+    const touches = outcome.type === 'replied' && outcome.reply.type === 'array' ? outcome.reply.items : null;
+    if (touches === null) {
+      if (!isForgotten) this.#watches.inDoubt = true;
+      return outcomeReply(outcome);
+    }
+    if (isForgotten) return OK;
+    for (const [position, key] of keys.entries()) {
+      const touch = touches[position];
+      assert(touch?.type === 'integer', 'the last touch of a key is an integer');
+      this.#watches.add(key, Number(touch.value));
+    }
+    this.#client.watchedKeys = this.#watches.size;
+    return OK;
+  }
+
+  #commit(transaction: Transaction, bytes: number, copiedBytes: number): void {
+    const { watches, inDoubt } = this.#watches;
+    const { commands } = transaction;
+    this.leave();
+    // The user's rules may have changed while EXEC waited for earlier commands.
+    if (transaction.aborted) this.#calls.answer(ABORTED);
+    else if (inDoubt) this.#calls.answer(NULL_ARRAY);
+    else if (commands.length === 0 && watches.length === 0) this.#calls.answer(this.#merge(transaction, []));
+    else this.#submit(transaction, watches, bytes, copiedBytes);
+  }
+
+  #merge(transaction: Transaction, dataReplies: readonly Reply[]): Reply {
+    const replies = transaction.merge(dataReplies);
+    for (const [position, { name, words }] of transaction.queued.entries())
+      this.#calls.ranQueued(name, words, replies[position] ?? OK);
+    return arrayReply(replies);
+  }
+
+  #submit(transaction: Transaction, watches: readonly WatchedKey[], bytes: number, copiedBytes: number): void {
+    const done = this.#calls.begin('write', bytes, copiedBytes, (outcome) => {
+      if (outcome.type !== 'replied' || outcome.reply.type !== 'array') return outcomeReply(outcome);
+      return this.#merge(transaction, outcome.reply.items);
+    });
+    const operation = { type: 'transaction', watches, commands: transaction.commands } as const;
+    this.#environment.registry.commands.note(operation, this.#client);
+    // Queued commands such as SELECT or SUBSCRIBE only run when the outcome arrives, and later commands depend on them.
+    const proceed = transaction.hasLocal ? this.#calls.pause() : null;
+    this.#service.write(operation, (outcome) => {
+      // Neither the session nor its client knows which database or user applies now.
+      if (proceed && outcome.type === 'unknown') this.#calls.end();
+      done(outcome);
+      proceed?.();
+    });
+  }
+}

@@ -1,0 +1,490 @@
+/**
+ * The protocol of one client connection, without sockets or clocks: bytes in, bytes out. Commands take effect and are answered in
+ * order (rule S14). PipelineWindow decides which ones may start before earlier ones have finished.
+ */
+import { commandBytes, fitsArity, mayWait } from '../../store/command.ts';
+import type { Command } from '../../store/command.ts';
+import { commandNameOf } from '../command-name.ts';
+import { KILL_SCRIPTS } from '../commands/scripts.ts';
+import { assert, assertNever } from '../../base/assert.ts';
+import { OK, errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { replyBytes } from '../resp/encoder.ts';
+import type { OutputSink, RespVersion } from '../resp/encoder.ts';
+import { RespParser } from '../resp/parser.ts';
+import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
+import { SessionAccess } from './session-access.ts';
+import type { Outcome } from '../../member/calls/command-service.ts';
+import { NOT_AUTHENTICATED } from './authentication.ts';
+import { resetClient } from './client-state.ts';
+import type { ClientState } from './client-state.ts';
+import { CommandReporter } from './command-reporter.ts';
+import { wrongArity } from '../server-commands/local-command.ts';
+import type { AskOthers, LocalContext, SessionEnvironment } from '../server-commands/local-command.ts';
+import { catalogue, sessionCommand } from '../server-commands/local-commands.ts';
+import type { Control, SessionCommand } from '../server-commands/local-commands.ts';
+import { outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { keepCommand } from './packed-command.ts';
+import { HELD_BYTES_MAX, PipelineWindow, phaseOf } from './pipeline-window.ts';
+import type { Phase } from './pipeline-window.ts';
+import { prepareFor } from './prepare-for.ts';
+import { ReplyQueue } from './reply-queue.ts';
+import { notRedis } from './session-carrier.ts';
+import type { DisconnectReason, SessionTransport } from './session-carrier.ts';
+import { NO_MONITOR, NO_PUBSUB, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED } from './session-replies.ts';
+import { refusalWhileSubscribed, SessionChannels } from './session-channels.ts';
+import { SessionReads } from './session-reads.ts';
+import { SessionTransactions } from './session-transactions.ts';
+import type { OrderedCalls } from './session-transactions.ts';
+import { SessionWaits } from './session-waits.ts';
+import { copiedBytesMax, countedBytes, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
+import { DirectCalls } from './direct-calls.ts';
+import type { ReplyPlace } from './direct-calls.ts';
+import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
+
+type Words = Buffer[];
+type Held = { readonly phase: Phase; readonly bytes: number; readonly copiedBytes: number; readonly begin: () => void };
+
+export class ClientSession {
+  readonly client: ClientState;
+  readonly #environment: SessionEnvironment;
+  readonly #carrier: SessionTransport;
+  readonly #context: LocalContext;
+  readonly #parser = new RespParser();
+  readonly #room: InputRoom;
+  readonly #replies = new ReplyQueue();
+  readonly #reporter: CommandReporter;
+  readonly #window: PipelineWindow;
+  readonly #direct: DirectCalls;
+  readonly #transactions: SessionTransactions;
+  readonly #channels: SessionChannels;
+  readonly #waits: SessionWaits;
+  readonly #reads: SessionReads;
+  readonly #access: SessionAccess;
+  /** A parsed command that must wait for open ones. */
+  #held: Held | null = null;
+  /** A command waits for room for its reply, or a transaction is about to change the session. */
+  #isPaused = false;
+  /** No further command starts. The session is over once the open ones are answered. */
+  #ending = false;
+  #inputFinished = false;
+  #draining = false;
+  #disconnected = false;
+  #signalled = false;
+  #advancing = false;
+  /** The current command gets no reply (CLIENT REPLY). */
+  #isSilent = false;
+
+  constructor(client: ClientState, environment: SessionEnvironment, carrier: SessionTransport) {
+    this.client = client;
+    this.#environment = environment;
+    this.#carrier = carrier;
+    this.#context = { client, environment };
+    this.#reporter = new CommandReporter(client, environment.registry);
+    this.#window = new PipelineWindow(environment.limits, () => environment.service.isOverloaded());
+    const calls: OrderedCalls = {
+      answer: (reply) => this.#answerControl(reply),
+      inOrder: (...call) => this.#inOrder(...call),
+      begin: (...call) => this.#begin(...call),
+      pause: () => this.#pauseBefore(() => undefined),
+      end: () => (this.#ending = true),
+      ranQueued: (...command) => this.#reporter.ranQueued(...command),
+    };
+    this.#direct = new DirectCalls(environment.service, environment.limits, {
+      reserve: () => this.#reserve(),
+      fill: (place, reply, bytes) => this.#fill(place, reply, bytes, false),
+      fail: (place, outcome) => this.#fill(place, outcomeReply(outcome), 0, outcome.type === 'refused'),
+      resend: (place, command) => this.#resend(place, command),
+      wrote: (isKnown) => this.#waits.endWrite(this.#waits.beginWrite(), isKnown ? 'replied' : 'unknown'),
+      resume: () => this.resume(),
+    });
+    this.#transactions = new SessionTransactions(client, environment, calls);
+    this.#channels = new SessionChannels(client, environment, calls, (reply) => this.#push(reply));
+    this.#waits = new SessionWaits(client, environment.service, calls);
+    this.#reads = new SessionReads(client, environment);
+    this.#access = new SessionAccess(this.#context, {
+      isHolding: () => this.#held !== null || this.#isPaused,
+      abortTransaction: () => this.#transactions.abort(),
+      disconnect: () => this.#cutOff('access-revoked'),
+    });
+    this.#parser.authenticated = client.authenticated;
+    this.#parser.room = this.#room = new InputRoom(environment);
+    client.heldBytes = () => this.#parser.heldBytes;
+    client.unreadBytes = () => (this.#disconnected ? 0 : this.#unreadBytes);
+    client.disconnectSlowReader = () => this.#cutOff('slow-reader');
+    client.kill = (killer) => {
+      if (killer === client) this.#ending = true;
+      else this.#cutOff('killed');
+    };
+  }
+
+  /** False if reading should pause because earlier input is unprocessed. */
+  get wantsInput(): boolean {
+    return !this.#ending && !(this.#parser.heldBytes >= HELD_BYTES_MAX && (this.#held !== null || this.#isStopped));
+  }
+
+  /** Whether memory is reserved for a long command that hasn't arrived completely. */
+  get awaitsLongCommand(): boolean {
+    return this.#room.isUsed;
+  }
+
+  get #isStopped(): boolean {
+    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull || this.#direct.isFull;
+  }
+
+  /** True if all replies were taken and no more will follow: the connection can be closed. */
+  get isOver(): boolean {
+    return this.#ending && !this.#replies.isWaiting && this.#replies.encodedBytes === 0;
+  }
+
+  receive(bytes: Buffer): void {
+    if (this.#ending || this.#disconnected || this.#draining) return;
+    this.#environment.registry.bytesReceived += bytes.length;
+    this.#parser.push(bytes);
+    this.resume();
+  }
+
+  /** The client has closed its sending side. Received commands are still answered, as for `printf … | nc`. */
+  finishInput(): void {
+    this.#inputFinished = true;
+    this.#waits.finishInput();
+    this.resume();
+  }
+
+  /** Returns the output to send now; may be empty. Long and lazy replies, and what comes before them, go to the sink if there is one. */
+  takeOutput(sink?: OutputSink): Buffer {
+    this.#signalled = false;
+    const output = this.#replies.take(sink);
+    this.#environment.registry.bytesSent += output.length;
+    return output;
+  }
+
+  /** Continues with received commands, for example after the client has read some replies. */
+  resume(): void {
+    if (this.#advancing) return;
+    this.#advancing = true;
+    this.#advance();
+    if (this.#waits.isWaiting && !this.wantsInput) this.#waits.endBlocking();
+    this.#reads.resume();
+    this.#advancing = false;
+    this.#signal();
+  }
+
+  /** Ignores further input, answers the commands already received, and ends the session. */
+  drain(): void {
+    this.#draining = true;
+    this.finishInput();
+  }
+
+  /** The connection is closed; later outcomes are ignored. */
+  disconnect(): void {
+    this.#disconnected = true;
+    this.#ending = true;
+    this.#held = null;
+    this.#parser.close();
+    this.#transactions.leave();
+    this.#channels.close();
+    this.#waits.cancel();
+    this.#reads.close();
+    this.#environment.service.close();
+  }
+
+  /** Sends a reply that belongs to no command. */
+  #push(reply: Reply): void {
+    if (this.#disconnected || (reply.type !== 'push' && this.client.replies === 'off')) return;
+    if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
+    else if (this.#environment.registry.unread.makeRoomForMessage(this.client, replyBytes(reply))) {
+      this.#replies.push(reply, this.client.protocol);
+      this.#signal();
+    }
+  }
+
+  get #unreadBytes(): number {
+    return this.#replies.values.countOf(this.#replies.encodedBytes + this.#carrier.unreadBytes()) + this.#direct.replyBytes;
+  }
+
+  #advance(): void {
+    while (!this.#ending && !this.#isStopped) {
+      if (this.#held !== null) {
+        const { phase, bytes, copiedBytes, begin } = this.#held;
+        if (!this.#admits(phase, bytes)) return;
+        this.#held = null;
+        this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
+        continue;
+      }
+      const words = this.#parser.nextCommand();
+      if (words === null && this.#parser.refusal !== null) {
+        this.#environment.registry.protocolErrors += 1;
+        this.#endWith(errorReply(`ERR ${this.#parser.refusal}`));
+      } else if (words === null) {
+        this.#ending = this.#inputFinished;
+        return;
+      } else if (this.#access.exceedsUnauthenticatedLimit()) this.#endWith(TOO_MANY_UNAUTHENTICATED);
+      else if (this.#parser.isIncomplete) this.#reject(NO_ROOM_FOR_COMMAND, null);
+      else if (words.length > 0) this.#execute(words); // As in Redis, an empty command has no reply.
+    }
+  }
+
+  #endWith(reply: Reply): void {
+    this.#replies.append(reply, this.client.protocol);
+    this.#ending = true;
+  }
+
+  #admits(phase: Phase, bytes: number): boolean {
+    return this.#direct.isEmpty && this.#window.admits(phase, bytes);
+  }
+
+  /** Calls `begin` now, or once the open commands allow it. Until then, no further command is parsed. */
+  #inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void {
+    if (this.#admits(phase, bytes)) this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
+    else this.#held = { phase, bytes, copiedBytes, begin };
+  }
+
+  /** Parses no further command until the returned function is called. */
+  #pauseBefore(begin: () => void): () => void {
+    this.#isPaused = true;
+    return () => {
+      this.#isPaused = false;
+      if (this.#disconnected) return;
+      begin();
+      this.resume();
+    };
+  }
+
+  get #protocol(): RespVersion | null {
+    return this.#isSilent ? null : this.client.protocol;
+  }
+
+  /** As in Redis, CLIENT REPLY does not suppress channel messages. */
+  #answer(reply: Reply): void {
+    this.#replies.append(reply, reply.type === 'push' ? this.client.protocol : this.#protocol);
+  }
+
+  /** Replies to a command that has run, and counts it. */
+  #answerRun(reply: Reply): void {
+    this.#reporter.ran(reply);
+    this.#answer(reply);
+  }
+
+  /** Replies to a transaction command. A queued command is counted when EXEC runs it. */
+  #answerControl(reply: Reply): void {
+    if (reply === QUEUED) this.#answer(reply);
+    else this.#answerRun(reply);
+  }
+
+  /** Replies with an error, and aborts the transaction that is being queued, if any. */
+  #reject(reply: Reply, name: string | null = this.client.lastCommand): void {
+    this.#transactions.abort();
+    this.#reporter.rejected(name, reply);
+    this.#answer(reply);
+  }
+
+  #execute(words: Words): void {
+    const { client } = this;
+    const first = words[0];
+    assert(first !== undefined, 'a command has a name');
+    const bytes = commandBytes(words);
+    const expectedMs = Math.max(words.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
+    if (expectedMs >= BUSY_NOTICE_MS) this.#environment.expectWork?.(expectedMs);
+    const name = commandNameOf(first);
+    this.#reporter.arrived(name, words);
+    this.#isSilent = client.replies !== 'on';
+    if (client.replies === 'skip') client.replies = 'on';
+    const command = sessionCommand(name, words);
+    let refusal = client.protocol === 2 && this.#channels.isSubscribed ? refusalWhileSubscribed(name) : null;
+    if (client.user) refusal ??= this.#access.refusal(client.user, name, words);
+    if (refusal) this.#reject(refusal, catalogue.has(name) ? name : null);
+    else if (command) this.#executeOwn(command, words);
+    else if (notRedis.has(name)) this.#cutOff('not-redis');
+    else this.#executeData(words, bytes);
+  }
+
+  #cutOff(reason: DisconnectReason): void {
+    this.disconnect();
+    this.#replies.discard();
+    this.#carrier.disconnect(reason);
+  }
+
+  #executeOwn(command: SessionCommand, words: Words): void {
+    const { name, arity, flags } = command.information;
+    const ask = command.type === 'local' && command.ask?.(this.#context, words);
+    if (!fitsArity(arity, words.length)) this.#rejectArity(name);
+    else if (!this.client.authenticated && !flags.includes('no_auth')) this.#reject(NOT_AUTHENTICATED);
+    else if (command.type === 'control') this.#control(command.control, words);
+    else if (this.#transactions.isOpen) this.#transactions.queueLocal(() => command.run(this.#context, words), words);
+    else if (ask) this.#runWithOthers(command, words, ask);
+    else if (command.waits) this.#inOrder('alone', 0, 0, () => this.#runLocal(command, words));
+    else this.#runLocal(command, words);
+  }
+
+  #rejectArity(name: string): void {
+    if (name === 'exec') this.#transactions.refuseExec();
+    else this.#reject(wrongArity(name));
+  }
+
+  /** Runs a command here, and completes it with other members. */
+  #runWithOthers(command: SessionCommand & { readonly type: 'local' }, words: Words, ask: AskOthers): void {
+    this.#inOrder('alone', 0, 0, () => {
+      const own = command.run(this.#context, words);
+      const done = this.#begin('alone', 0, 0, outcomeReply);
+      ask(own, (reply) => done({ type: 'replied', reply }));
+    });
+  }
+
+  #runLocal(command: SessionCommand & { readonly type: 'local' }, words: Words): void {
+    const reply = command.run(this.#context, words);
+    this.#parser.authenticated = this.client.authenticated;
+    if (this.client.lastCommand === 'client|reply') this.#isSilent = this.client.replies !== 'on';
+    this.#answerRun(reply);
+  }
+
+  #executeData(words: Words, bytes: number): void {
+    const prepared = prepareFor(this.#environment.service.commandFacts(), words, this.#transactions.database, this.client.user);
+    if (prepared.type === 'unknown') this.#reject(prepared.reply, null);
+    else if (!this.client.authenticated) this.#reject(NOT_AUTHENTICATED);
+    else if (prepared.type === 'wrong-arity') this.#reject(prepared.reply);
+    // As in Redis, EXEC reports other errors for that command alone.
+    else if (prepared.type === 'invalid' && this.#transactions.isOpen) this.#transactions.queueLocal(() => prepared.reply, words);
+    else if (prepared.type === 'invalid') this.#answerRun(prepared.reply);
+    else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
+    else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
+    else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
+    else this.#submitInOrder(prepared, bytes);
+  }
+
+  #submitInOrder(prepared: Command, bytes: number): void {
+    const { unread } = this.#environment.registry;
+    const isBlocking = mayWait(prepared);
+    // A blocked command could keep its reservation forever.
+    const copiedBytes = isBlocking ? 0 : copiedBytesMax(readKeyCount(prepared));
+    const mustWait = unread.mustWait(copiedBytes);
+    this.#reporter.prepared(prepared, mustWait);
+    const mayRun = !isBlocking && !mustWait && this.#window.isEmpty && !unread.isCrowded;
+    if (mayRun && this.#direct.tryRun(prepared, bytes, this.client.lastCommandAtMs)) return;
+    const phase = isBlocking ? 'alone' : phaseOf(prepared);
+    // Most commands start at once, which needs no closures.
+    if (!mustWait && this.#admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
+    else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
+  }
+
+  #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
+    this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
+  }
+
+  /** For a command that ran here, but was undone. The next leader runs the reads among them too, which keeps their order. */
+  #resend(place: ReplyPlace, command: Command): void {
+    if (this.#disconnected) return;
+    const isWrite = command.action.type === 'write';
+    const done = this.#begin('write', commandBytes(command.arguments), 0, outcomeReply, isWrite, place);
+    this.#environment.service.write(isWrite ? command : { type: 'read-after-write', command }, done);
+  }
+
+  #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
+    const { service } = this.#environment;
+    const isWrite = command.action.type === 'write';
+    const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite);
+    if (mayWait(command)) this.#waits.block(command, done);
+    else if (isWrite) service.write(command, done);
+    else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);
+    else this.#reads.read(command, done, copiedBytes > 0);
+  }
+
+  /** Reserves a place for the reply; the returned callback fills it and continues with waiting commands. */
+  #begin(
+    phase: Phase,
+    bytes: number,
+    copiedBytes: number,
+    reply: (outcome: Outcome) => Reply,
+    isWrite = phase === 'write',
+    place = this.#reserve(),
+  ): (outcome: Outcome) => void {
+    const { registry } = this.#environment;
+
+    this.#window.begun(phase, bytes);
+    registry.unread.reserve(copiedBytes);
+    const write = isWrite ? this.#waits.beginWrite() : 0;
+    return (outcome) => {
+      const replyLength = this.#window.finished(phase, bytes, outcome);
+      registry.unread.release(copiedBytes);
+      if (write > 0) this.#waits.endWrite(write, outcome.type);
+      this.#fill(place, reply(outcome), replyLength, outcome.type === 'refused');
+      if (this.#disconnected) return;
+      // The client reconnects, and the Kubernetes Service sends it to a member that is ready.
+      if (outcome.type === 'refused' && outcome.code === 'LOADING' && !this.#environment.service.isReady()) this.drain();
+      this.resume();
+    };
+  }
+
+  #reserve(): ReplyPlace {
+    return { slot: this.#replies.reserve(this.#protocol), report: this.#reporter.later() };
+  }
+
+  #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
+    const { limits, registry } = this.#environment;
+    report(reply, isRefused);
+    if (this.#disconnected) return;
+    // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
+    if (this.#unreadBytes - this.#direct.replyBytes > limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
+    else if (bytes < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, countedBytes(reply, bytes)))
+      this.#replies.fill(slot, reply);
+  }
+
+  #signal(): void {
+    if (this.#signalled || this.#disconnected) return;
+    // A paused socket is only read again after a signal, so commands without replies need one, too.
+    if (this.#replies.encodedBytes === 0 && !this.isOver && !this.#isSilent) return;
+    this.#signalled = true;
+    this.#carrier.ready();
+  }
+
+  #control(control: Control, words: Words): void {
+    switch (control) {
+      case 'subscription':
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(this.#channels.queuedChange(words), words);
+        else this.#channels.changeSubscriptions(words);
+        return;
+      case 'pubsub':
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(() => NO_PUBSUB, words);
+        else this.#channels.inspect(words);
+        return;
+      case 'multi':
+      case 'exec':
+      case 'discard':
+        this.#transactions[control]();
+        return;
+      case 'watch':
+        this.#transactions.watch(words.slice(1));
+        return;
+      case 'unwatch':
+        this.#transactions.unwatch(words);
+        return;
+      case 'reset':
+        this.#reset();
+        return;
+      case 'wait':
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(() => this.#waits.replyAtOnce(words), words);
+        else this.#waits.wait(words);
+        return;
+      case 'monitor':
+        if (this.#transactions.isOpen) this.#transactions.queueLocal(() => NO_MONITOR, words);
+        else this.#channels.monitor();
+        return;
+      case 'quit':
+        this.#answerRun(OK);
+        this.#ending = true;
+        return;
+      default:
+        assertNever(control);
+    }
+  }
+
+  /** Resets the connection to its initial state. */
+  #reset(): void {
+    this.#transactions.leave();
+    this.#channels.endAll();
+    resetClient(this.client, this.#environment.passwords() === null);
+    this.#isSilent = false;
+    this.#parser.authenticated = this.client.authenticated;
+    this.#answerRun(RESET_DONE);
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Sends the replies of a connection. Long output is written in parts, so that `unreadBytes` shows how fast the client reads, and its
+ * memory is freed as soon as it is written. Lazy replies are encoded only as fast as the client reads them.
+ */
+import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import type { BytePart } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { freeMemory } from '../../base/free-memory.ts';
+import { LAZY_PIECE_BYTES } from '../resp/encoder.ts';
+import type { OutputSink } from '../resp/encoder.ts';
+import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
+
+const PART_BYTES = STALLED_CLIENT_BYTES;
+
+/** Ends a client that keeps old data in memory by not reading it. */
+export interface StallWatch {
+  readonly clock: Clock;
+  stalled(): void;
+}
+
+export class SocketOutput implements OutputSink {
+  readonly #socket: Socket;
+  readonly #counters: { bytesSent: number };
+  readonly #long: (BytePart | Iterable<BytePart>)[] = [];
+  /** Bytes that have not been passed to the socket yet. A lazy reply counts as one piece. */
+  #waitingBytes = 0;
+  /** Nothing was sent since `unreadBytes` was 0. Each command asks several times, and the socket's state is rarely in the CPU cache. */
+  #isEmpty = true;
+  readonly #onSent: () => void;
+  readonly #watch: StallWatch | undefined;
+  #finish: () => void = () => undefined;
+  /** How many of `#long` hold more memory than the limits for unread replies count. */
+  #uncounted = 0;
+
+  /**
+   * @param counters counts what arrives as an OutputSink; the session counts the output that it returns
+   * @param onSent called after long output, because the socket emits no `drain` if the last part is short
+   */
+  constructor(socket: Socket, counters: { bytesSent: number }, onSent: () => void, watch?: StallWatch) {
+    this.#watch = watch;
+    this.#counters = counters;
+    this.#socket = socket;
+    this.#onSent = onSent;
+  }
+
+  get unreadBytes(): number {
+    if (this.#isEmpty) return 0;
+    const bytes = this.#waitingBytes + this.#socket.writableLength;
+    this.#isEmpty = bytes === 0;
+    return bytes;
+  }
+
+  send(bytes: Buffer): void {
+    this.#isEmpty = false;
+    if (this.#waitingBytes === 0 && bytes.length <= PART_BYTES) this.#socket.write(bytes);
+    else this.#enqueue({ bytes, isShared: false }, bytes.length);
+  }
+
+  /** Even a short part is queued: together they are long output, and the session waits for `onSent`. */
+  sendPart(part: BytePart): void {
+    this.#counters.bytesSent += part.bytes.length;
+    this.#enqueue(part, part.bytes.length);
+  }
+
+  sendLazy(pieces: Iterable<BytePart>): void {
+    this.#enqueue(pieces, LAZY_PIECE_BYTES);
+  }
+
+  #enqueue(output: BytePart | Iterable<BytePart>, bytes: number): void {
+    this.#isEmpty = false;
+    this.#waitingBytes += bytes;
+    if (isUncounted(output)) this.#uncounted += 1;
+    if (this.#long.push(output) === 1) void this.#sendParts();
+  }
+
+  /** Calls `done` when everything has been passed to the socket. */
+  finish(done: () => void): void {
+    if (this.#waitingBytes === 0) done();
+    else this.#finish = done;
+  }
+
+  async #sendParts(): Promise<void> {
+    for (let [output] = this.#long; output; [output] = this.#long) {
+      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) return;
+      this.#long.shift();
+      if (isUncounted(output)) this.#uncounted -= 1;
+    }
+    this.#finish();
+    this.#onSent();
+  }
+
+  async #writeInParts({ bytes, isShared }: BytePart): Promise<boolean> {
+    for (let at = 0; at < bytes.length; at += PART_BYTES) {
+      const part = bytes.subarray(at, at + PART_BYTES);
+      this.#waitingBytes -= part.length;
+      if (!(await this.#write(part))) return false;
+    }
+    if (!isShared) freeMemory(bytes);
+    return true;
+  }
+
+  async #writeLazy(pieces: Iterable<BytePart>): Promise<boolean> {
+    for (const piece of pieces) {
+      this.#counters.bytesSent += piece.bytes.length;
+      this.#waitingBytes += piece.bytes.length;
+      if (!(await this.#writeInParts(piece))) return false;
+      // If the client reads quickly, writes complete without a turn of the event loop.
+      await nextTurn();
+      if (this.#socket.destroyed) return false;
+    }
+    this.#waitingBytes -= LAZY_PIECE_BYTES;
+    return true;
+  }
+
+  /** False if the connection is closed. */
+  #write(part: Uint8Array): Promise<boolean> {
+    return new Promise((resolve) => {
+      const cancel = this.#watch?.clock.schedule(STALLED_CLIENT_MS, () => this.#onStalled());
+      this.#socket.write(part, (error) => {
+        cancel?.();
+        resolve(!error);
+      });
+    });
+  }
+
+  #onStalled(): void {
+    if (this.#uncounted > 0) this.#watch?.stalled();
+  }
+}
+
+function isUncounted(output: BytePart | Iterable<BytePart>): boolean {
+  return !('bytes' in output) || (output.isShared && output.bytes.length > LONG_ARGUMENT_BYTES_MIN);
+}

@@ -1,0 +1,199 @@
+/** The commands queued between MULTI and EXEC, and the watched keys (rule S14). */
+import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
+import type { Command, CommandArguments } from '../../store/command.ts';
+import { Key } from '../../store/key.ts';
+import type { WatchedKey } from '../../store/operation.ts';
+import { assert } from '../../base/assert.ts';
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { parseDatabase } from './authentication.ts';
+import { packCommand } from './packed-command.ts';
+import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
+import { replyBytes } from '../resp/encoder.ts';
+import { sentArguments } from '../restricted-scripts.ts';
+import { commandBytes } from '../../store/command.ts';
+
+/** At feature level 1, further commands are rejected, and EXEC then aborts. */
+export const QUEUED_COMMANDS_MAX = 65_536;
+export const WATCHED_KEYS_MAX = 65_536;
+export const WATCHED_BYTES_MAX = 1024 * 1024;
+
+/** Limit for the replies of session commands in one transaction: COMMAND returns 16 KiB, and 65,536 of them could be queued. */
+export const LOCAL_REPLY_BYTES_MAX = 4 * 1024 * 1024;
+const LOCAL_REPLIES_TOO_LONG = errorReply(
+  `ERR replies exceed the limit of ${LOCAL_REPLY_BYTES_MAX} bytes for commands that don't access keys; run this command outside MULTI`,
+);
+
+type Queued =
+  | { readonly type: 'data'; readonly command: () => Command }
+  /** Answered by the session itself, after the data commands have taken effect. */
+  | { readonly type: 'local'; readonly run: () => Reply; readonly words: CommandArguments };
+
+function nameOf([name]: CommandArguments): string {
+  return name?.toString('latin1').toLowerCase() ?? '';
+}
+
+export class Transaction {
+  /** The number of the database for the next queued command. A queued SELECT changes it. */
+  database: number;
+  readonly #isFormat2: boolean;
+  #queued: Queued[] = [];
+  #length = 0;
+  #bytes = 0;
+  #dataBytes = 0;
+  #readKeys = 0;
+  #aborted = false;
+  #hasLocal = false;
+
+  /** @param isFormat2 the transaction has to fit into an entry of format 2 */
+  constructor(database = 0, isFormat2 = false) {
+    this.#isFormat2 = isFormat2;
+    this.database = database;
+  }
+
+  /** A command was rejected while queuing, so EXEC must not run the others. */
+  get aborted(): boolean {
+    return this.#aborted;
+  }
+
+  /** Whether it has commands that the session runs itself, such as SELECT. */
+  get hasLocal(): boolean {
+    return this.#hasLocal;
+  }
+
+  /** Size of the queue in memory. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The share of the data commands in `bytes`. */
+  get dataBytes(): number {
+    return this.#dataBytes;
+  }
+
+  /** See `copiedBytesMax`. */
+  get copiedBytes(): number {
+    return copiedBytesMax(this.#readKeys);
+  }
+
+  /** Aborts the transaction and releases the queue. */
+  abort(): void {
+    this.#aborted = true;
+    this.#queued = [];
+    this.#bytes = 0;
+  }
+
+  get length(): number {
+    return this.#length;
+  }
+
+  /** All queued commands, in order, with their names in lower case. */
+  get queued(): readonly { readonly name: string; readonly words: CommandArguments }[] {
+    return this.#queued.map((queued) => {
+      const words = queued.type === 'data' ? sentArguments(queued.command()) : queued.words;
+      return { name: nameOf(words), words };
+    });
+  }
+
+  /** The data commands, in order. This unpacks them, so use it only once the transaction may start. */
+  get commands(): readonly Command[] {
+    return this.#queued.flatMap((queued) => (queued.type === 'data' ? [queued.command()] : []));
+  }
+
+  /** False when there is no room; the command was not taken. */
+  queueData(command: Command): boolean {
+    const bytes = commandBytes(command.arguments);
+    if (!this.#queue({ type: 'data', command: packCommand(command) }, bytes)) return false;
+    this.#dataBytes += bytes;
+    this.#readKeys += readKeyCount(command);
+    return true;
+  }
+
+  /** False when there is no room; the command was not taken. */
+  queueLocal(run: () => Reply, words: CommandArguments): boolean {
+    this.#hasLocal = true;
+    const name = nameOf(words);
+    const database = name === 'select' ? parseDatabase(words[1]) : null;
+    if (typeof database === 'number') this.database = database;
+    const kept = words.map((word) => Buffer.from(word));
+    return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
+  }
+
+  /**
+   * Returns the replies of EXEC: combines those of the data commands with those of the session's own commands, in the order in
+   * which they were queued.
+   */
+  merge(dataReplies: readonly Reply[]): readonly Reply[] {
+    let next = 0;
+    let localBytes = 0;
+    const replies = this.#queued.map((queued) => {
+      if (queued.type === 'local') {
+        if (localBytes > LOCAL_REPLY_BYTES_MAX) return LOCAL_REPLIES_TOO_LONG;
+        const own = queued.run();
+        localBytes += replyBytes(own);
+        return own;
+      }
+      const reply = dataReplies[next];
+      next += 1;
+      assert(reply !== undefined, 'a transaction that took effect has a reply for each of its commands');
+      return reply;
+    });
+    assert(next === dataReplies.length, 'a transaction has no reply beyond those of its commands');
+    return replies;
+  }
+
+  #queue(queued: Queued, bytes: number): boolean {
+    if (this.#isFormat2 && (this.#length >= QUEUED_COMMANDS_MAX || this.#bytes + bytes > COMMAND_BYTES_MAX)) return false;
+    this.#length += 1;
+    if (this.#aborted) return true;
+    this.#bytes += bytes;
+    this.#queued.push(queued);
+    return true;
+  }
+}
+
+/**
+ * Watched keys with the revision of their last change when first watched. Watching a key again must not replace the earlier one.
+ */
+export class WatchSet {
+  #keys = new Map<string, WatchedKey>();
+  #bytes = 0;
+  /** Increases with each `clear`, so that a late answer to an earlier WATCH is ignored. */
+  #era = 0;
+  /** A WATCH failed or exceeded the limit, so we would miss changes of its keys, and EXEC must abort (rule S14). */
+  inDoubt = false;
+
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  get epoch(): number {
+    return this.#era;
+  }
+
+  get watches(): readonly WatchedKey[] {
+    return [...this.#keys.values()];
+  }
+
+  /** True if these keys fit within the limits. */
+  hasRoom(keys: readonly Buffer[]): boolean {
+    let bytes = this.#bytes;
+    for (const key of keys) bytes += key.length;
+    return this.#keys.size + keys.length <= WATCHED_KEYS_MAX && bytes <= WATCHED_BYTES_MAX;
+  }
+
+  /** Copies the key, which is a view into a larger buffer that would otherwise stay in memory. */
+  add({ bytes, database, position }: Key, modRevision: number): void {
+    const name = `${database} ${bytes.toString('latin1')}`;
+    if (this.#keys.has(name)) return;
+    this.#keys.set(name, { key: new Key(Buffer.from(bytes), database, position), modRevision });
+    this.#bytes += bytes.length;
+  }
+
+  clear(): void {
+    this.#keys = new Map();
+    this.#bytes = 0;
+    this.#era += 1;
+    this.inDoubt = false;
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Every command that reads or writes the keyspace. `prepareCommand` validates commands before they are proposed; applying a valid
+ * command never throws (rule S15). Commands about the connection or the member (PING, MULTI, INFO …) are in src/redis/clients.
+ */
+import type { Reply } from '../base/reply.ts';
+import type { Row } from './command-row.ts';
+import { commandNameOf } from './command-name.ts';
+import { bitFieldCommands } from './commands/bit-fields.ts';
+import { bitRangeCommands } from './commands/bit-ranges.ts';
+import { bitCommands } from './commands/bits.ts';
+import { channelCommands } from './commands/channels.ts';
+import { databaseCommands } from './commands/databases.ts';
+import { expiryCommands } from './commands/expiry.ts';
+import { functionCommands } from './commands/functions.ts';
+import { geoSearchCommands } from './commands/geo-search.ts';
+import { geoCommands } from './commands/geo.ts';
+import { hashCommands } from './commands/hashes.ts';
+import { hyperLogLogCommands } from './commands/hyperloglog.ts';
+import { keyCommands } from './commands/keys.ts';
+import { lcsCommands } from './commands/lcs.ts';
+import { listCommands } from './commands/lists.ts';
+import { memoryCommands } from './commands/memory.ts';
+import { numberCommands } from './commands/numbers.ts';
+import { scanCommands } from './commands/scan.ts';
+import { scriptCommands } from './commands/scripts.ts';
+import { setCommands } from './commands/sets.ts';
+import { sortedSetCombinationCommands } from './commands/sorted-set-combinations.ts';
+import { sortedSetRangeCommands } from './commands/sorted-set-ranges.ts';
+import { sortedSetCommands } from './commands/sorted-sets.ts';
+import { sortCommands } from './commands/sort.ts';
+import { streamCommands } from './commands/streams.ts';
+import { streamClaimCommands } from './commands/stream-claims.ts';
+import { streamGroupCommands } from './commands/stream-groups.ts';
+import { streamInfoCommands } from './commands/stream-info.ts';
+import { streamReadCommands } from './commands/stream-reads.ts';
+import { stringCommands } from './commands/strings.ts';
+import { Command, commandBytes, fitsArity, invalid } from '../store/command.ts';
+import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
+import { ARGUMENT_TOO_LONG, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
+import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from '../store/format-2/limits.ts';
+import { resultError, sizeError } from '../store/format-2/sizes.ts';
+import { VALUE_BYTES_MAX } from '../store/limits.ts';
+import type { Permissions } from '../users/permissions.ts';
+import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
+
+/** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
+const rows: readonly Row[] = [
+  ...stringCommands,
+  ...numberCommands,
+  ...bitCommands,
+  ...bitRangeCommands,
+  ...bitFieldCommands,
+  ...keyCommands,
+  ...databaseCommands,
+  ...memoryCommands,
+  ...channelCommands,
+  ...scriptCommands,
+  ...functionCommands,
+  ...expiryCommands,
+  ...scanCommands,
+  ...hashCommands,
+  ...listCommands,
+  ...sortCommands,
+  ...setCommands,
+  ...sortedSetCommands,
+  ...sortedSetRangeCommands,
+  ...sortedSetCombinationCommands,
+  ...geoCommands,
+  ...geoSearchCommands,
+  ...hyperLogLogCommands,
+  ...lcsCommands,
+  ...streamCommands,
+  ...streamReadCommands,
+  ...streamGroupCommands,
+  ...streamClaimCommands,
+  ...streamInfoCommands,
+];
+
+const definitions = rows.map(
+  ([opcode, name, arity, flags, categories, keys, valueType, parse, sinceFeatureLevel = 1]): CommandDefinition => {
+    const movable = 'fixed' in keys ? keys : null;
+    const [firstKey, lastKey, step] = 'fixed' in keys ? keys.fixed : keys;
+    return {
+      opcode,
+      name,
+      nameBytes: Buffer.from(name, 'latin1'),
+      isFast: flags.includes('fast') || name === 'set',
+      isScript: categories.includes('scripting'),
+      isNameAt: (at) =>
+        flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0)),
+      arity,
+      flags: movable ? [...flags, 'movablekeys'] : flags,
+      categories,
+      firstKey,
+      lastKey,
+      step,
+      ...(movable ? { findKeys: movable.find } : {}),
+      valueType,
+      parse,
+      sinceFeatureLevel,
+    };
+  },
+);
+
+/** Indexed by opcode; unused opcodes are undefined. */
+const byOpcode: (CommandDefinition | undefined)[] = [];
+for (const definition of [...definitions, ...restrictedDefinitions(definitions, definitionOf)])
+  byOpcode[definition.opcode] = definition;
+
+/** By lower-case name. */
+export const commandTable: ReadonlyMap<string, CommandDefinition> = new Map(
+  definitions.map((definition) => [definition.name, definition]),
+);
+
+/** Lower case, sorted. */
+export function commandNames(): readonly string[] {
+  return [...commandTable.keys()].toSorted();
+}
+
+export function commandByOpcode(opcode: number): CommandDefinition | undefined {
+  return byOpcode[opcode];
+}
+
+function definitionOf(words: CommandArguments, featureLevel: number): CommandDefinition | undefined {
+  const definition = words[0] && commandTable.get(commandNameOf(words[0]));
+  return definition && definition.sinceFeatureLevel <= featureLevel ? definition : undefined;
+}
+
+/** Why a command can't be run. `unknown`: there is no such command at this feature level. */
+export type RefusedCommand =
+  | { readonly type: 'unknown'; readonly reply: Reply }
+  | { readonly type: 'wrong-arity'; readonly reply: Reply }
+  | InvalidAction;
+
+/**
+ * Checks everything about a command that can be checked without the state.
+ *
+ * @param words the name, in any case, then the arguments
+ * @param featureLevel the active feature level (rule S16)
+ * @param database the number of the selected database
+ */
+export function prepareCommand(words: CommandArguments, featureLevel: number, database = 0): Command | RefusedCommand {
+  const definition = definitionOf(words, featureLevel);
+  if (!definition) return { type: 'unknown', reply: unknownCommand(words) };
+  if (!fitsArity(definition.arity, words.length)) return { type: 'wrong-arity', reply: wrongNumberOfArguments(definition.name) };
+  const tooLong = featureLevel === 1 && sizeError(definition, words);
+  if (tooLong) return invalid(tooLong);
+  if (words.some(({ length }) => length > VALUE_BYTES_MAX)) return invalid(ARGUMENT_TOO_LONG);
+  const command = Command.arrived(definition, words, database);
+  if (command.action.type === 'invalid') return command.action;
+  const tooLarge = featureLevel === 1 && resultError(command);
+  return tooLarge ? invalid(tooLarge) : command;
+}
+
+/** Returns a script that can only call what the permissions allow. Other commands stay as they are. */
+export function restrictScript(command: Command, featureLevel: number, permissions: Permissions): Command | RefusedCommand {
+  const definition = byOpcode[RESTRICTED_OPCODES.get(command.definition.name) ?? 0];
+  if (!definition) return command;
+  const words = restrictedArguments(command.arguments, featureLevel, permissions);
+  if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
+  return new Command(definition, words, command.keys, command.database);
+}

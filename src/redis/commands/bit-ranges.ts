@@ -1,0 +1,149 @@
+/** BITCOUNT, BITPOS and BITOP. */
+import { errorReply, integerReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+
+import { GROW, ONE_KEY, READ } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import { valueBytes, valueOf } from '../../store/value.ts';
+import { choiceAt, indexAt, rangeOf } from './collections.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+const NO_BYTES: Buffer = Buffer.alloc(0);
+
+/** The value of a string; empty if the key doesn't exist. */
+function bytesAt(view: KeyspaceView, key: Key): Buffer {
+  const entry = view.find(key);
+  return entry ? valueBytes(entry.string) : NO_BYTES;
+}
+
+/** The number of bits that are set in each byte. */
+const bitCounts = Uint8Array.from({ length: 256 }, (_, byte) => {
+  let count = 0;
+  for (let rest = byte; rest > 0; rest >>>= 1) count += rest & 1;
+  return count;
+});
+
+/** Bits from `start` to before `end`. Bit 0 is the highest bit of the first byte. */
+interface BitRange {
+  readonly start: number;
+  readonly end: number;
+}
+
+type FindBits = (byteLength: number) => BitRange;
+
+/** The range `first last [BYTE|BIT]` at this position; without one, all bits. */
+function parseBitRange(command: CommandArguments, at: number): FindBits | Reply {
+  if (command.length <= at) return (byteLength) => ({ start: 0, end: byteLength * 8 });
+  const first = indexAt(command, at);
+  if (typeof first !== 'number') return first;
+  const last = command.length > at + 1 ? indexAt(command, at + 1) : -1;
+  if (typeof last !== 'number') return last;
+  const unit = command.length > at + 2 ? choiceAt(command, at + 2, ['BYTE', 'BIT']) : 'BYTE';
+  if (!unit || command.length > at + 3) return SYNTAX_ERROR;
+  const bits = unit === 'BIT' ? 1 : 8;
+  return (byteLength) => {
+    const { start, end } = rangeOf((byteLength * 8) / bits, first, last);
+    return { start: start * bits, end: end * bits };
+  };
+}
+
+/** Scanning this many bits takes about as long as copying an element. */
+const BITS_PER_ELEMENT = 1024;
+
+function parseBitcount(command: CommandArguments, keys: readonly Key[]): Action {
+  if (command.length === 3) return invalid(SYNTAX_ERROR);
+  const find = parseBitRange(command, 2);
+  if (typeof find !== 'function') return invalid(find);
+  return read((view) => {
+    const bytes = bytesAt(view, keyAt(keys, 0));
+    const { start, end } = find(bytes.length);
+    if (!view.budget.spendElements(Math.floor((end - start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+    let count = 0;
+    let at = start;
+    for (; at < end && at % 8 !== 0; at += 1) count += bitAt(bytes, at);
+    for (; at + 8 <= end; at += 8) count += bitCounts[bytes[at / 8] ?? 0] ?? 0;
+    for (; at < end; at += 1) count += bitAt(bytes, at);
+    return integerReply(count);
+  });
+}
+
+function bitAt(bytes: Buffer, at: number): number {
+  return ((bytes[Math.floor(at / 8)] ?? 0) >>> (7 - (at % 8))) & 1;
+}
+
+const NOT_A_BIT = errorReply('ERR The bit argument must be 1 or 0.');
+
+function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
+  const wanted = indexAt(command, 2);
+  if (typeof wanted !== 'number') return invalid(wanted);
+  if (wanted !== 0 && wanted !== 1) return invalid(NOT_A_BIT);
+  const find = parseBitRange(command, 3);
+  if (typeof find !== 'function') return invalid(find);
+  const hasEnd = command.length > 4;
+  return read((view) => {
+    const key = keyAt(keys, 0);
+    if (!view.find(key)) return integerReply(wanted === 1 ? -1 : 0);
+    const bytes = bytesAt(view, key);
+    const { start, end } = find(bytes.length);
+    const skipped = wanted === 1 ? 0 : 255;
+    if (!view.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
+    let at = start;
+    while (at < end) {
+      if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;
+      else if (bitAt(bytes, at) === wanted) break;
+      else at += 1;
+    }
+    view.budget.countElements(Math.floor((at - start) / BITS_PER_ELEMENT));
+    if (at < end) return integerReply(at);
+    // Without an end, Redis treats the string as if it were followed by zeros.
+    return integerReply(wanted === 0 && !hasEnd && start < end ? bytes.length * 8 : -1);
+  });
+}
+
+type Combine = (left: number, right: number) => number;
+
+const operations: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
+  AND: (left, right) => left & right,
+  OR: (left, right) => left | right,
+  XOR: (left, right) => left ^ right,
+};
+
+const ONE_SOURCE = errorReply('ERR BITOP NOT must be called with a single source key.');
+
+function parseBitop(command: CommandArguments, [target, ...sources]: readonly Key[]): Action {
+  const name = choiceAt(command, 1, ['AND', 'OR', 'XOR', 'NOT']);
+  if (!name) return invalid(SYNTAX_ERROR);
+  if (name === 'NOT' && sources.length !== 1) return invalid(ONE_SOURCE);
+  return growingWrite((writer) => {
+    if (sources.some((key) => (writer.find(key)?.type ?? 'string') !== 'string')) return WRONG_TYPE;
+    const length = sources.reduce((longest, key) => Math.max(longest, writer.find(key)?.length ?? 0), 0);
+    if (!target) return integerReply(0);
+    if (length === 0) {
+      if (writer.remove(target)) writer.notify('g', 'del', target);
+      return integerReply(0);
+    }
+    if (!writer.budget.spendGeneratedBytes(length * (sources.length + 1))) return writer.budget.noRoomForResult;
+    const result = Buffer.alloc(length);
+    for (const [at, key] of sources.entries()) {
+      const value = bytesAt(writer, key);
+      if (name === 'NOT') for (let byte = 0; byte < length; byte += 1) result[byte] = ~(value[byte] ?? 0);
+      else if (at === 0) value.copy(result);
+      else for (let byte = 0; byte < length; byte += 1) result[byte] = operations[name](result[byte] ?? 0, value[byte] ?? 0);
+    }
+    writer.put(target, valueOf(result, writer.owner), null);
+    writer.notify('$', 'set', target);
+    return integerReply(length);
+  });
+}
+
+const BITMAP = ['bitmap'];
+
+export const bitRangeCommands: readonly Row[] = [
+  [280, 'bitcount', -2, READ, BITMAP, ONE_KEY, 'string', parseBitcount],
+  [281, 'bitpos', -3, READ, BITMAP, ONE_KEY, 'string', parseBitpos],
+  [282, 'bitop', -4, GROW, BITMAP, [2, -1, 1], null, parseBitop],
+];

@@ -1,0 +1,65 @@
+/** Bit commands. Bit 0 is the highest bit of the first byte. */
+import { integerReply } from '../../base/reply.ts';
+import { integerAt } from '../../store/arguments.ts';
+import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
+import { FAST_READ, GROW, ONE_KEY } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import type { Action, CommandArguments } from '../../store/command.ts';
+import type { Key } from '../../store/key.ts';
+import { BIT_OFFSET_OUT_OF_RANGE, NOT_A_BIT } from '../../store/errors.ts';
+import { byteAt, EMPTY_VALUE, writeIntoValue } from '../../store/value.ts';
+
+/** The number of bits in the longest string. */
+const BIT_OFFSETS = 2 ** 32;
+
+interface BitPlace {
+  readonly byte: number;
+  /** A byte in which only this bit is set. */
+  readonly mask: number;
+}
+
+/** Null if the offset is invalid. */
+function parsePlace(command: CommandArguments): BitPlace | null {
+  const offset = integerAt(command, 2);
+  if (typeof offset !== 'number' || offset < 0 || offset >= BIT_OFFSETS) return null;
+  return { byte: Math.floor(offset / 8), mask: 0x80 >>> (offset % 8) };
+}
+
+function parseGetbit(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const place = parsePlace(command);
+  if (!place) return invalid(BIT_OFFSET_OUT_OF_RANGE);
+  return read((view) => {
+    const current = view.find(key);
+    return integerReply(current && (byteAt(current.string, place.byte) & place.mask) !== 0 ? 1 : 0);
+  });
+}
+
+function parseSetbit(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const place = parsePlace(command);
+  if (!place) return invalid(BIT_OFFSET_OUT_OF_RANGE);
+  const wanted = integerAt(command, 3);
+  if (wanted !== 0 && wanted !== 1) return invalid(NOT_A_BIT);
+
+  return growingWrite((writer) => {
+    const current = writer.find(key);
+    const value = current?.string ?? EMPTY_VALUE;
+    const before = byteAt(value, place.byte);
+    const changed = wanted === 1 ? before | place.mask : before & ~place.mask;
+    if (changed !== before || place.byte >= value.length) {
+      const zeros = Math.max(0, place.byte - value.length);
+      if (!writer.budget.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(value))) return writer.budget.noRoomForResult;
+      writer.put(key, writeIntoValue(value, place.byte, Uint8Array.of(changed), writer.owner), current?.deadlineMs ?? null);
+    }
+    writer.notify('$', 'setbit', key);
+    return integerReply((before & place.mask) === 0 ? 0 : 1);
+  });
+}
+
+const BITMAP = ['bitmap'];
+
+export const bitCommands: readonly Row[] = [
+  [29, 'getbit', 3, FAST_READ, BITMAP, ONE_KEY, 'string', parseGetbit],
+  [52, 'setbit', 4, GROW, BITMAP, ONE_KEY, 'string', parseSetbit],
+];

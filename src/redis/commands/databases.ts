@@ -1,0 +1,83 @@
+/** Commands that move keys between databases, and OBJECT. */
+import { helpReply } from '../command-docs.ts';
+import { bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
+import { argumentAt, integerAt, optionAt } from '../../store/arguments.ts';
+import { Collection } from '../../store/collection.ts';
+import { AFTER_SUBCOMMAND, FAST_WRITE, NO_KEYS, ONE_KEY } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments } from '../../store/command.ts';
+import { DATABASES } from '../../store/database.ts';
+import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../../store/errors.ts';
+import type { Entry } from '../../store/entry.ts';
+import { Key } from '../../store/key.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+function parseMove(command: CommandArguments, keys: readonly Key[], selected: number): Action {
+  const from = keyAt(keys, 0);
+  const database = integerAt(command, 2);
+  if (database === null) return invalid(NOT_AN_INTEGER);
+  if (database < 0 || database >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
+  if (database === selected) return invalid(SAME_OBJECT);
+  const to = new Key(from.bytes, Number(database), from.position);
+  return growingWrite((writer) => {
+    if (!writer.find(from) || writer.find(to)) return integerReply(0);
+    writer.transfer('move', from, to);
+    writer.notify('g', 'move_from', from);
+    writer.notify('g', 'move_to', to);
+    return integerReply(1);
+  });
+}
+
+function parseSwapdb(command: CommandArguments): Action {
+  const [first, second] = [integerAt(command, 1), integerAt(command, 2)];
+  if (typeof first !== 'number') return invalid(errorReply('ERR invalid first DB index'));
+  if (typeof second !== 'number') return invalid(errorReply('ERR invalid second DB index'));
+  if (Math.min(first, second) < 0 || Math.max(first, second) >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
+  return write((writer) => {
+    if (!writer.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
+    if (first !== second) writer.swap(first, second);
+    return OK;
+  });
+}
+
+const NO_FREQUENCIES = errorReply(
+  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
+);
+
+function parseObject(command: CommandArguments, keys: readonly Key[]): Action {
+  const subcommand = optionAt(command, 1);
+  if (subcommand === 'HELP') return read(() => helpReply('object'));
+  const isKnown = ['ENCODING', 'FREQ', 'IDLETIME', 'REFCOUNT'].includes(subcommand);
+  if (!isKnown) {
+    const given = argumentAt(command, 1).toString('latin1', 0, 128);
+    return invalid(errorReply(`ERR unknown subcommand '${given}'. Try OBJECT HELP.`));
+  }
+  if (command.length !== 3) return invalid(wrongNumberOfArguments(`object|${subcommand.toLowerCase()}`));
+  return read((view) => {
+    const entry = view.find(keyAt(keys, 0));
+    if (!entry) return NULL;
+    if (subcommand === 'ENCODING') return bulkReply(encodingOf(entry));
+    if (subcommand === 'FREQ') return NO_FREQUENCIES;
+    return integerReply(subcommand === 'REFCOUNT' ? 1 : 0);
+  });
+}
+
+/** The name of the closest encoding in Redis. */
+function encodingOf({ type, value }: Entry): string {
+  if (type === 'stream') return 'stream';
+  if (!(value instanceof Collection)) {
+    if (Buffer.isBuffer(value) && /^(0|-?[1-9][0-9]{0,18})$/.test(value.toString('latin1'))) return 'int';
+    return value.length <= 44 ? 'embstr' : 'raw';
+  }
+  if (value.packed) return 'listpack';
+  return { hash: 'hashtable', list: 'quicklist', set: 'hashtable', zset: 'skiplist', stream: 'stream' }[value.type];
+}
+
+/** The key follows the subcommand. */
+
+export const databaseCommands: readonly Row[] = [
+  [320, 'move', 3, FAST_WRITE, ['keyspace'], ONE_KEY, null, parseMove],
+  [321, 'swapdb', 3, FAST_WRITE, ['keyspace', 'dangerous'], NO_KEYS, null, parseSwapdb],
+  [322, 'object', -2, [], [], AFTER_SUBCOMMAND, null, parseObject],
+];

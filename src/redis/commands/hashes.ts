@@ -1,0 +1,225 @@
+/** Commands on hashes. */
+import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../../store/arguments.ts';
+import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import {
+  NOT_A_FLOAT,
+  NOT_AN_INTEGER,
+  OVERFLOW,
+  REPLY_TOO_LONG,
+  SYNTAX_ERROR,
+  wrongNumberOfArguments,
+} from '../../store/errors.ts';
+import { hashOf } from '../../store/key.ts';
+import type { Key } from '../../store/key.ts';
+import { NUMBER_CHARACTERS_MAX, parseLongDouble } from './long-double.ts';
+import { HashValue } from '../../store/values/hash.ts';
+import type { HashField } from '../../store/values/hash.ts';
+import { collectionAt, editable, elementReply, indexAt, parseCollectionScan, streamedReply } from './collections.ts';
+import type { Scannable } from './collections.ts';
+import { addFloat, addIntegers } from './numbers.ts';
+import { drawRanks, repeatedly } from './sets.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+/** HSET and HMSET. */
+function parseHset(name: 'hset' | 'hmset', reply: (added: number) => Reply): CommandDefinition['parse'] {
+  return (command, keys) => {
+    if (command.length % 2 !== 0) return invalid(wrongNumberOfArguments(name));
+    const key = keyAt(keys, 0);
+    return growingWrite((writer) => {
+      const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+      let added = 0;
+      for (let at = 2; at < command.length; at += 2) {
+        if (hash.set(argumentAt(command, at), argumentAt(command, at + 1))) added += 1;
+      }
+      writer.put(key, hash, deadlineMs);
+      writer.notify('h', 'hset', key);
+      return reply(added);
+    });
+  };
+}
+
+function parseHsetnx(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const field = argumentAt(command, 2);
+  return growingWrite((writer) => {
+    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    if (hash.has(field)) return integerReply(0);
+    hash.set(field, argumentAt(command, 3));
+    writer.put(key, hash, deadlineMs);
+    writer.notify('h', 'hset', key);
+    return integerReply(1);
+  });
+}
+
+function parseHget(command: CommandArguments, keys: readonly Key[]): Action {
+  const field = argumentAt(command, 2);
+  return read((view) => elementReply(view, collectionAt(view, keyAt(keys, 0), HashValue).get(field)));
+}
+
+function parseHmget(command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => {
+    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    const values = command.slice(2).map((field) => elementReply(view, hash.get(field)));
+    return values.includes(REPLY_TOO_LONG) ? REPLY_TOO_LONG : arrayReply(values);
+  });
+}
+
+function parseHdel(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  return write((writer) => {
+    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const removed = command.slice(2).filter((field) => hash.delete(field)).length;
+    if (removed > 0) {
+      writer.notify('h', 'hdel', key);
+      writer.putOrRemove(key, hash, deadlineMs);
+    }
+    return integerReply(removed);
+  });
+}
+
+function parseHlen(_command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).size));
+}
+
+function parseHexists(command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).has(argumentAt(command, 2)) ? 1 : 0));
+}
+
+function parseHstrlen(command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).get(argumentAt(command, 2))?.length ?? 0));
+}
+
+/** HGETALL, HKEYS and HVALS. */
+function parseHgetall(part: 'all' | 'fields' | 'values'): CommandDefinition['parse'] {
+  return (_command, keys) =>
+    read((view) => {
+      const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+      const streamed = streamedReply(view, hash, part === 'all' ? 'map' : 'array', hash.size, function* (clone) {
+        for (const [field, value] of clone.from()) {
+          if (part !== 'values') yield bulkReply(field);
+          if (part !== 'fields') yield bulkReply(value);
+        }
+      });
+      if (streamed) return streamed;
+      const fields = fieldReplies(view, hash.from(), part);
+      if (!fields) return REPLY_TOO_LONG;
+      if (part === 'all') return { type: 'map', entries: fields };
+      return arrayReply(fields.map(([field, value]) => (part === 'fields' ? field : value)));
+    });
+}
+
+/** Null if the fields don't fit into the reply. */
+function fieldReplies(
+  view: KeyspaceView,
+  fields: Iterable<HashField>,
+  part: 'all' | 'fields' | 'values',
+): readonly (readonly [Reply, Reply])[] | null {
+  const replies: (readonly [Reply, Reply])[] = [];
+  for (const [field, value] of fields) {
+    const bytes = (part === 'values' ? 0 : field.length) + (part === 'fields' ? 0 : value.length);
+    if (!view.budget.spendReplyBytes(bytes, part === 'all' ? 2 : 1)) return null;
+    replies.push([part === 'values' ? NULL : bulkReply(field), part === 'fields' ? NULL : bulkReply(value)]);
+  }
+  return replies;
+}
+
+const NOT_AN_INTEGER_FIELD = errorReply('ERR hash value is not an integer');
+const NOT_A_FLOAT_FIELD = errorReply('ERR hash value is not a float');
+
+function parseHincrby(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const field = argumentAt(command, 2);
+  const amount = integerAt(command, 3);
+  if (amount === null) return invalid(NOT_AN_INTEGER);
+  return growingWrite((writer) => {
+    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const current = hash.get(field);
+    const before = current ? parseInteger(current) : 0;
+    if (before === null) return NOT_AN_INTEGER_FIELD;
+    const sum = addIntegers(before, amount);
+    if (sum === null) return OVERFLOW;
+    hash.set(field, Buffer.from(String(sum), 'latin1'));
+    writer.put(key, hash, deadlineMs);
+    writer.notify('h', 'hincrby', key);
+    return integerReply(sum);
+  });
+}
+
+function parseHincrbyfloat(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const field = argumentAt(command, 2);
+  const bytes = argumentAt(command, 3);
+  const amount = bytes.length > NUMBER_CHARACTERS_MAX ? null : parseLongDouble(textOf(bytes));
+  if (amount === null) return invalid(NOT_A_FLOAT);
+  if (amount === 'infinite') return invalid(errorReply('ERR value is NaN or Infinity'));
+  return growingWrite((writer) => {
+    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const sum = addFloat(writer, hash.get(field), amount);
+    if (!sum.ok) return sum.reason === NOT_A_FLOAT ? NOT_A_FLOAT_FIELD : sum.reason;
+    hash.set(field, sum.value);
+    writer.put(key, hash, deadlineMs);
+    writer.notify('h', 'hincrbyfloat', key);
+    return bulkReply(sum.value);
+  });
+}
+
+function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Action {
+  const count = command.length > 2 ? indexAt(command, 2) : 1;
+  if (typeof count !== 'number') return invalid(count);
+  const withValues = command.length > 3;
+  if (command.length > 4 || (withValues && optionAt(command, 3) !== 'WITHVALUES')) return invalid(SYNTAX_ERROR);
+  if (Math.abs(count) > Number.MAX_SAFE_INTEGER / 2) return invalid(errorReply('ERR value is out of range'));
+  return read((view) => {
+    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
+    if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
+    if (count > 0 && count < hash.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
+    if (count < hash.size && count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
+    const drawn =
+      count < 0
+        ? repeatedly(-count, () => hash.at(view.draw(hash.size)))
+        : count >= hash.size
+          ? hash.from()
+          : drawRanks(view, hash.size, count).map((rank) => hash.at(rank));
+    const fields = fieldReplies(view, drawn, withValues ? 'all' : 'fields');
+    if (!fields) return REPLY_TOO_LONG;
+    return withValues ? { type: 'pairs', entries: fields } : arrayReply(fields.map(([field]) => field));
+  });
+}
+
+function parseHscan(command: CommandArguments, keys: readonly Key[]): Action {
+  return parseCollectionScan(command, (view, position) => {
+    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
+  });
+}
+
+function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, undefined> {
+  for (const [field, value] of fields) yield { position: hashOf(field), name: field, rest: value };
+}
+
+const HASH = ['hash'];
+
+export const hashCommands: readonly Row[] = [
+  [64, 'hset', -4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHset('hset', integerReply)],
+  [65, 'hmset', -4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHset('hmset', () => OK)],
+  [66, 'hget', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHget],
+  [67, 'hdel', -3, FAST_WRITE, HASH, ONE_KEY, 'hash', parseHdel],
+  [68, 'hlen', 2, FAST_READ, HASH, ONE_KEY, 'hash', parseHlen],
+  [69, 'hgetall', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('all')],
+  [70, 'hkeys', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('fields')],
+  [71, 'hvals', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('values')],
+  [72, 'hsetnx', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHsetnx],
+  [73, 'hmget', -3, FAST_READ, HASH, ONE_KEY, 'hash', parseHmget],
+  [74, 'hexists', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHexists],
+  [75, 'hstrlen', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHstrlen],
+  [76, 'hincrby', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHincrby],
+  [77, 'hincrbyfloat', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHincrbyfloat],
+  [78, 'hrandfield', -2, READ, HASH, ONE_KEY, 'hash', parseHrandfield],
+  [79, 'hscan', -3, READ, HASH, ONE_KEY, 'hash', parseHscan],
+];

@@ -1,0 +1,118 @@
+/** PFADD, PFCOUNT and PFMERGE. */
+import { errorReply, integerReply, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { ALL_KEYS, FAST_GROW, GROW, ONE_KEY, READ } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, keyAt, read } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import {
+  addElement,
+  DENSE_BYTES,
+  estimate,
+  isDense,
+  isHyperLogLog,
+  mergeRegisters,
+  noRegisters,
+  readRegisters,
+  writeRegisters,
+} from './hyperloglog-registers.ts';
+import type { Registers } from './hyperloglog-registers.ts';
+import type { Key } from '../../store/key.ts';
+import { valueOf, writeIntoValue } from '../../store/value.ts';
+import type { StringValue } from '../../store/value.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+const NOT_A_HYPERLOGLOG = errorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
+const CORRUPTED = errorReply('INVALIDOBJ Corrupted HLL object detected');
+
+interface Sketch {
+  /** Null if the key doesn't exist. */
+  readonly bytes: Buffer | null;
+  readonly registers: Registers;
+}
+
+function sketchAt(view: KeyspaceView, key: Key): Sketch | Reply {
+  const entry = view.find(key);
+  if (!entry) return { bytes: null, registers: noRegisters() };
+  const bytes = entry.length <= DENSE_BYTES ? view.partOf(entry.string, 0, entry.length) : Buffer.alloc(0);
+  if (!isHyperLogLog(bytes)) return NOT_A_HYPERLOGLOG;
+  const registers = readRegisters(bytes);
+  return registers ? { bytes, registers } : CORRUPTED;
+}
+
+/** Writes only the bytes that differ, so that the log doesn't get the whole sketch. */
+function patched(writer: KeyspaceWriter, value: StringValue, before: Buffer, after: Buffer): StringValue {
+  let [first, end] = [0, after.length];
+  while (first < end && before[first] === after[first]) first += 1;
+  while (end > first && before[end - 1] === after[end - 1]) end -= 1;
+  return writeIntoValue(value, first, after.subarray(first, end), writer.owner);
+}
+
+function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  return growingWrite((writer) => {
+    const sketch = sketchAt(writer, key);
+    if ('type' in sketch) return sketch;
+    const { bytes, registers } = sketch;
+    const changes = command.slice(2).filter((element) => addElement(registers, element)).length;
+    if (bytes && changes === 0) return integerReply(0);
+    if (!writer.budget.spendGeneratedBytes(DENSE_BYTES)) return writer.budget.noRoomForResult;
+    const changed = writeRegisters(registers, bytes, bytes !== null && isDense(bytes));
+    const current = writer.find(key);
+    const value =
+      current && bytes?.length === DENSE_BYTES && changed.length === DENSE_BYTES
+        ? patched(writer, current.string, bytes, changed)
+        : null;
+    writer.put(key, value ?? valueOf(changed, writer.owner), current?.deadlineMs ?? null);
+    writer.notify('$', 'pfadd', key);
+    return integerReply(1);
+  });
+}
+
+/** Merging a sketch takes about as long as copying this many elements. */
+const ELEMENTS_PER_SKETCH = 128;
+
+/** The registers of all keys together, or the error to reply. */
+function merged(view: KeyspaceView, keys: readonly Key[]): { readonly registers: Registers; readonly isDense: boolean } | Reply {
+  if (!view.budget.spendElements(keys.length * ELEMENTS_PER_SKETCH)) return ELEMENTS_EXCEEDED;
+  const registers = noRegisters();
+  let hasDense = false;
+  for (const key of keys) {
+    const sketch = sketchAt(view, key);
+    if ('type' in sketch) return sketch;
+    hasDense ||= sketch.bytes !== null && isDense(sketch.bytes);
+    mergeRegisters(registers, sketch.registers);
+  }
+  return { registers, isDense: hasDense };
+}
+
+function parsePfcount(_command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => {
+    const all = merged(view, keys);
+    return 'type' in all ? all : integerReply(estimate(all.registers));
+  });
+}
+
+function parsePfmerge(_command: CommandArguments, keys: readonly Key[]): Action {
+  const target = keyAt(keys, 0);
+  return growingWrite((writer) => {
+    const all = merged(writer, keys);
+    if ('type' in all) return all;
+    if (!writer.budget.spendGeneratedBytes(DENSE_BYTES)) return writer.budget.noRoomForResult;
+    const current = writer.find(target);
+    const before = current ? writer.partOf(current.string, 0, current.length) : null;
+    const value = writeRegisters(all.registers, before, all.isDense);
+    writer.put(target, valueOf(value, writer.owner), current?.deadlineMs ?? null);
+    // As in Redis, the event is that of PFADD.
+    writer.notify('$', 'pfadd', target);
+    return OK;
+  });
+}
+
+const HYPERLOGLOG = ['hyperloglog'];
+
+export const hyperLogLogCommands: readonly Row[] = [
+  [330, 'pfadd', -2, FAST_GROW, HYPERLOGLOG, ONE_KEY, 'string', parsePfadd],
+  [331, 'pfcount', -2, READ, HYPERLOGLOG, ALL_KEYS, 'string', parsePfcount],
+  [332, 'pfmerge', -2, GROW, HYPERLOGLOG, ALL_KEYS, 'string', parsePfmerge],
+];

@@ -1,0 +1,30 @@
+/** MEMORY USAGE. The other subcommands are about the member (src/redis/server-commands/memory-command.ts). */
+import { errorReply, integerReply, NULL } from '../../base/reply.ts';
+import { argumentAt, optionAt } from '../../store/arguments.ts';
+import type { Row } from '../command-row.ts';
+import { invalid, keyAt, read } from '../../store/command.ts';
+import type { Action, CommandArguments } from '../../store/command.ts';
+import { entryBytes } from '../../store/entry.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, wrongNumberOfArguments } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import { countAt } from './collections.ts';
+
+function parseMemory(command: CommandArguments, keys: readonly Key[]): Action {
+  if (optionAt(command, 1) !== 'USAGE') {
+    const given = argumentAt(command, 1).toString('latin1', 0, 128);
+    return invalid(errorReply(`ERR unknown subcommand '${given}'. Try MEMORY HELP.`));
+  }
+  if (command.length < 3) return invalid(wrongNumberOfArguments('memory|usage'));
+  for (let at = 3; at < command.length; at += 2) {
+    if (optionAt(command, at) !== 'SAMPLES' || at + 1 >= command.length) return invalid(SYNTAX_ERROR);
+    // The size of a collection is always known, so nothing is sampled.
+    if (countAt(command, at + 1) === null) return invalid(NOT_AN_INTEGER);
+  }
+  const key = keyAt(keys, 0);
+  return read((view) => {
+    const entry = view.find(key);
+    return entry ? integerReply(entryBytes(key.bytes.length, entry.length, entry.deadlineMs !== null)) : NULL;
+  });
+}
+
+export const memoryCommands: readonly Row[] = [[325, 'memory', -2, [], [], [2, 2, 1], null, parseMemory]];

@@ -1,0 +1,95 @@
+/** Commands that scan all keys. */
+import { arrayReply, bulkReply, integerReply, NULL } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { argumentAt } from '../../store/arguments.ts';
+import { invalid, readAll } from '../../store/command.ts';
+import { FAST_READ, NO_KEYS, READ } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import type { Action, CommandArguments, WholeKeyspaceView } from '../../store/command.ts';
+import type { Entry } from '../../store/entry.ts';
+import { INVALID_CURSOR, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../../store/errors.ts';
+import { literalPrefixOf } from '../../base/glob.ts';
+import { PATTERN_BYTES_MAX, UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../../store/limits.ts';
+import { bulkReplies } from './collections.ts';
+import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
+import type { ScanOptions } from './scan-options.ts';
+
+function parseDbsize(): Action {
+  return readAll((view) => integerReply(view.liveKeys));
+}
+
+function parseRandomkey(): Action {
+  return readAll((view) => {
+    // Start again from the beginning if all keys after the position have expired.
+    for (const start of [view.randomPosition(), 0]) for (const { key } of view.entriesFrom(start)) return bulkReply(key);
+    return NULL;
+  });
+}
+
+function parseKeys(command: CommandArguments): Action {
+  const pattern = argumentAt(command, 1);
+  if (pattern.length > PATTERN_BYTES_MAX) return invalid(PATTERN_TOO_LONG);
+  return readAll((view) => {
+    const glob = globOf(pattern);
+    const prefix = literalPrefixOf(pattern);
+    function* matching(entries: Iterable<Entry>): Generator<Buffer, void, undefined> {
+      for (const { key } of entries) if (!glob || glob.matches(key)) yield key;
+    }
+    const found: Reply[] = [];
+    let [length, bytes] = [0, 0];
+    for (const key of matching(view.entriesFrom(0, prefix))) {
+      length += 1;
+      bytes += key.length;
+      // The length of a streamed reply is sent first, so its keys are only counted here.
+      if (view.mayStream && (length > UNSTREAMED_ELEMENTS_MAX || bytes > UNSTREAMED_BYTES_MAX)) continue;
+      if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
+      found.push(bulkReply(key));
+    }
+    if (length === found.length) return arrayReply(found);
+    const entries = view.frozenEntries(prefix);
+    return { type: 'lazy', shape: 'array', length, iterate: () => bulkReplies(matching(entries())) };
+  });
+}
+
+function parseScan(command: CommandArguments): Action {
+  const cursor = parseCursor(argumentAt(command, 1));
+  if (cursor === null) return invalid(INVALID_CURSOR);
+  const options = parseScanOptions(command, 2, true);
+  return 'count' in options ? readAll((view) => scan(view, cursor, options)) : invalid(options);
+}
+
+/**
+ * Returns keys ordered by position, starting at `cursor`. The next cursor is the position after the last key checked. Keys with
+ * the same position are returned together. So a key that exists during the whole scan is always returned, even if other keys
+ * change or the next call goes to another member.
+ */
+function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }: ScanOptions): Reply {
+  const glob = globOf(pattern);
+  const found: Reply[] = [];
+  let checked = 0;
+  let last = -1;
+  let next = 0;
+  for (const entry of view.entriesFrom(cursor)) {
+    const { key, position } = entry;
+    if (checked >= count && position !== last) {
+      next = position;
+      break;
+    }
+    checked += 1;
+    last = position;
+    if ((type !== null && type !== entry.type) || (glob && !glob.matches(key))) continue;
+    if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
+    found.push(bulkReply(key));
+  }
+  return arrayReply([bulkReply(String(next)), arrayReply(found)]);
+}
+
+const DANGEROUS = ['keyspace', 'dangerous'];
+const KEYSPACE = ['keyspace'];
+
+export const scanCommands: readonly Row[] = [
+  [18, 'dbsize', 1, FAST_READ, KEYSPACE, NO_KEYS, null, parseDbsize],
+  [37, 'keys', 2, READ, DANGEROUS, NO_KEYS, null, parseKeys],
+  [47, 'randomkey', 1, READ, KEYSPACE, NO_KEYS, null, parseRandomkey],
+  [50, 'scan', -2, READ, KEYSPACE, NO_KEYS, null, parseScan],
+];

@@ -1,0 +1,25 @@
+/** Creates replies that contain scores, and stores sorted sets that are the result of a command. */
+import { arrayReply, bulkReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { KeyspaceView } from '../../store/command.ts';
+import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import type { Scored } from '../../store/values/sorted-set.ts';
+
+export function scoreReply(score: number): Reply {
+  return { type: 'double', value: score };
+}
+
+/** As in replies. */
+export function scoreText(score: number): string {
+  return Number.isFinite(score) ? String(score) : score > 0 ? 'inf' : '-inf';
+}
+
+/** Returns REPLY_TOO_LONG if the members don't fit into the reply. */
+export function scoredReply(view: KeyspaceView, members: Iterable<Scored>, withScores: boolean): Reply {
+  const pairs: (readonly [Reply, Reply])[] = [];
+  for (const { member, score } of members) {
+    if (!view.budget.spendReplyBytes(member.length, withScores ? 2 : 1)) return REPLY_TOO_LONG;
+    pairs.push([bulkReply(member), scoreReply(score)]);
+  }
+  return withScores ? { type: 'pairs', entries: pairs } : arrayReply(pairs.map(([member]) => member));
+}

@@ -1,0 +1,236 @@
+/** EVAL and its relatives, and SCRIPT.  */
+import { helpReply } from '../command-docs.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { ScriptHost } from '../../lua/engine.ts';
+import { readScript } from '../../lua/shebang.ts';
+import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.ts';
+import { commandNameOf } from '../command-name.ts';
+import { countedKeys, NO_KEYS } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { fitsArity, invalid, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import { DATABASES } from '../../store/database.ts';
+import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, wrongNumberOfArguments } from '../../store/errors.ts';
+import { scriptEngine, sha1 } from '../../store/scripts.ts';
+import { sortDenied } from '../../users/permissions.ts';
+import type { ScriptCaller } from '../restricted-scripts.ts';
+import type { Program } from '../../store/budget.ts';
+
+export const NOT_IN_SCRIPT = errorReply('ERR This Redis command is not allowed from script');
+const TOO_MANY_KEYS = errorReply("ERR Number of keys can't be greater than number of args");
+const NEGATIVE_KEYS = errorReply("ERR Number of keys can't be negative");
+const NO_SCRIPT = errorReply('NOSCRIPT No matching script. Please use EVAL.');
+const TOO_MANY_SCRIPTS = errorReply('ERR no room for further scripts; delete some with SCRIPT FLUSH or FUNCTION DELETE');
+export const UNKNOWN_IN_SCRIPT = errorReply('ERR Unknown Redis command called from script');
+const WRONG_COUNT = errorReply('ERR Wrong number of args calling Redis command from script');
+
+/** Parses the keys and arguments of a script, or returns the error to reply. */
+export function parseScriptArguments(
+  command: CommandArguments,
+): { readonly keys: readonly Buffer[]; readonly values: readonly Buffer[] } | Reply {
+  const count = integerAt(command, 2);
+  if (typeof count !== 'number') return NOT_AN_INTEGER;
+  if (count > command.length - 3) return TOO_MANY_KEYS;
+  if (count < 0) return NEGATIVE_KEYS;
+  return { keys: command.slice(3, 3 + count), values: command.slice(3 + count) };
+}
+
+/** Commands about a connection or a member. */
+const SESSION_COMMANDS = new Set(
+  'acl auth client command config discard exec function hello info monitor multi psubscribe pubsub punsubscribe quit reset script slowlog subscribe unsubscribe unwatch watch'.split(
+    ' ',
+  ),
+);
+
+const HOST_COMMANDS = new Set(['ping', 'echo', 'time', 'select', 'wait']);
+
+const DENIED = {
+  command: "can't run this command or subcommand",
+  key: "can't access at least one of the keys mentioned in the command arguments",
+  channel: "can't publish to the channel mentioned in the command",
+};
+
+function nameOf(words: CommandArguments): string {
+  return commandNameOf(argumentAt(words, 0));
+}
+
+/** Null if the script's user may run the command. */
+function refusalFor({ permissions, find }: ScriptCaller, words: CommandArguments): Reply | null {
+  const definition = find(words) ?? null;
+  const name = definition?.name ?? nameOf(words);
+  if (!definition && !HOST_COMMANDS.has(name) && !SESSION_COMMANDS.has(name)) return UNKNOWN_IN_SCRIPT;
+  if (definition && !fitsArity(definition.arity, words.length)) return WRONG_COUNT;
+  const denial = permissions.denial(name, definition, words);
+  if (denial === null) return null;
+  return denial.reason === 'sort' ? sortDenied(denial) : errorReply(`ERR The user executing the script ${DENIED[denial.reason]}`);
+}
+
+/** Commands that only depend on the script itself. Others that the session answers elsewhere aren't available to scripts. */
+class Host implements ScriptHost {
+  readonly #view: KeyspaceView;
+  readonly #isReadOnly: boolean;
+  readonly #caller: ScriptCaller | undefined;
+  #database: number;
+
+  constructor(view: KeyspaceView, database: number, isReadOnly: boolean, caller: ScriptCaller | undefined) {
+    this.#view = view;
+    this.#caller = caller;
+    this.#database = database;
+    this.#isReadOnly = isReadOnly;
+  }
+
+  permits(words: readonly Buffer[]): boolean | null {
+    const refusal = this.#caller && refusalFor(this.#caller, words);
+    return refusal === UNKNOWN_IN_SCRIPT ? null : !refusal;
+  }
+
+  call(words: readonly Buffer[]): Reply {
+    const name = nameOf(words);
+    if (SESSION_COMMANDS.has(name)) return NOT_IN_SCRIPT;
+    const refusal = this.#caller && refusalFor(this.#caller, words);
+    if (refusal) return refusal;
+    switch (name) {
+      case 'ping':
+        return words.length === 1 ? { type: 'simple', text: 'PONG' } : bulkReply(argumentAt(words, 1));
+      case 'echo':
+        return words.length === 2 ? bulkReply(argumentAt(words, 1)) : WRONG_COUNT;
+      case 'time': {
+        // All commands of a log entry have the same time.
+        const { nowMs } = this.#view;
+        return arrayReply([bulkReply(String(Math.floor(nowMs / 1000))), bulkReply(String((nowMs % 1000) * 1000))]);
+      }
+      case 'select': {
+        const database = integerAt(words, 1);
+        if (typeof database !== 'number' || database < 0 || database >= DATABASES) return DATABASE_OUT_OF_RANGE;
+        this.#database = database;
+        return OK;
+      }
+      case 'wait':
+        // While the script runs, no other member is known to have its writes.
+        return words.length === 3 ? integerReply(0) : WRONG_COUNT;
+      default:
+        return this.#view.callFromScript(words, this.#database, this.#isReadOnly);
+    }
+  }
+
+  log(): void {
+    // The keyspace does no I/O, and a script may run more than once.
+  }
+}
+
+/** Runs a script or function. */
+export function runScript(
+  view: KeyspaceView,
+  database: number,
+  isReadOnly: boolean,
+  caller: ScriptCaller | undefined,
+  program: Program,
+): Reply {
+  return view.budget.runScript(program, new Host(view, database, isReadOnly, caller), () => view.draw(2 ** 32));
+}
+
+/** EVAL, EVALSHA and their read-only variants. */
+function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['parse'] {
+  return (command, _keys, database, caller): Action => {
+    const given = parseScriptArguments(command);
+    if ('type' in given) return invalid(given);
+    const text = argumentAt(command, 1);
+    const run = (view: KeyspaceView, source: Buffer, sha: string): Reply => {
+      const script = readScript(source);
+      const readsOnly = isReadOnly || (script.ok && (script.value.flags?.includes('no-writes') ?? false));
+      return runScript(view, database, readsOnly, caller, {
+        run: (host, options) => scriptEngine().run({ source, sha }, given.keys, given.values, host, options),
+        start: (host, options) => scriptEngine().start({ source, sha }, given.keys, given.values, host, options),
+      });
+    };
+    const find = (view: KeyspaceView): readonly [source: Buffer, sha: string] | null => {
+      if (!isSha) return [text, sha1(text)];
+      const sha = textOf(text.subarray(0, 40)).toLowerCase();
+      const source = view.scripts.find(sha);
+      return source && text.length === 40 ? [source, sha] : null;
+    };
+    if (isReadOnly) {
+      return read((view) => {
+        const found = find(view);
+        return found ? run(view, ...found) : NO_SCRIPT;
+      });
+    }
+    return write((writer) => {
+      const found = find(writer);
+      if (!found) return NO_SCRIPT;
+      const [source, sha] = found;
+      if (!isSha) {
+        const error = compile(writer, source, sha);
+        if (error) return error;
+        writer.scripts.evaluated(sha, source);
+      }
+      return run(writer, source, sha);
+    });
+  };
+}
+
+export const NOT_BUSY = errorReply('NOTBUSY No scripts in execution right now.');
+
+/** Only a transaction runs this, and then no script runs beside it on the leader. Otherwise the session asks all members. */
+export const KILL_SCRIPTS: Action = read(() => NOT_BUSY);
+
+/** The number of words for each subcommand; negative for a minimum. */
+const subcommands: Readonly<Record<string, number>> = { EXISTS: -3, FLUSH: -2, KILL: 2, LOAD: 3, HELP: 2 };
+
+function parseScript(command: CommandArguments): Action {
+  const subcommand = optionAt(command, 1);
+  const arity = subcommands[subcommand];
+  if (arity === undefined) return invalid(unknownSubcommand('SCRIPT', command));
+  if (arity > 0 ? command.length !== arity : command.length < -arity)
+    return invalid(wrongNumberOfArguments(`script|${subcommand.toLowerCase()}`));
+  switch (subcommand) {
+    case 'EXISTS':
+      return read((view) => arrayReply(command.slice(2).map((sha) => integerReply(view.scripts.find(textOf(sha)) ? 1 : 0))));
+    case 'FLUSH':
+      if (command.length > 3 || (command.length === 3 && !['ASYNC', 'SYNC'].includes(optionAt(command, 2))))
+        return invalid(errorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option'));
+      return write((writer) => {
+        writer.scripts.flushScripts();
+        return OK;
+      });
+    case 'LOAD':
+      return write((writer) => load(writer, argumentAt(command, 2)));
+    case 'KILL':
+      return KILL_SCRIPTS;
+    default:
+      return read(() => helpReply('script'));
+  }
+}
+
+export function unknownSubcommand(name: string, command: CommandArguments): Reply {
+  return errorReply(`ERR unknown subcommand '${textOf(argumentAt(command, 1).subarray(0, 128))}'. Try ${name} HELP.`);
+}
+
+function load(writer: KeyspaceWriter, source: Buffer): Reply {
+  const sha = sha1(source);
+  return compile(writer, source, sha) ?? (writer.scripts.load(source) ? bulkReply(sha) : TOO_MANY_SCRIPTS);
+}
+
+/** Checks a script before it is stored, and returns the error if there is one. The steps of the compiler count like those of a script. */
+function compile(writer: KeyspaceWriter, source: Buffer, sha: string): Reply | null {
+  if (writer.scripts.find(sha)) return null;
+  const refusal = writer.budget.beginLoading(source.length >> 2);
+  if (refusal) return refusal;
+  const engine = scriptEngine();
+  const compiled = engine.compile(source);
+  writer.budget.endLoading(engine.loadingCost);
+  return compiled.ok ? null : compiled.reason;
+}
+
+const FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
+const READ_FLAGS = ['readonly', ...FLAGS];
+const SCRIPTING = ['scripting'];
+
+export const scriptCommands: readonly Row[] = [
+  [340, 'eval', -3, FLAGS, SCRIPTING, countedKeys(2), null, parseEval(false, false)],
+  [341, 'evalsha', -3, FLAGS, SCRIPTING, countedKeys(2), null, parseEval(true, false)],
+  [342, 'eval_ro', -3, READ_FLAGS, SCRIPTING, countedKeys(2), null, parseEval(false, true)],
+  [343, 'evalsha_ro', -3, READ_FLAGS, SCRIPTING, countedKeys(2), null, parseEval(true, true)],
+  [344, 'script', -2, [], [], NO_KEYS, null, parseScript],
+];

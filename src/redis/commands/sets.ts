@@ -1,0 +1,271 @@
+/** Commands on sets. */
+import { arrayReply, integerReply, NULL } from '../../base/reply.ts';
+import { argumentAt, optionAt, parseInteger } from '../../store/arguments.ts';
+import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import { INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import { hashOf } from '../../store/key.ts';
+import type { Key } from '../../store/key.ts';
+import { SetValue } from '../../store/values/set.ts';
+import {
+  bulkReplies,
+  collectionAt,
+  countAt,
+  editable,
+  elementReply,
+  elementsReply,
+  streamedReply,
+  indexAt,
+  intersectionSize,
+  parseCollectionScan,
+  elementsOf,
+  store,
+} from './collections.ts';
+import type { Combination } from './collections.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+function parseSadd(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  return growingWrite((writer) => {
+    const { value: set, deadlineMs } = editable(writer, key, SetValue);
+    const added = command.slice(2).filter((member) => set.add(member)).length;
+    if (added > 0) {
+      writer.put(key, set, deadlineMs);
+      writer.notify('s', 'sadd', key);
+    }
+    return integerReply(added);
+  });
+}
+
+function parseSrem(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  return write((writer) => {
+    const { value: set, deadlineMs } = editable(writer, key, SetValue);
+    const removed = command.slice(2).filter((member) => set.delete(member)).length;
+    if (removed > 0) {
+      writer.notify('s', 'srem', key);
+      writer.putOrRemove(key, set, deadlineMs);
+    }
+    return integerReply(removed);
+  });
+}
+
+function parseScard(_command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), SetValue).size));
+}
+
+/** SISMEMBER and SMISMEMBER. */
+function parseSismember(isMany: boolean): CommandDefinition['parse'] {
+  return (command, keys) =>
+    read((view) => {
+      const set = collectionAt(view, keyAt(keys, 0), SetValue);
+      const replies = command.slice(2).map((member) => integerReply(set.has(member) ? 1 : 0));
+      return isMany ? arrayReply(replies) : (replies[0] ?? NULL);
+    });
+}
+
+function parseSmembers(_command: CommandArguments, keys: readonly Key[]): Action {
+  return read((view) => {
+    const set = collectionAt(view, keyAt(keys, 0), SetValue);
+    const streamed = streamedReply(view, set, 'set', set.size, (clone) => bulkReplies(listedMembers(clone)));
+    return streamed ?? elementsReply(view, listedMembers(set), 'set');
+  });
+}
+
+/** The default of `set-max-intset-entries` in Redis. */
+const SORTED_INTEGERS_MAX = 512;
+
+/** Redis lists a small set of integers in ascending order. It doesn't promise that, but applications rely on it. */
+function listedMembers(set: SetValue): Iterable<Buffer> {
+  if (set.size > SORTED_INTEGERS_MAX) return set.from();
+  const integers: { readonly member: Buffer; readonly value: number | bigint }[] = [];
+  for (const member of set.from()) {
+    const value = parseInteger(member);
+    if (value === null) return set.from();
+    integers.push({ member, value });
+  }
+  return integers.sort((one, other) => (one.value < other.value ? -1 : 1)).map(({ member }) => member);
+}
+
+/** Returns `count` distinct random ranks below `size` (Floyd 1987). */
+export function drawRanks(view: KeyspaceView, size: number, count: number): readonly number[] {
+  const drawn = new Set<number>();
+  for (let limit = size - count; limit < size; limit += 1) {
+    const rank = view.draw(limit + 1);
+    drawn.add(drawn.has(rank) ? limit : rank);
+  }
+  return [...drawn];
+}
+
+function parseSpop(command: CommandArguments, keys: readonly Key[]): Action {
+  const key = keyAt(keys, 0);
+  const count = command.length > 2 ? countAt(command, 2) : 1;
+  if (count === null) return invalid(NOT_POSITIVE);
+  if (command.length > 3) return invalid(SYNTAX_ERROR);
+  return write((writer) => {
+    const { value: set, deadlineMs } = editable(writer, key, SetValue);
+    const popped = Math.min(count, set.size);
+    if (!writer.budget.spendElements(popped)) return ELEMENTS_EXCEEDED;
+    const isAll = popped === set.size;
+    const members = isAll ? [...set.from()] : drawRanks(writer, set.size, popped).map((rank) => set.at(rank));
+    const reply = elementsReply(writer, members, 'set');
+    if (reply.type !== 'set') return reply;
+    if (members.length > 0) {
+      writer.notify('s', 'spop', key);
+      if (isAll) {
+        writer.remove(key);
+        writer.notify('g', 'del', key);
+      } else {
+        for (const member of members) set.delete(member);
+        writer.put(key, set, deadlineMs);
+      }
+    }
+    return command.length > 2 ? reply : (reply.items[0] ?? NULL);
+  });
+}
+
+function parseSrandmember(command: CommandArguments, keys: readonly Key[]): Action {
+  const count = command.length > 2 ? indexAt(command, 2) : 1;
+  if (typeof count !== 'number') return invalid(count);
+  if (command.length > 3) return invalid(SYNTAX_ERROR);
+  if (Math.abs(count) > Number.MAX_SAFE_INTEGER / 2) return invalid(INTEGER_OUT_OF_RANGE);
+  return read((view) => {
+    const set = collectionAt(view, keyAt(keys, 0), SetValue);
+    if (command.length === 2) return elementReply(view, set.size === 0 ? undefined : set.at(view.draw(set.size)));
+    if (set.size === 0) return arrayReply([]);
+    if (count >= set.size) return elementsReply(view, set.from());
+    if (!view.budget.spendElements(Math.max(0, count))) return ELEMENTS_EXCEEDED;
+    if (count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
+    if (count >= 0)
+      return elementsReply(
+        view,
+        drawRanks(view, set.size, count).map((rank) => set.at(rank)),
+      );
+    return elementsReply(
+      view,
+      repeatedly(-count, () => set.at(view.draw(set.size))),
+    );
+  });
+}
+
+/** With a negative count, a member may be returned more than once. */
+export function* repeatedly<Element>(count: number, draw: () => Element): Generator<Element, void, undefined> {
+  for (let left = count; left > 0; left -= 1) yield draw();
+}
+
+function parseSmove(command: CommandArguments, keys: readonly Key[]): Action {
+  const [from, to] = [keyAt(keys, 0), keyAt(keys, 1)];
+  const member = argumentAt(command, 3);
+  return growingWrite((writer) => {
+    const source = editable(writer, from, SetValue);
+    if (!source.entry) return integerReply(0);
+    const current = writer.find(to);
+    if (source.entry.type !== 'set' || (current && current.type !== 'set')) return WRONG_TYPE;
+    if (from.bytes.equals(to.bytes)) return integerReply(source.value.has(member) ? 1 : 0);
+    if (!source.value.delete(member)) return integerReply(0);
+    writer.notify('s', 'srem', from);
+    writer.putOrRemove(from, source.value, source.deadlineMs);
+    const target = editable(writer, to, SetValue);
+    if (target.value.add(member)) {
+      writer.put(to, target.value, target.deadlineMs);
+      writer.notify('s', 'sadd', to);
+    }
+    return integerReply(1);
+  });
+}
+
+/** The members of a combination, each once, in the order in which they were found. */
+function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffer, void, undefined> {
+  const [first, ...others] = sets;
+  if (!first) return;
+  if (kind === 'union') {
+    const seen = new SetValue();
+    for (const set of sets) for (const member of set.from()) if (seen.add(member)) yield member;
+  } else if (kind === 'difference') {
+    for (const member of first.from()) if (!others.some((other) => other.has(member))) yield member;
+  } else {
+    const [smallest, ...larger] = sets.toSorted((left, right) => left.size - right.size);
+    for (const member of smallest?.from() ?? []) if (larger.every((other) => other.has(member))) yield member;
+  }
+}
+
+/** SUNION, SINTER and SDIFF. */
+function parseCombination(kind: Combination): CommandDefinition['parse'] {
+  return (_command, keys) =>
+    read((view) => {
+      const sets = keys.map((key) => collectionAt(view, key, SetValue));
+      return view.budget.spendElements(elementsOf(kind, sets))
+        ? elementsReply(view, combine(kind, sets), 'set')
+        : ELEMENTS_EXCEEDED;
+    });
+}
+
+/** SUNIONSTORE, SINTERSTORE and SDIFFSTORE. */
+function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
+  return (command, [target, ...sources]) => {
+    const name = argumentAt(command, 0).toString('latin1').toLowerCase();
+    return growingWrite((writer) => {
+      if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
+      const sets = sources.map((key) => collectionAt(writer, key, SetValue));
+      if (!writer.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
+      const result = new SetValue();
+      for (const member of combine(kind, sets)) result.add(member);
+      return target ? store(writer, target, result, 's', name) : NULL;
+    });
+  };
+}
+
+function parseSintercard(command: CommandArguments, keys: readonly Key[]): Action {
+  const keyCount = countAt(command, 1, 1);
+  if (keyCount === null) return invalid({ type: 'error', message: 'ERR numkeys should be greater than 0' });
+  if (keyCount > command.length - 2)
+    return invalid({ type: 'error', message: "ERR Number of keys can't be greater than number of args" });
+  let limit = 0;
+  for (let at = 2 + keyCount; at < command.length; at += 2) {
+    if (optionAt(command, at) !== 'LIMIT' || at + 1 >= command.length) return invalid(SYNTAX_ERROR);
+    const given = countAt(command, at + 1);
+    if (given === null) return invalid({ type: 'error', message: "ERR LIMIT can't be negative" });
+    limit = given;
+  }
+  return read((view) => {
+    const sets = keys.map((key) => collectionAt(view, key, SetValue));
+    return intersectionSize(view, sets, limit);
+  });
+}
+
+function parseSscan(command: CommandArguments, keys: readonly Key[]): Action {
+  return parseCollectionScan(command, (view, position) => {
+    const set = collectionAt(view, keyAt(keys, 0), SetValue);
+    return { isPacked: set.packed !== null, elements: scannable(set.from(set.rankOf(position))) };
+  });
+}
+
+function* scannable(
+  members: Iterable<Buffer>,
+): Generator<{ readonly position: number; readonly name: Buffer; readonly rest: null }, void, undefined> {
+  for (const member of members) yield { position: hashOf(member), name: member, rest: null };
+}
+
+const SET = ['set'];
+
+export const setCommands: readonly Row[] = [
+  [128, 'sadd', -3, FAST_GROW, SET, ONE_KEY, 'set', parseSadd],
+  [129, 'srem', -3, FAST_WRITE, SET, ONE_KEY, 'set', parseSrem],
+  [130, 'scard', 2, FAST_READ, SET, ONE_KEY, 'set', parseScard],
+  [131, 'sismember', 3, FAST_READ, SET, ONE_KEY, 'set', parseSismember(false)],
+  [132, 'smismember', -3, FAST_READ, SET, ONE_KEY, 'set', parseSismember(true)],
+  [133, 'smembers', 2, READ, SET, ONE_KEY, 'set', parseSmembers],
+  [134, 'spop', -2, FAST_WRITE, SET, ONE_KEY, 'set', parseSpop],
+  [135, 'srandmember', -2, READ, SET, ONE_KEY, 'set', parseSrandmember],
+  [136, 'smove', 4, FAST_WRITE, SET, TWO_KEYS, null, parseSmove],
+  [137, 'sunion', -2, READ, SET, ALL_KEYS, 'set', parseCombination('union')],
+  [138, 'sinter', -2, READ, SET, ALL_KEYS, 'set', parseCombination('intersection')],
+  [139, 'sdiff', -2, READ, SET, ALL_KEYS, 'set', parseCombination('difference')],
+  [140, 'sunionstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('union')],
+  [141, 'sinterstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('intersection')],
+  [142, 'sdiffstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('difference')],
+  [143, 'sintercard', -3, READ, SET, countedKeys(1), 'set', parseSintercard],
+  [144, 'sscan', -3, READ, SET, ONE_KEY, 'set', parseSscan],
+];

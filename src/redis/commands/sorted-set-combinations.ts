@@ -1,0 +1,228 @@
+/** ZUNION, ZINTER, ZDIFF and the commands that store their results. The sources may be sets too, whose members have the score 1. */
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { argumentAt, optionAt } from '../../store/arguments.ts';
+import { countedKeys, GROW, READ } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import { SetValue } from '../../store/values/set.ts';
+import { SortedSetValue } from '../../store/values/sorted-set.ts';
+import type { Scored } from '../../store/values/sorted-set.ts';
+import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store } from './collections.ts';
+import type { Combination, Members } from './collections.ts';
+import { scoredReply } from './scores.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+type Aggregate = 'SUM' | 'MIN' | 'MAX';
+
+const NOT_A_WEIGHT = errorReply('ERR weight value is not a float');
+
+interface Options {
+  /** One for each source. */
+  readonly weights: readonly number[];
+  readonly aggregate: Aggregate;
+  readonly withScores: boolean;
+}
+
+/** How many keys follow, or the error. */
+function keyCountAt(command: CommandArguments, at: number): number | Reply {
+  const count = indexAt(command, at);
+  if (typeof count !== 'number' || count > 0) return count;
+  return errorReply(
+    `ERR at least 1 input key is needed for '${argumentAt(command, 0).toString('latin1').toLowerCase()}' command`,
+  );
+}
+
+function parseOptions(command: CommandArguments, countIndex: number, kind: Combination, isStored: boolean): Options | Reply {
+  const keyCount = keyCountAt(command, countIndex);
+  if (typeof keyCount !== 'number') return keyCount;
+  const first = countIndex + 1 + keyCount;
+  if (first > command.length) return SYNTAX_ERROR;
+  let weights: readonly number[] = Array.from({ length: keyCount }, () => 1);
+  let aggregate: Aggregate = 'SUM';
+  let withScores = false;
+  for (let at = first; at < command.length; at += 1) {
+    const option = optionAt(command, at);
+    if (option === 'WITHSCORES' && !isStored) withScores = true;
+    else if (option === 'WEIGHTS' && kind !== 'difference' && at + keyCount < command.length) {
+      const given = command.slice(at + 1, at + 1 + keyCount).map(parseFloat64);
+      if (given.includes(null)) return NOT_A_WEIGHT;
+      weights = given.map((weight) => weight ?? 0);
+      at += keyCount;
+    } else if (option === 'AGGREGATE' && kind !== 'difference' && at + 1 < command.length) {
+      const chosen = choiceAt(command, at + 1, ['SUM', 'MIN', 'MAX']);
+      if (!chosen) return SYNTAX_ERROR;
+      aggregate = chosen;
+      at += 1;
+    } else return SYNTAX_ERROR;
+  }
+  return { weights, aggregate, withScores };
+}
+
+interface Source {
+  readonly size: number;
+  /** In bytes. */
+  readonly length: number;
+  /** Missing for a set. */
+  readonly sortedSet?: SortedSetValue;
+  members(): Iterable<Scored>;
+  score(member: Buffer): number | undefined;
+}
+
+/** Null if the key has another type. */
+function sourceAt(view: KeyspaceView, key: Key): Source | null {
+  const value = view.find(key)?.value ?? new SortedSetValue();
+  if (value instanceof SortedSetValue)
+    return {
+      size: value.size,
+      length: value.length,
+      sortedSet: value,
+      members: () => value.from(),
+      score: (member) => value.score(member),
+    };
+  if (!(value instanceof SetValue)) return null;
+  return {
+    size: value.size,
+    length: value.length,
+    members: () => scored(value),
+    score: (member) => (value.has(member) ? 1 : undefined),
+  };
+}
+
+function* scored(set: SetValue): Generator<Scored, void, undefined> {
+  for (const member of set.from()) yield { member, score: 1 };
+}
+
+/** Null if a key has another type. */
+function sourcesAt(view: KeyspaceView, keys: readonly Key[]): readonly Source[] | null {
+  const sources: Source[] = [];
+  for (const key of keys) {
+    const source = sourceAt(view, key);
+    if (!source) return null;
+    sources.push(source);
+  }
+  return sources;
+}
+
+/** As in Redis, infinities that cancel each other out become 0, and so does an infinite score with the weight 0. */
+function orZero(score: number): number {
+  return Number.isNaN(score) ? 0 : score;
+}
+
+const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => number>> = {
+  SUM: (left, right) => orZero(left + right),
+  MIN: Math.min,
+  MAX: Math.max,
+};
+
+/** A union clones a larger first source, which saves adding each member. The clone of a smaller one might keep trees that it doesn't need. */
+const UNCLONED_MEMBERS_MAX = 1024;
+
+function combine(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
+  const weighted = (score: number, at: number): number => orZero(score * (weights[at] ?? 1));
+  const merge = aggregates[aggregate];
+  const [first, ...others] = sources;
+  const clone =
+    kind === 'union' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX ? first.sortedSet?.clone() : null;
+  const result = clone ?? new SortedSetValue();
+  if (kind === 'union') {
+    for (const [at, source] of sources.entries()) {
+      if (at === 0 && clone) continue;
+      for (const { member, score } of source.members()) {
+        const before = at === 0 ? undefined : result.score(member);
+        result.set(member, before === undefined ? weighted(score, at) : merge(before, weighted(score, at)));
+      }
+    }
+  } else if (kind === 'difference') {
+    for (const { member, score } of first?.members() ?? [])
+      if (others.every((other) => other.score(member) === undefined)) result.set(member, score);
+  } else {
+    for (const member of common(sources)) {
+      const scores = sources.map((source, at) => weighted(source.score(member) ?? 0, at));
+      result.set(
+        member,
+        scores.reduce((left, right) => merge(left, right)),
+      );
+    }
+  }
+  return result;
+}
+
+/** The members that all sources have. */
+function* common(sources: readonly Source[]): Generator<Buffer, void, undefined> {
+  const [smallest, ...larger] = sources.toSorted((left, right) => left.size - right.size);
+  for (const { member } of smallest?.members() ?? [])
+    if (larger.every((other) => other.score(member) !== undefined)) yield member;
+}
+
+/** ZUNION, ZINTER and ZDIFF. */
+function parseCombination(kind: Combination): CommandDefinition['parse'] {
+  return (command, keys) => {
+    const options = parseOptions(command, 1, kind, false);
+    if ('type' in options) return invalid(options);
+    return read((view) => {
+      const sources = sourcesAt(view, keys);
+      if (!sources) return WRONG_TYPE;
+      if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
+    });
+  };
+}
+
+/** ZUNIONSTORE, ZINTERSTORE and ZDIFFSTORE. */
+function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
+  return (command, keys) => {
+    const options = parseOptions(command, 2, kind, true);
+    if ('type' in options) return invalid(options);
+    const event = argumentAt(command, 0).toString('latin1').toLowerCase();
+    return growingWrite((writer) => {
+      const sources = sourcesAt(writer, keys.slice(1));
+      if (!sources) return WRONG_TYPE;
+      if (!writer.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
+      return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
+    });
+  };
+}
+
+function parseZintercard(command: CommandArguments, keys: readonly Key[]): Action {
+  const keyCount = keyCountAt(command, 1);
+  if (typeof keyCount !== 'number') return invalid(keyCount);
+  if (keyCount > command.length - 2) return invalid(SYNTAX_ERROR);
+  let limit = 0;
+  for (let at = 2 + keyCount; at < command.length; at += 2) {
+    if (optionAt(command, at) !== 'LIMIT' || at + 1 >= command.length) return invalid(SYNTAX_ERROR);
+    const given = countAt(command, at + 1);
+    if (given === null) return invalid(errorReply("ERR LIMIT can't be negative"));
+    limit = given;
+  }
+  return read((view) => {
+    const sources = sourcesAt(view, keys);
+    if (!sources) return WRONG_TYPE;
+    return intersectionSize(view, sources.map(withoutScores), limit);
+  });
+}
+
+function withoutScores(source: Source): Members {
+  return {
+    size: source.size,
+    *from() {
+      for (const { member } of source.members()) yield member;
+    },
+    has: (member) => source.score(member) !== undefined,
+  };
+}
+
+const SORTED_SET = ['sortedset'];
+
+export const sortedSetCombinationCommands: readonly Row[] = [
+  [188, 'zunion', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('union')],
+  [189, 'zinter', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('intersection')],
+  [190, 'zdiff', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('difference')],
+  [191, 'zunionstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('union')],
+  [192, 'zinterstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('intersection')],
+  [193, 'zdiffstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('difference')],
+  [194, 'zintercard', -3, READ, SORTED_SET, countedKeys(1), null, parseZintercard],
+];

@@ -1,0 +1,181 @@
+/** Commands on ranges of sorted sets: ZRANGE and its family, ZRANGESTORE, ZCOUNT, ZREMRANGEBYSCORE … */
+import { bulkReply, errorReply, integerReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { optionAt } from '../../store/arguments.ts';
+import { FAST_READ, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
+import type { Row } from '../command-row.ts';
+import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition } from '../../store/command.ts';
+import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import type { Key } from '../../store/key.ts';
+import { SortedSetValue } from '../../store/values/sorted-set.ts';
+import type { Scored } from '../../store/values/sorted-set.ts';
+import { choiceAt, collectionAt, editable, indexAt, take, store, streamedReply } from './collections.ts';
+import { parseRange } from './score-ranges.ts';
+import type { FindRange, RangeKind } from './score-ranges.ts';
+import { scoredReply, scoreReply } from './scores.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+
+/** ZCOUNT and ZLEXCOUNT. */
+function parseZcount(kind: RangeKind): CommandDefinition['parse'] {
+  return (command, keys) => {
+    const find = parseRange(kind, command, 2, 3);
+    if (typeof find !== 'function') return invalid(find);
+    return read((view) => {
+      const { start, end } = find(collectionAt(view, keyAt(keys, 0), SortedSetValue));
+      return integerReply(end - start);
+    });
+  };
+}
+
+interface RangeOptions {
+  readonly find: FindRange;
+  readonly isReversed: boolean;
+  readonly offset: number;
+  /** Infinity: no limit. */
+  readonly count: number;
+  readonly withScores: boolean;
+}
+
+const LIMIT_WITHOUT_RANGE = errorReply('ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX');
+const SCORES_WITH_MEMBERS = errorReply('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
+
+/** What the command's name determines; null if it is an option, as in ZRANGE. */
+interface RangeForm {
+  readonly kind: RangeKind | null;
+  readonly isReversed: boolean | null;
+  readonly canHaveScores: boolean;
+}
+
+/** @param first the position of the lower limit */
+function parseRangeOptions(command: CommandArguments, first: number, form: RangeForm): RangeOptions | Reply {
+  let kind = form.kind ?? 'index';
+  let isReversed = form.isReversed ?? false;
+  let [offset, count] = [0, Infinity];
+  let [withScores, hasLimit] = [false, false];
+  for (let at = first + 2; at < command.length; at += 1) {
+    const option = optionAt(command, at);
+    if (option === 'WITHSCORES' && form.canHaveScores) withScores = true;
+    else if (option === 'LIMIT' && at + 2 < command.length && form.kind !== 'index') {
+      const [skipped, limit] = [indexAt(command, at + 1), indexAt(command, at + 2)];
+      if (typeof skipped !== 'number') return skipped;
+      if (typeof limit !== 'number') return limit;
+      [offset, count, hasLimit] = [skipped, limit < 0 ? Infinity : limit, true];
+      at += 2;
+    } else if (option === 'BYSCORE' && form.kind === null) kind = 'score';
+    else if (option === 'BYLEX' && form.kind === null) kind = 'member';
+    else if (option === 'REV' && form.isReversed === null) isReversed = true;
+    else return SYNTAX_ERROR;
+  }
+  if (hasLimit && kind === 'index') return LIMIT_WITHOUT_RANGE;
+  if (withScores && kind === 'member') return SCORES_WITH_MEMBERS;
+  // A reversed range of scores or members starts with the upper limit.
+  const isHighFirst = isReversed && kind !== 'index';
+  const find = parseRange(kind, command, isHighFirst ? first + 1 : first, isHighFirst ? first : first + 1);
+  return typeof find === 'function' ? { find, isReversed, offset, count, withScores } : find;
+}
+
+/** The members of a range, their number, and the rank of the first. */
+function membersIn(
+  set: SortedSetValue,
+  { find, isReversed, offset, count }: RangeOptions,
+): { readonly size: number; readonly first: number; readonly members: Iterable<Scored> } {
+  const range = find(set);
+  const size = offset < 0 ? 0 : Math.min(count, Math.max(0, range.end - range.start - offset));
+  const first = isReversed ? range.end - 1 - offset : range.start + offset;
+  return { size, first, members: take(set.from(first, isReversed), size) };
+}
+
+/** For an index range, the reversed order counts indexes from the end. */
+function reversedIndexes(options: RangeOptions, kindIsIndex: boolean): RangeOptions {
+  if (!options.isReversed || !kindIsIndex) return options;
+  return {
+    ...options,
+    find: (set) => {
+      const { start, end } = options.find(set);
+      return { start: set.size - end, end: set.size - start };
+    },
+  };
+}
+
+function isIndexRange(command: CommandArguments, first: number, form: RangeForm): boolean {
+  if (form.kind !== null) return form.kind === 'index';
+  for (let at = first + 2; at < command.length; at += 1) if (choiceAt(command, at, ['BYSCORE', 'BYLEX'])) return false;
+  return true;
+}
+
+/** ZRANGE and its older forms. */
+function parseZrange(kind: RangeKind | null, isReversed: boolean | null): CommandDefinition['parse'] {
+  const form = { kind, isReversed, canHaveScores: kind !== 'member' };
+  return (command, keys) => {
+    const parsed = parseRangeOptions(command, 2, form);
+    if ('type' in parsed) return invalid(parsed);
+    const options = reversedIndexes(parsed, isIndexRange(command, 2, form));
+    return read((view) => {
+      const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
+      const { size, first, members } = membersIn(set, options);
+      const { withScores, isReversed: isBackwards } = options;
+      const streamed = streamedReply(view, set, withScores ? 'pairs' : 'array', size, function* (clone) {
+        for (const { member, score } of take(clone.from(first, isBackwards), size)) {
+          yield bulkReply(member);
+          if (withScores) yield scoreReply(score);
+        }
+      });
+      return streamed ?? scoredReply(view, members, withScores);
+    });
+  };
+}
+
+function parseZrangestore(command: CommandArguments, keys: readonly Key[]): Action {
+  const form = { kind: null, isReversed: null, canHaveScores: false };
+  const parsed = parseRangeOptions(command, 3, form);
+  if ('type' in parsed) return invalid(parsed);
+  const options = reversedIndexes(parsed, isIndexRange(command, 3, form));
+  const [target, source] = [keyAt(keys, 0), keyAt(keys, 1)];
+  return growingWrite((writer) => {
+    const entry = writer.find(source);
+    if (entry && entry.type !== 'zset') return WRONG_TYPE;
+    const { size, members } = membersIn(collectionAt(writer, source, SortedSetValue), options);
+    if (!writer.budget.spendElements(size)) return ELEMENTS_EXCEEDED;
+    const result = new SortedSetValue();
+    for (const { member, score } of members) result.set(member, score);
+    return store(writer, target, result, 'z', 'zrangestore');
+  });
+}
+
+/** ZREMRANGEBYRANK, ZREMRANGEBYSCORE and ZREMRANGEBYLEX. */
+function parseZremrange(kind: RangeKind, event: string): CommandDefinition['parse'] {
+  return (command, keys) => {
+    const key = keyAt(keys, 0);
+    const find = parseRange(kind, command, 2, 3);
+    if (typeof find !== 'function') return invalid(find);
+    return write((writer) => {
+      const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
+      const { start, end } = find(set);
+      if (!writer.budget.spendElements(end - start)) return ELEMENTS_EXCEEDED;
+      if (end > start) {
+        set.deleteRange(start, end);
+        writer.notify('z', event, key);
+        writer.putOrRemove(key, set, deadlineMs);
+      }
+      return integerReply(end - start);
+    });
+  };
+}
+
+const SORTED_SET = ['sortedset'];
+
+export const sortedSetRangeCommands: readonly Row[] = [
+  [166, 'zcount', 4, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZcount('score')],
+  [167, 'zlexcount', 4, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZcount('member')],
+  [170, 'zrange', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange(null, null)],
+  [171, 'zrevrange', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('index', true)],
+  [172, 'zrangebyscore', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('score', false)],
+  [173, 'zrevrangebyscore', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('score', true)],
+  [174, 'zrangebylex', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('member', false)],
+  [175, 'zrevrangebylex', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('member', true)],
+  [176, 'zrangestore', -5, GROW, SORTED_SET, TWO_KEYS, null, parseZrangestore],
+  [177, 'zremrangebyrank', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('index', 'zremrangebyrank')],
+  [178, 'zremrangebyscore', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('score', 'zremrangebyscore')],
+  [179, 'zremrangebylex', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('member', 'zremrangebylex')],
+];

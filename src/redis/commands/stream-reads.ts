@@ -1,0 +1,359 @@
+/** XREAD and XREADGROUP. */
+import { arrayReply, bulkReply, errorReply, NULL_ARRAY } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { argumentAt, clampToSafe, integerAt, optionAt, textOf } from '../../store/arguments.ts';
+import { NO_KEYS } from '../command-row.ts';
+import type { MovableKeys, Row } from '../command-row.ts';
+import { BLOCKED, blocking, invalid, keyAt, read, write } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import { NOT_AN_INTEGER, noSuchGroup, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
+import { entryBytes } from '../../store/entry.ts';
+import type { Key } from '../../store/key.ts';
+import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
+import { idText, LAST_ID, nextId, parseId } from '../../store/stream-id.ts';
+import type { StreamId } from '../../store/stream-id.ts';
+import type { Consumer, Group } from '../../store/values/consumer-groups.ts';
+import { GroupProgress } from '../../store/values/group-progress.ts';
+import { StreamValue } from '../../store/values/stream.ts';
+import type { StreamEntry } from '../../store/values/stream.ts';
+import { keyId } from '../../store/waiting-by-key.ts';
+import { collectionAt, editable, take } from './collections.ts';
+import { deletedEntryReply, entriesReply, entryReply, INVALID_ID } from './stream-ids.ts';
+import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
+
+const unbalanced = (name: string, sign: string): Reply =>
+  errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
+const GROUP_OF_XREAD = errorReply('ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.');
+const NOACK_OF_XREAD = errorReply('ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.');
+const NO_GROUP = errorReply('ERR Missing GROUP option for XREADGROUP');
+const NEW_OF_XREAD = errorReply(
+  'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+);
+const LAST_OF_XREADGROUP = errorReply(
+  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
+);
+const NOT_A_TIMEOUT = errorReply('ERR timeout is not an integer or out of range');
+const NEGATIVE_TIMEOUT = errorReply('ERR timeout is negative');
+
+/** How many words each option takes. */
+const OPTION_WORDS: Readonly<Record<string, number>> = { BLOCK: 2, COUNT: 2, GROUP: 3, NOACK: 1 };
+/** STREAMS must come before this word. All options together need fewer. */
+const STREAMS_AT_MAX = 16;
+
+/** The position of the word STREAMS, which ends the options; 0 if there is none. */
+function streamsAt(words: CommandArguments): number {
+  let at = 1;
+  while (at < Math.min(words.length, STREAMS_AT_MAX)) {
+    const option = optionAt(words, at);
+    if (option === 'STREAMS') return at;
+    const count = OPTION_WORDS[option];
+    if (count === undefined) return 0;
+    at += count;
+  }
+  return 0;
+}
+
+/** The first half of the words after STREAMS. */
+const STREAM_KEYS: MovableKeys = {
+  find: (words, at, length) => {
+    const before = streamsAt(words);
+    return before > 0 && at > before && at <= before + (length - before - 1) / 2;
+  },
+  fixed: NO_KEYS,
+};
+
+interface ReadOptions {
+  readonly count: number;
+  /** Null without BLOCK. */
+  readonly timeoutMs: number | null;
+  readonly group: Buffer | null;
+  readonly consumer: Buffer;
+  readonly isAcknowledged: boolean;
+  /** The position of the first id. */
+  readonly idsAt: number;
+}
+
+function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOptions | Reply {
+  let [count, timeoutMs]: [number, number | null] = [Infinity, null];
+  let [group, consumer]: [Buffer | null, Buffer] = [null, argumentAt(command, command.length)];
+  let isAcknowledged = false;
+  let at = 1;
+  for (let option = optionAt(command, at); option !== 'STREAMS'; option = optionAt(command, at)) {
+    const words = OPTION_WORDS[option];
+    if (words === undefined || at + words > command.length || at >= STREAMS_AT_MAX) return SYNTAX_ERROR;
+    if (option === 'GROUP') {
+      if (!isGroup) return GROUP_OF_XREAD;
+      [group, consumer] = [argumentAt(command, at + 1), argumentAt(command, at + 2)];
+    } else if (option === 'NOACK') {
+      if (!isGroup) return NOACK_OF_XREAD;
+      isAcknowledged = true;
+    } else {
+      const given = integerAt(command, at + 1);
+      if (given === null) return option === 'COUNT' ? NOT_AN_INTEGER : NOT_A_TIMEOUT;
+      if (option === 'COUNT') count = given > 0 ? clampToSafe(given) : Infinity;
+      else if (given < 0) return NEGATIVE_TIMEOUT;
+      else timeoutMs = Math.min(clampToSafe(given), TIMEOUT_MS_MAX);
+    }
+    at += words;
+  }
+  if (at >= STREAMS_AT_MAX || at + 1 === command.length) return SYNTAX_ERROR;
+  if ((command.length - at) % 2 === 0) return isGroup ? unbalanced('xreadgroup', '>') : unbalanced('xread', '$');
+  if (isGroup && !group) return NO_GROUP;
+  if (Math.max(group?.length ?? 0, consumer.length) > GROUP_NAME_BYTES_MAX) return NAME_TOO_LONG;
+  return { count, timeoutMs, group, consumer, isAcknowledged, idsAt: at + 1 + (command.length - at - 1) / 2 };
+}
+
+/** More than a century. Keeps deadlines within the range of safe integers. */
+const TIMEOUT_MS_MAX = 2 ** 42;
+
+/** The last entry at the time when the read begins. */
+const LAST = 'last';
+/** Entries that were not delivered to the group yet. */
+const NEW = 'new';
+
+function parseReadIds(
+  command: CommandArguments,
+  idsAt: number,
+  isGroup: boolean,
+): readonly (StreamId | typeof LAST | typeof NEW)[] | Reply {
+  const ids: (StreamId | typeof LAST | typeof NEW)[] = [];
+  for (let at = idsAt; at < command.length; at += 1) {
+    const bytes = argumentAt(command, at);
+    const text = bytes.length === 1 ? textOf(bytes) : '';
+    if (text === '$' && isGroup) return LAST_OF_XREADGROUP;
+    if (text === '>' && !isGroup) return NEW_OF_XREAD;
+    const id = text === '$' ? LAST : text === '>' ? NEW : parseId(bytes);
+    if (!id) return INVALID_ID;
+    ids.push(id);
+  }
+  return ids;
+}
+
+/** The entries after an id. */
+function entriesAfter(stream: StreamValue, id: StreamId): { readonly count: number; readonly entries: Iterable<StreamEntry> } {
+  const next = nextId(id);
+  if (!next) return { count: 0, entries: [] };
+  const rank = stream.countBefore(next);
+  return { count: stream.size - rank, entries: stream.entriesFrom(rank) };
+}
+
+function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
+  const options = parseReadOptions(command, false);
+  if ('type' in options) return invalid(options);
+  const { count, timeoutMs, idsAt } = options;
+  const ids = parseReadIds(command, idsAt, false);
+  if ('type' in ids) return invalid(ids);
+  const lastIdOf = (view: KeyspaceView, key: Key): StreamId => collectionAt(view, key, StreamValue).summary.lastId;
+  const run = (view: KeyspaceView): Reply => {
+    const found: [Reply, Reply][] = [];
+    for (const [at, key] of keys.entries()) {
+      const id = ids[at];
+      // There is nothing after the last entry.
+      if (!Buffer.isBuffer(id)) continue;
+      const after = entriesAfter(collectionAt(view, key, StreamValue), id);
+      if (after.count === 0) continue;
+      const reply = entriesReply(view, take(after.entries, count));
+      if (reply.type === 'error') return reply;
+      found.push([bulkReply(key.bytes), reply]);
+    }
+    return found.length > 0 ? { type: 'keyed', entries: found } : NULL_ARRAY;
+  };
+  if (timeoutMs === null) return read(run);
+  const repeated = (view: KeyspaceView): CommandArguments =>
+    command.map((word, at) => (ids[at - idsAt] === LAST ? Buffer.from(idText(lastIdOf(view, keyAt(keys, at - idsAt)))) : word));
+  return read(run, { timeoutMs, repeated });
+}
+
+/** Approximate size of a pending entry. */
+export const PENDING_BYTES = 192;
+
+/** The work for each further stream of XREADGROUP, in elements. Long names of the group and the consumer add to it. */
+const STREAM_WORK = { elements: 4, nameBytesPerElement: 512 };
+
+/** What XREADGROUP does with one stream. Nothing is changed before all of it is known to succeed. */
+interface Delivery {
+  readonly key: Key;
+  readonly reply: Reply;
+  /** Ids that are delivered for the first time. */
+  readonly fresh: readonly StreamId[];
+  /** Ids that the consumer had already received. */
+  readonly repeated: readonly StreamId[];
+}
+
+function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Action {
+  const options = parseReadOptions(command, true);
+  if ('type' in options) return invalid(options);
+  const ids = parseReadIds(command, options.idsAt, true);
+  if ('type' in ids) return invalid(ids);
+  const groupName = options.group ?? options.consumer;
+  const streamWork =
+    STREAM_WORK.elements + Math.floor((groupName.length + options.consumer.length) / STREAM_WORK.nameBytesPerElement);
+  const run = (writer: KeyspaceWriter): Reply => {
+    if (keys.length > 1 && !writer.budget.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
+    const deliveries: Delivery[] = [];
+    const growth = { bytes: 0 };
+    const readKeys = new Set<string>();
+    for (const [at, key] of keys.entries()) {
+      const stream = collectionAt(writer, key, StreamValue);
+      const group = stream.groups.find(groupName);
+      if (!group) return noSuchGroup(key.bytes, groupName, ' in XREADGROUP with GROUP option');
+      const id = ids[at] ?? LAST_ID;
+      if (id === NEW) {
+        // A stream that is named twice has no new entries the second time.
+        const name = keyId(key);
+        if (readKeys.has(name)) continue;
+        readKeys.add(name);
+      }
+      const delivery = Buffer.isBuffer(id)
+        ? readHistory(writer, key, stream, group, id, options)
+        : readNew(writer, key, stream, group, options, growth);
+      if (delivery && 'type' in delivery) return delivery;
+      if (delivery) deliveries.push(delivery);
+    }
+    // Streams without entries only get the consumer if there is still room, so they come last.
+    for (const delivery of deliveries) if (!isEmpty(delivery)) deliver(writer, delivery, groupName, options);
+    for (const delivery of deliveries) if (isEmpty(delivery)) deliver(writer, delivery, groupName, options);
+    // A waiting command has done this when it began to wait.
+    const served = new Set(deliveries.map(({ key }) => key));
+    for (const key of writer.isServingWaiter ? [] : keys)
+      if (!served.has(key)) deliver(writer, { key, reply: NULL_ARRAY, fresh: [], repeated: [] }, groupName, options);
+    if (deliveries.length === 0) return options.timeoutMs === null ? NULL_ARRAY : BLOCKED;
+    return { type: 'keyed', entries: deliveries.map(({ key, reply }) => [bulkReply(key.bytes), reply]) };
+  };
+  const endsAt = (view: KeyspaceView, key: Key): boolean => {
+    const stream = view.find(key)?.type === 'stream' ? collectionAt(view, key, StreamValue) : null;
+    const group = stream?.groups.find(groupName);
+    return !stream || !group || entriesAfter(stream, group.lastId).count > 0;
+  };
+  const { timeoutMs } = options;
+  return timeoutMs === null
+    ? write(run)
+    : blocking(
+        { type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), endsAt, nothing: NULL_ARRAY },
+        false,
+        run,
+      );
+}
+
+function isEmpty({ fresh, repeated }: Delivery): boolean {
+  return fresh.length + repeated.length === 0;
+}
+
+/**
+ * Null if there are no new entries.
+ *
+ * @param growth what the command will add to its earlier streams. This stream's share is added.
+ */
+function readNew(
+  writer: KeyspaceWriter,
+  key: Key,
+  stream: StreamValue,
+  group: Group,
+  { count, consumer, isAcknowledged }: ReadOptions,
+  growth: { bytes: number },
+): Delivery | Reply | null {
+  const after = entriesAfter(stream, group.lastId);
+  const wanted = Math.min(after.count, count);
+  if (wanted === 0) return null;
+  if (!writer.budget.spendElements(wanted)) return ELEMENTS_EXCEEDED;
+  const bytes =
+    (isAcknowledged ? 0 : wanted * PENDING_BYTES) + (stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer));
+  growth.bytes += bytes;
+  // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
+  const isTolerated = isAcknowledged && growth.bytes <= FREE_BYTES && writer.budget.hasRoom(growth.bytes - FREE_BYTES);
+  if (bytes > 0 && !isTolerated && !(writer.budget.hasRoom(growth.bytes) && writer.budget.spendGeneratedBytes(bytes)))
+    return writer.budget.noRoomForResult;
+  const items: Reply[] = [];
+  const fresh: StreamId[] = [];
+  for (const entry of take(after.entries, wanted)) {
+    const item = entryReply(writer, entry);
+    if (!item) return REPLY_TOO_LONG;
+    items.push(item);
+    fresh.push(entry.id);
+  }
+  return { key, reply: arrayReply(items), fresh, repeated: [] };
+}
+
+/** The entries after an id that the consumer has received and not acknowledged. For deleted ones, only the id is left. */
+function readHistory(
+  writer: KeyspaceWriter,
+  key: Key,
+  stream: StreamValue,
+  group: Group,
+  id: StreamId,
+  { consumer: name, count }: ReadOptions,
+): Delivery | Reply {
+  const consumer = stream.groups.consumer(group, name);
+  const next = nextId(id);
+  const items: Reply[] = [];
+  const repeated: StreamId[] = [];
+  for (const pending of consumer && next ? take(stream.groups.pendingFrom(group, next, consumer), count) : []) {
+    if (!writer.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
+    const entry = stream.entry(pending.id);
+    const item = entry ? entryReply(writer, entry) : deletedEntryReply(writer, pending.id);
+    if (!item) return REPLY_TOO_LONG;
+    items.push(item);
+    if (entry) repeated.push(pending.id);
+  }
+  return { key, reply: arrayReply(items), fresh: [], repeated };
+}
+
+function deliver(
+  writer: KeyspaceWriter,
+  delivery: Delivery,
+  groupName: Buffer,
+  { consumer: name, isAcknowledged }: ReadOptions,
+): void {
+  const { key, fresh, repeated } = delivery;
+  const before = collectionAt(writer, key, StreamValue);
+  const group = before.groups.find(groupName);
+  if (!group) return;
+  if (isEmpty(delivery) && !hasRoomForConsumer(writer, before, group, name)) return;
+  const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
+  const { groups } = stream;
+  const consumer = seenConsumer(writer, key, stream, group, name);
+  const deliveredMs = writer.nowMs;
+  const progress = new GroupProgress(stream);
+  for (const id of fresh) {
+    progress.deliver(group, id);
+    if (!isAcknowledged) groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries: 1n });
+  }
+  for (const id of repeated) {
+    const deliveries = (groups.pendingEntry(group, id)?.deliveries ?? 0n) + 1n;
+    groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries });
+  }
+  if (fresh.length > 0) {
+    groups.save(group);
+    if (!isAcknowledged) groups.saveConsumer(group, { ...consumer, activeMs: deliveredMs });
+  }
+  writer.putQuietly(key, stream, deadlineMs);
+}
+
+/** The name is stored twice. */
+function consumerBytes(name: Buffer): number {
+  return entryBytes(name.length, name.length, false);
+}
+
+/** While the memory is full, consumers with ever new names must not add to it (rule S17). */
+export function hasRoomForConsumer(writer: KeyspaceWriter, { groups }: StreamValue, group: Group, name: Buffer): boolean {
+  return writer.budget.hasRoom(consumerBytes(name)) || groups.consumer(group, name) !== undefined;
+}
+
+/** The consumer, which is created if it doesn't exist. */
+export function seenConsumer(writer: KeyspaceWriter, key: Key, { groups }: StreamValue, group: Group, name: Buffer): Consumer {
+  const before = groups.consumer(group, name);
+  if (!before) {
+    writer.notify('t', 'xgroup-createconsumer', key);
+    return groups.createConsumer(group, name, writer.nowMs);
+  }
+  const consumer = { ...before, seenMs: writer.nowMs };
+  groups.saveConsumer(group, consumer);
+  return consumer;
+}
+
+const BLOCKING_STREAM = ['stream', 'blocking'];
+
+export const streamReadCommands: readonly Row[] = [
+  [215, 'xread', -4, ['readonly', 'blocking'], BLOCKING_STREAM, STREAM_KEYS, 'stream', parseXread],
+  [216, 'xreadgroup', -7, ['write', 'blocking'], BLOCKING_STREAM, STREAM_KEYS, 'stream', parseXreadgroup],
+];

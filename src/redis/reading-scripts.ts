@@ -1,0 +1,34 @@
+/**
+ * Finds scripts that can only read. EVALSHA runs them like EVALSHA_RO: without a log entry, and safe to retry after a failover. JuiceFS, for
+ * example, looks up every name with such a script.
+ */
+import { readScript } from '../lua/shebang.ts';
+import { commandTable } from './command-table.ts';
+import type { Scripts } from '../store/scripts.ts';
+
+/** A call with a fixed name: `redis.call('GET', …)`. */
+const CALL = /\bredis\s*\.\s*p?call\s*\(\s*(['"])(\w+)\1\s*(?=[,)])/g;
+/** Other ways to access `redis` or to run text as code. */
+const OTHER_ACCESS = /\b(redis|server|_G|getfenv|setfenv|load|loadstring)\b/;
+
+const known = new WeakMap<Buffer, boolean>();
+
+/** False if the script isn't stored, or if it can't be proved to be read-only. */
+export function onlyReads(scripts: Scripts, sha: string): boolean {
+  const source = scripts.find(sha);
+  if (!source) return false;
+  const result = known.get(source) ?? provesToRead(source);
+  known.set(source, result);
+  return result;
+}
+
+function provesToRead(source: Buffer): boolean {
+  const script = readScript(source);
+  if (!script.ok) return false;
+  if (script.value.flags?.includes('no-writes')) return true;
+  const text = script.value.code.toString('latin1');
+  const names = [...text.matchAll(CALL)].map(([, , name = '']) => name.toLowerCase());
+  return (
+    !OTHER_ACCESS.test(text.replaceAll(CALL, '(')) && names.every((name) => commandTable.get(name)?.flags.includes('readonly'))
+  );
+}

@@ -1,0 +1,153 @@
+/** ACL: shows users and tests their rules. It cannot change them, because the change would reach only this member. */
+import { helpReply } from '../command-docs.ts';
+import { randomBytes } from 'node:crypto';
+import { CATEGORIES, commandsIn } from '../../users/commands.ts';
+import { describeRules, describeSelector } from '../../users/rules.ts';
+import type { Selector } from '../../users/rules.ts';
+import { DEFAULT_USER, passwordHash, userLine } from '../../users/users-file.ts';
+import { argumentAt, optionAt } from '../../store/arguments.ts';
+import { fitsArity } from '../../store/command.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { findUser } from '../clients/authentication.ts';
+import type { CommandCatalogue } from './command-command.ts';
+import {
+  ADMIN_FLAGS,
+  CONNECTION_FLAGS,
+  container,
+  HELP_FLAGS,
+  NOT_AN_INTEGER,
+  parseInteger,
+  wrongArity,
+} from './local-command.ts';
+import type { Container, Handler, LocalContext } from './local-command.ts';
+import { denialOf } from '../clients/denials.ts';
+import { shown } from '../../users/user.ts';
+import type { User } from '../../users/user.ts';
+
+const PASSWORD_BITS = 256;
+const PASSWORD_BITS_MAX = 4096;
+const LOG_ENTRIES_SHOWN = 10;
+
+const declaredElsewhere: Handler = () =>
+  errorReply('ERR ACL cannot change, load or save users; edit spec.users of the StorageCluster, or the usersFile of each member');
+
+function mapReply(fields: Readonly<Record<string, Reply | string>>): Reply {
+  const replyOf = (value: Reply | string): Reply => (typeof value === 'string' ? bulkReply(value) : value);
+  return { type: 'map', entries: Object.entries(fields).map(([name, value]) => [bulkReply(name), replyOf(value)]) };
+}
+
+/** For subcommands with one optional argument. */
+function optional(run: (context: LocalContext, word: Buffer | undefined) => Reply): Handler {
+  return (context, words) =>
+    words.length > 3
+      ? errorReply(`ERR unknown subcommand or wrong number of arguments for '${shown(argumentAt(words, 1))}'. Try ACL HELP.`)
+      : run(context, words[2]);
+}
+
+function userNames({ environment }: LocalContext): readonly string[] {
+  return [...new Set([DEFAULT_USER, ...environment.registry.users.keys()])].sort();
+}
+
+function shownUser(context: LocalContext, name: string): User | undefined {
+  const user = findUser(context, name);
+  if (!user?.passwordHashes || !context.environment.registry.hidesPasswordHashes) return user;
+  return { ...user, passwordHashes: user.passwordHashes.map(passwordHash) };
+}
+
+const list: Handler = (context) => {
+  const users = userNames(context).flatMap((name) => shownUser(context, name) ?? []);
+  return arrayReply(users.map((user) => bulkReply(userLine(user, describeRules(user.rules)))));
+};
+
+const getUser: Handler = (context, words) => {
+  const user = shownUser(context, argumentAt(words, 2).toString());
+  if (!user) return NULL;
+  const [root, ...others] = user.rules.selectors;
+  const flags = [user.isEnabled ? 'on' : 'off', ...(user.passwordHashes === null ? ['nopass'] : [])];
+  return mapReply({
+    flags: { type: 'set', items: flags.map(bulkReply) },
+    passwords: arrayReply((user.passwordHashes ?? []).map(bulkReply)),
+    ...describeSelector(root),
+    selectors: arrayReply(others.map((selector: Selector) => mapReply(describeSelector(selector)))),
+  });
+};
+
+const generatePassword = optional((_context, word) => {
+  const bits = word ? parseInteger(word) : PASSWORD_BITS;
+  if (bits === null) return NOT_AN_INTEGER;
+  if (bits <= 0 || bits > PASSWORD_BITS_MAX)
+    return errorReply(
+      `ERR ACL GENPASS argument must be the number of bits for the output password, a positive number up to ${PASSWORD_BITS_MAX}`,
+    );
+  const digits = Math.ceil(bits / 4);
+  return bulkReply(randomBytes(digits).toString('hex').slice(0, digits));
+});
+
+const log = optional(({ environment: { registry } }, word) => {
+  if (word && optionAt([word], 0) === 'RESET') {
+    registry.aclLog.reset();
+    return OK;
+  }
+  const wanted = word ? parseInteger(word) : LOG_ENTRIES_SHOWN;
+  if (wanted === null) return NOT_AN_INTEGER;
+  return arrayReply(
+    registry.aclLog.entries.slice(0, Math.max(0, wanted)).map(({ count, reason, context, object, username, atMs, client }) => {
+      const age: Reply = { type: 'double', value: Math.round(registry.nowMs() - atMs) / 1000 };
+      return mapReply({
+        count: integerReply(count),
+        reason,
+        context,
+        object,
+        username,
+        'age-seconds': age,
+        'client-info': client,
+      });
+    }),
+  );
+});
+
+function category(catalogue: CommandCatalogue, word: Buffer | undefined): Reply {
+  if (!word) return arrayReply(CATEGORIES.map(bulkReply));
+  const name = shown(word).toLowerCase();
+  if (!CATEGORIES.includes(name)) return errorReply(`ERR Unknown category '${shown(word)}'`);
+  const supported = commandsIn(name).filter((command) => catalogue.has(command.split('|')[0] ?? ''));
+  return arrayReply(supported.map(bulkReply));
+}
+
+function dryRun(catalogue: CommandCatalogue, context: LocalContext, name: Buffer, words: readonly Buffer[]): Reply {
+  const user = findUser(context, name.toString());
+  if (!user) return errorReply(`ERR User '${shown(name)}' not found`);
+  const given = shown(argumentAt(words, 0));
+  const command = catalogue.get(given.toLowerCase())?.command;
+  if (!command) return errorReply(`ERR Command '${given}' not found`);
+  if (!fitsArity(command.arity, words.length)) return wrongArity(command.name);
+  const denial = denialOf(user, command, words);
+  if (denial === null) return OK;
+  const { reason, object } = denial;
+  if (reason === 'sort') return bulkReply(`This user has no permissions to use the ${shown(object)} option of SORT`);
+  return bulkReply(`This user has no permissions to ${reason === 'command' ? 'run' : 'access'} the '${shown(object)}' ${reason}`);
+}
+
+/** @param catalogue called for each command, because ACL itself is part of the catalogue */
+export function aclCommand(catalogue: () => CommandCatalogue): Container {
+  return container(
+    'acl',
+    [],
+    [
+      ['cat', -2, CONNECTION_FLAGS, optional((_context, word) => category(catalogue(), word))],
+      ['deluser', -3, ADMIN_FLAGS, declaredElsewhere],
+      ['dryrun', -4, ADMIN_FLAGS, (context, words) => dryRun(catalogue(), context, argumentAt(words, 2), words.slice(3))],
+      ['genpass', -2, CONNECTION_FLAGS, generatePassword],
+      ['getuser', 3, ADMIN_FLAGS, getUser],
+      ['help', 2, HELP_FLAGS, () => helpReply('acl')],
+      ['list', 2, ADMIN_FLAGS, list],
+      ['load', 2, ADMIN_FLAGS, declaredElsewhere],
+      ['log', -2, ADMIN_FLAGS, log],
+      ['save', 2, ADMIN_FLAGS, declaredElsewhere],
+      ['setuser', -3, ADMIN_FLAGS, declaredElsewhere],
+      ['users', 2, ADMIN_FLAGS, (context) => arrayReply(userNames(context).map(bulkReply))],
+      ['whoami', 2, CONNECTION_FLAGS, ({ client }) => bulkReply(client.user?.name ?? DEFAULT_USER)],
+    ],
+  );
+}

@@ -1,0 +1,135 @@
+/** CLUSTER, READONLY and READWRITE: what clients of Redis Cluster need. The leader of each shard is a master, and its followers are replicas. */
+import { helpReply } from '../command-docs.ts';
+import { createHash } from 'node:crypto';
+import { slotOf } from '../../store/key.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { countSlots, slotsText, SLOTS } from '../../base/slots.ts';
+import type { Topology, TopologyMember, TopologyShard } from '../../member/shards/topology.ts';
+import { container, HELP_FLAGS } from './local-command.ts';
+import type { Container, Handler, LocalCommand } from './local-command.ts';
+import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
+
+/** Clients that detect the mode by themselves must stay plain clients on the plain port. */
+export const NO_CLUSTER = errorReply('ERR This instance has cluster support disabled');
+
+/** 40 hex digits, as in Redis. It stays the same if the member is replaced, like its address. */
+function idOf(name: string): string {
+  return createHash('sha1').update(name).digest('hex');
+}
+
+function mapOf(fields: Readonly<Record<string, Reply>>): Reply {
+  return { type: 'map', entries: Object.entries(fields).map(([name, value]) => [bulkReply(name), value]) };
+}
+
+function slots({ shards }: Topology): Reply {
+  const memberOf = ({ host, port, name }: TopologyMember): Reply =>
+    arrayReply([bulkReply(host), integerReply(port), bulkReply(idOf(name)), mapOf({})]);
+  const ranges = shards.flatMap(({ slots: own, members }) => own.map((range) => ({ ...range, members })));
+  return arrayReply(
+    ranges
+      .sort((left, right) => left.first - right.first)
+      .map(({ first, last, members }) => arrayReply([integerReply(first), integerReply(last), ...members.map(memberOf)])),
+  );
+}
+
+function shardsReply({ shards }: Topology): Reply {
+  const shardOf = ({ slots: own, members, hasLeader }: TopologyShard): Reply => {
+    const nodes = members.map(({ name, host, port }, at) =>
+      mapOf({
+        id: bulkReply(idOf(name)),
+        port: integerReply(port),
+        ip: bulkReply(host),
+        endpoint: bulkReply(host),
+        hostname: bulkReply(host),
+        role: bulkReply(at === 0 ? 'master' : 'replica'),
+        'replication-offset': integerReply(0),
+        health: bulkReply(hasLeader ? 'online' : 'fail'),
+      }),
+    );
+    return mapOf({
+      slots: arrayReply(own.flatMap(({ first, last }) => [first, last]).map(integerReply)),
+      nodes: arrayReply(nodes),
+    });
+  };
+  return arrayReply(shards.map(shardOf));
+}
+
+function nodes({ self, shards }: Topology): Reply {
+  const lines = shards.flatMap(({ slots: own, members, hasLeader, epoch }) =>
+    members.map(({ name, host, port }, at) => {
+      const flags = [
+        ...(name === self ? ['myself'] : []),
+        at === 0 ? 'master' : 'slave',
+        ...(hasLeader || at > 0 ? [] : ['fail?']),
+      ];
+      const master = at === 0 ? '-' : idOf(members[0]?.name ?? '');
+      const fields = [idOf(name), `${host}:${port}@0`, flags.join(','), master, 0, 0, epoch, 'connected'];
+      return `${[...fields, ...(at === 0 ? own.map((range) => slotsText([range])) : [])].join(' ')}\n`;
+    }),
+  );
+  return { type: 'verbatim', text: lines.join('') };
+}
+
+function info({ self, shards }: Topology): Reply {
+  const assigned = countSlots(shards.flatMap((shard) => shard.slots));
+  const served = countSlots(shards.flatMap((shard) => (shard.hasLeader ? shard.slots : [])));
+  const fields = {
+    state: served === SLOTS ? 'ok' : 'fail',
+    slots_assigned: assigned,
+    slots_ok: served,
+    slots_pfail: assigned - served,
+    slots_fail: 0,
+    known_nodes: shards.flatMap(({ members }) => members).length,
+    size: shards.filter((shard) => shard.slots.length > 0).length,
+    current_epoch: Math.max(0, ...shards.map(({ epoch }) => epoch)),
+    my_epoch: shards.find(({ members }) => members.some(({ name }) => name === self))?.epoch ?? 0,
+  };
+  const lines = Object.entries(fields).map(([name, value]) => `cluster_${name}:${value}\r\n`);
+  return { type: 'verbatim', text: lines.join('') };
+}
+
+const views: ReadonlyMap<string, (topology: Topology) => Reply> = new Map([
+  ['info', info],
+  ['myid', ({ self }) => bulkReply(idOf(self))],
+  ['nodes', nodes],
+  ['shards', shardsReply],
+  ['slots', slots],
+]);
+
+const FLAGS = ['stale'];
+
+const subcommands = container(
+  'cluster',
+  [],
+  [
+    ['help', 2, HELP_FLAGS, () => helpReply('cluster')],
+    ['keyslot', 3, FLAGS, (_context, words) => integerReply(slotOf(words[2] ?? Buffer.alloc(0)))],
+    ...[...views.keys()].map((name) => [name, 2, FLAGS, () => IN_TRANSACTION] as const),
+  ],
+);
+
+const IN_TRANSACTION = errorReply('ERR this subcommand of CLUSTER is not allowed in transactions');
+
+export const clusterCommand: Container = {
+  subcommands: subcommands.subcommands,
+  run: (context, words) => {
+    // It runs in any case, so that the statistics count the subcommand.
+    const reply = subcommands.run(context, words);
+    return context.environment.service.cluster ? reply : NO_CLUSTER;
+  },
+};
+
+export const askShards: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
+  const { cluster } = environment.service;
+  const view = words.length === 2 ? views.get(words[1]?.toString('latin1', 0, 16).toLowerCase() ?? '') : undefined;
+  return cluster && view ? (_own, done) => cluster.describe((topology) => done(topology ? view(topology) : NOT_OPEN)) : null;
+};
+
+export function allowFollowerReads(isAllowed: boolean): Handler {
+  return ({ environment: { service } }) => {
+    if (!service.cluster) return NO_CLUSTER;
+    service.cluster.readsFromFollowers = isAllowed;
+    return OK;
+  };
+}

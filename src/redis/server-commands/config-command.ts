@@ -1,0 +1,141 @@
+/**
+ * CONFIG: reports the configuration under Redis' names. It cannot be changed here, only in the StorageCluster or the
+ * configuration file.
+ */
+import { helpReply } from '../command-docs.ts';
+import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
+import { DATABASES } from '../../store/database.ts';
+import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../store/format-2/limits.ts';
+import { matchesGlob } from '../../base/glob.ts';
+import { VALUE_BYTES_MAX } from '../../store/limits.ts';
+import { NotifiedEvents } from '../../store/notifications.ts';
+import { OK, bulkReply, errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { Outcome } from '../../member/calls/command-service.ts';
+import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
+import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import { outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
+
+const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
+/** They tune how Redis lays out values in memory. Quorate chooses that itself, so it accepts them without effect. */
+const LAYOUT_SETTING =
+  /^((hash|list|set|zset)-max-(listpack|ziplist|intset)-(entries|value|size)|list-compress-depth|hll-sparse-max-bytes|stream-node-max-(bytes|entries))$/;
+const PATTERNS_MAX = 64;
+const PATTERN_BYTES_MAX = 1024;
+
+function settings({ service, limits, registry }: SessionEnvironment): readonly (readonly [name: string, value: string])[] {
+  const facts = service.facts();
+  return [
+    // Acknowledged writes are in the synced logs of a majority (rule S10); this is the closest Redis setting.
+    ['appendfsync', 'always'],
+    ['appendonly', 'yes'],
+    ['client-output-buffer-limit', `normal ${limits.clientUnreadBytesMax} 0 0`],
+    ['cluster-enabled', service.cluster ? 'yes' : 'no'],
+    ['daemonize', 'no'],
+    ['databases', String(DATABASES)],
+    ['maxclients', String(limits.clientsMax)],
+    ['maxmemory', String(facts?.dataBytesMax ?? 0)],
+    ['maxmemory-policy', 'noeviction'],
+    ['notify-keyspace-events', facts?.notifiedEvents ?? ''],
+    ['port', String(facts?.tcpPort ?? 0)],
+    ['proto-max-bulk-len', String(service.commandFacts()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
+    ['save', ''],
+    // How many entries `XTRIM … ~` removes together.
+    ['stream-node-max-bytes', String(NODE_BYTES_MAX)],
+    ['stream-node-max-entries', String(NODE_ENTRIES_MAX)],
+    ['tcp-keepalive', '300'],
+    ['slowlog-log-slower-than', String(registry.slowLog.slowerThanMicroseconds)],
+    ['slowlog-max-len', String(registry.slowLog.lengthMax)],
+    ['timeout', '0'],
+  ];
+}
+
+const get: Handler = ({ environment }, words): Reply => {
+  if (words.length - 2 > PATTERNS_MAX) return errorReply(`ERR more than ${PATTERNS_MAX} patterns`);
+  const patterns = words.slice(2).map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX).toLowerCase());
+  const chosen = settings(environment).filter(([name]) => patterns.some((pattern) => matchesGlob(pattern, name)));
+  return { type: 'map', entries: chosen.map(([name, value]) => [bulkReply(name), bulkReply(value)] as const) };
+};
+
+function notSet(name: string, reason: string): Reply {
+  return errorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
+}
+
+/** Setting a parameter to its current value succeeds, because tools do this. The settings of the slow log apply only to this member. */
+const set: Handler = ({ environment }, words): Reply => {
+  const current = new Map(settings(environment));
+  const given = words.slice(2).map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
+  if (given.length % 2 !== 0) return wrongArity('config|set');
+  const seen = new Set<string>();
+  for (let at = 0; at < given.length; at += 2) {
+    const name = given[at]?.toLowerCase() ?? '';
+    if (seen.has(name)) return notSet(name, 'duplicate parameter');
+    seen.add(name);
+    if (!current.has(name) && !LAYOUT_SETTING.test(name))
+      return errorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${given[at]}'`);
+  }
+  const { slowLog } = environment.registry;
+  let { slowerThanMicroseconds, lengthMax } = slowLog;
+  for (let at = 0; at < given.length; at += 2) {
+    const name = given[at]?.toLowerCase() ?? '';
+    if (name === NOTIFIED_EVENTS) {
+      if (!NotifiedEvents.parse(given[at + 1] ?? ''))
+        return notSet(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+    } else if (name === 'slowlog-log-slower-than') {
+      const microseconds = parseInteger(words[at + 3] ?? Buffer.alloc(0));
+      if (microseconds === null) return notSet(name, "argument couldn't be parsed into an integer");
+      if (microseconds < -1) return notSet(name, `argument must be between -1 and ${2n ** 63n - 1n} inclusive`);
+      slowerThanMicroseconds = microseconds;
+    } else if (name === 'slowlog-max-len') {
+      const length = parseInteger(words[at + 3] ?? Buffer.alloc(0));
+      if (length === null) return notSet(name, "argument couldn't be parsed into an integer");
+      if (length < 0 || length > SLOW_LOG_LENGTH_MAX)
+        return notSet(name, `argument must be between 0 and ${SLOW_LOG_LENGTH_MAX} inclusive`);
+      lengthMax = length;
+    } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1]) {
+      const advice = name === 'maxmemory' ? '; change spec.limits.dataBytesMax of the StorageCluster' : '';
+      return notSet(name, `can't set immutable config${advice}`);
+    }
+  }
+  slowLog.slowerThanMicroseconds = slowerThanMicroseconds;
+  if (lengthMax !== slowLog.lengthMax) slowLog.resize(lengthMax);
+  return OK;
+};
+
+/** The only setting that is part of the replicated state: applications such as Spring Session set it when they start. */
+const NOTIFIED_EVENTS = 'notify-keyspace-events';
+
+/** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
+export const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
+  const given = words.map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
+  const at = given.findIndex((word, index) => index > 0 && index % 2 === 0 && word.toLowerCase() === NOTIFIED_EVENTS);
+  const flags = given[at + 1];
+  if (given[1]?.toLowerCase() !== 'set' || at < 0 || flags === undefined) return null;
+  return (own, done) => {
+    // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
+    const awaitApplied = (outcome: Outcome): void => {
+      if (outcome.type === 'replied') service.lastTouches([], () => done(outcome.reply));
+      else done(outcomeReply(outcome));
+    };
+    if (own === OK) service.write({ type: 'notify-events', flags }, awaitApplied);
+    else done(own);
+  };
+};
+
+const resetStatistics: Handler = ({ environment }) => {
+  environment.registry.resetStatistics();
+  return OK;
+};
+
+export const configCommand: Container = container(
+  'config',
+  [],
+  [
+    ['get', -3, ADMIN_FLAGS, get],
+    ['help', 2, HELP_FLAGS, () => helpReply('config')],
+    ['resetstat', 2, ADMIN_FLAGS, resetStatistics],
+    ['rewrite', 2, ADMIN_FLAGS, () => NO_CONFIG_FILE],
+    ['set', -4, ADMIN_FLAGS, set],
+  ],
+);

@@ -1,0 +1,116 @@
+/** Types and functions for commands that a session answers by itself, without the log. */
+import type { NodeLimits } from '../../api/node-settings.ts';
+import { fitsArity } from '../../store/command.ts';
+import type { CommandInformation } from '../../store/command.ts';
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { CommandService } from '../../member/calls/command-service.ts';
+import type { ClientRegistry, ClientState } from '../clients/client-state.ts';
+
+/** The service of one connection, and what all sessions of a server share. */
+export interface SessionEnvironment {
+  readonly service: CommandService;
+  readonly registry: ClientRegistry;
+  /** The valid passwords; null if clients need none (rule S19). */
+  readonly passwords: () => readonly string[] | null;
+  readonly limits: SessionLimits;
+  /** Called before work that may take about this long (rule S18). */
+  readonly expectWork?: ((ms: number) => void) | undefined;
+}
+
+/** `requestBytesMax` also limits the size of the arguments that wait for EXEC, over all connections. */
+export interface SessionLimits extends Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'requestBytesMax'> {
+  /** Open commands of one connection. Above the limit, the next one waits and reading pauses. */
+  readonly commandsInFlightMax: number;
+  /** Total size of their arguments. A single larger command is allowed if no other is open. */
+  readonly pipelineBytesMax: number;
+}
+
+export interface LocalContext {
+  readonly client: ClientState;
+  readonly environment: SessionEnvironment;
+}
+
+export interface LocalCommand {
+  readonly information: CommandInformation;
+  readonly subcommands: readonly CommandInformation[];
+  /** The reply depends on the effects of earlier commands, so the command waits for them. */
+  readonly waits: boolean;
+  /** `words` starts with the name of the command. */
+  readonly run: (context: LocalContext, words: readonly Buffer[]) => Reply;
+  /** Null unless the command needs other members. The returned function gets the reply of `run`, and calls back with the complete one. */
+  readonly ask?: (context: LocalContext, words: readonly Buffer[]) => AskOthers | null;
+}
+
+export type AskOthers = (own: Reply, done: (reply: Reply) => void) => void;
+
+export type Handler = LocalCommand['run'];
+
+/** The exact texts of Redis 7, because clients compare them. */
+export function wrongArity(name: string): Reply {
+  return errorReply(`ERR wrong number of arguments for '${name}' command`);
+}
+
+export const SYNTAX_ERROR = errorReply('ERR syntax error');
+export const NOT_AN_INTEGER = errorReply('ERR value is not an integer or out of range');
+export const WRONG_PASSWORD = errorReply('WRONGPASS invalid username-password pair or user is disabled.');
+
+const UNKNOWN_NAME_LENGTH_MAX = 128;
+
+export function unknownSubcommand(container: string, subcommand: Buffer): Reply {
+  const name = subcommand.toString('utf8', 0, UNKNOWN_NAME_LENGTH_MAX);
+  return errorReply(`ERR unknown subcommand '${name}'. Try ${container.toUpperCase()} HELP.`);
+}
+
+export function information(
+  name: string,
+  arity: number,
+  flags: readonly string[],
+  categories: readonly string[] = [],
+  keys: readonly [firstKey: number, lastKey: number, step: number] = [0, 0, 0],
+): CommandInformation {
+  const [firstKey, lastKey, step] = keys;
+  return { name, arity, flags, categories, firstKey, lastKey, step, sinceFeatureLevel: 1 };
+}
+
+/** ACL categories, as in Redis. */
+export const CONNECTION = ['connection'];
+
+/** Flags of subcommands, as in Redis. */
+export const HELP_FLAGS = ['loading', 'stale'];
+export const CONNECTION_FLAGS = ['noscript', 'loading', 'stale'];
+export const ADMIN_FLAGS = ['admin', 'noscript', 'loading', 'stale'];
+
+/** The arity includes both words of the name. */
+export type SubcommandRow = readonly [name: string, arity: number, flags: readonly string[], run: Handler];
+
+/** A command with subcommands. */
+export interface Container {
+  readonly subcommands: readonly CommandInformation[];
+  readonly run: Handler;
+}
+
+export function container(name: string, categories: readonly string[], rows: readonly SubcommandRow[]): Container {
+  const byName = new Map(rows.map((row) => [row[0], row]));
+  const run: Handler = (context, words) => {
+    const [, word] = words;
+    if (word === undefined) return wrongArity(name);
+    const chosen = byName.get(word.toString('latin1', 0, UNKNOWN_NAME_LENGTH_MAX).toLowerCase());
+    if (!chosen) return unknownSubcommand(name, word);
+    const [subcommand, arity, , handler] = chosen;
+    if (!fitsArity(arity, words.length)) return wrongArity(`${name}|${subcommand}`);
+    context.client.lastCommand = `${name}|${subcommand}`;
+    return handler(context, words);
+  };
+  const subcommands = rows.map(([subcommand, arity, flags]) => information(`${name}|${subcommand}`, arity, flags, categories));
+  return { subcommands, run };
+}
+
+const INTEGER = /^(0|-?[1-9][0-9]{0,17})$/;
+
+/** Null if Redis would not accept the text as a 64-bit integer, or if it has more than 18 digits, which no command here needs. */
+export function parseInteger(word: Buffer): number | null {
+  if (word.length > 20) return null;
+  const text = word.toString('latin1');
+  return INTEGER.test(text) ? Number(text) : null;
+}

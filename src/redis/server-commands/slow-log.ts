@@ -1,0 +1,146 @@
+/** SLOWLOG: the latest commands of this member that took long, from their arrival to their reply. */
+import { helpReply } from '../command-docs.ts';
+import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
+import type { CommandArguments } from '../../store/command.ts';
+import { present } from '../../base/assert.ts';
+import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger } from './local-command.ts';
+import type { Container, Handler } from './local-command.ts';
+import { withoutSecrets } from '../clients/shown-command.ts';
+import { commandBytes } from '../../store/command.ts';
+
+/** As in Redis. */
+const SHOWN_WORDS_MAX = 32;
+const SHOWN_WORD_BYTES_MAX = 128;
+const GET_COUNT = 10;
+
+const LENGTH_DEFAULT = 128;
+/** The highest value of `slowlog-max-len`, so that the log needs only a few MiB. */
+export const SLOW_LOG_LENGTH_MAX = 1024;
+
+export interface SlowCommand {
+  readonly unixSeconds: number;
+  readonly microseconds: number;
+  readonly words: CommandArguments;
+  readonly isSummary?: true;
+  readonly clientAddress: string;
+  readonly clientName: string;
+}
+
+/** Copies what the slow log shows of a command, so that its other bytes can be released. */
+export function summaryOf(words: CommandArguments): CommandArguments {
+  const shown = withoutSecrets(words.length > SHOWN_WORDS_MAX ? words.slice(0, SHOWN_WORDS_MAX - 1) : words).map((word) => {
+    if (word.length <= SHOWN_WORD_BYTES_MAX) return Buffer.from(word);
+    const more = `... (${word.length - SHOWN_WORD_BYTES_MAX} more bytes)`;
+    return Buffer.concat([word.subarray(0, SHOWN_WORD_BYTES_MAX), Buffer.from(more)]);
+  });
+  if (words.length > SHOWN_WORDS_MAX) shown.push(Buffer.from(`... (${words.length - SHOWN_WORDS_MAX + 1} more arguments)`));
+  return shown;
+}
+
+/** A short command is kept as it is, and with it the one or two chunks of input that it came in. */
+function isShort(words: CommandArguments): boolean {
+  return words.length <= SHOWN_WORDS_MAX && commandBytes(words) <= SHOWN_WORDS_MAX * SHOWN_WORD_BYTES_MAX;
+}
+
+export class SlowLog {
+  /** The setting `slowlog-log-slower-than`. Negative: nothing is logged. */
+  slowerThanMicroseconds = 10_000;
+  #lengthMax = LENGTH_DEFAULT;
+  #next = 0;
+  #length = 0;
+  /** A ring, by ID. Under overload, every command is slow, so adding one must be cheap. */
+  #commands: SlowCommand[] = [];
+
+  get length(): number {
+    return this.#length;
+  }
+
+  /** The setting `slowlog-max-len`. */
+  get lengthMax(): number {
+    return this.#lengthMax;
+  }
+
+  /** Keeps the newest commands that fit. */
+  resize(lengthMax: number): void {
+    const kept = this.latest(lengthMax);
+    this.#lengthMax = lengthMax;
+    this.#length = kept.length;
+    this.#commands = [];
+    for (const command of kept) this.#commands[command.id % lengthMax] = { ...command, isSummary: true };
+  }
+
+  isSlow(milliseconds: number): boolean {
+    return this.slowerThanMicroseconds >= 0 && milliseconds * 1000 >= this.slowerThanMicroseconds;
+  }
+
+  add(command: SlowCommand): void {
+    // One page of keys takes hundreds of pipelined commands, which would push out those that the user is looking for.
+    if (command.clientName === CONSOLE_CLIENT_NAME) return;
+    if (this.#lengthMax === 0) return;
+    const { words } = command;
+    // A longer log would keep too many chunks of input.
+    const isKeptWhole = this.#lengthMax <= LENGTH_DEFAULT && isShort(words);
+    this.#commands[this.#next % this.#lengthMax] = isKeptWhole
+      ? command
+      : { ...command, words: summaryOf(words), isSummary: true };
+    this.#next += 1;
+    this.#length = Math.min(this.#length + 1, this.#lengthMax);
+  }
+
+  /** Newest first. */
+  latest(count: number): readonly (SlowCommand & { readonly id: number })[] {
+    return Array.from({ length: Math.min(count, this.#length) }, (_, age) => {
+      const id = this.#next - 1 - age;
+      const command = present(this.#commands[id % this.#lengthMax], 'the ring holds the latest commands');
+      return { ...command, id, words: command.isSummary ? command.words : summaryOf(command.words) };
+    });
+  }
+
+  reset(): void {
+    this.#commands = [];
+    this.#length = 0;
+  }
+}
+
+const get: Handler = ({ environment }, words): Reply => {
+  if (words.length > 3)
+    return errorReply(`ERR unknown subcommand or wrong number of arguments for '${String(words[1])}'. Try SLOWLOG HELP.`);
+  const count = words[2] === undefined ? GET_COUNT : parseInteger(words[2]);
+  if (count === null || count < -1) return errorReply('ERR count should be greater than or equal to -1');
+  const commands = environment.registry.slowLog.latest(count === -1 ? SLOW_LOG_LENGTH_MAX : count);
+  return arrayReply(
+    commands.map(({ id, unixSeconds, microseconds, words: shown, clientAddress, clientName }) =>
+      arrayReply([
+        integerReply(id),
+        integerReply(unixSeconds),
+        integerReply(microseconds),
+        arrayReply(shown.map((word) => bulkReply(word))),
+        bulkReply(clientAddress),
+        bulkReply(clientName),
+      ]),
+    ),
+  );
+};
+
+const FLAGS = ADMIN_FLAGS.filter((flag) => flag !== 'noscript');
+
+export const slowlogCommand: Container = container(
+  'slowlog',
+  [],
+  [
+    ['get', -2, FLAGS, get],
+    ['help', 2, HELP_FLAGS, () => helpReply('slowlog')],
+    ['len', 2, FLAGS, ({ environment }) => integerReply(environment.registry.slowLog.length)],
+    [
+      'reset',
+      2,
+      FLAGS,
+      ({ environment }) => {
+        environment.registry.slowLog.reset();
+        return OK;
+      },
+    ],
+  ],
+);

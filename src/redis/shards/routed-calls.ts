@@ -1,0 +1,269 @@
+/**
+ * The calls of one connection to a cluster with any number of shards. For a plain client, this member forwards them to the right shard. A
+ * cluster client is redirected to its leader, as in Redis Cluster.
+ */
+import type { Command } from '../../store/command.ts';
+import type { Key } from '../../store/key.ts';
+import { NO_SLOT, slotOfKeys } from '../../store/shard/refusals.ts';
+import { errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../../member/channels/channel-call.ts';
+import type { ChannelCall, ChannelResult } from '../../member/channels/channel-call.ts';
+import type { ChannelCallback } from '../../member/channels/channel-part.ts';
+import type {
+  CommandService,
+  Outcome,
+  OutcomeCallback,
+  ReadAfterWrite,
+  ShardService,
+  Write,
+} from '../../member/calls/command-service.ts';
+import { AllShards, concernsAllShards, countOf } from './all-shards.ts';
+import { Dispatcher } from '../../member/shards/dispatcher.ts';
+import type { DispatchRules } from '../../member/shards/dispatcher.ts';
+import { DESCRIBE_MS } from '../../member/shards/limits.ts';
+import type { ShardRequest, Stream } from '../../member/shards/requests.ts';
+import type { ShardPart } from '../../member/shards/shard-part.ts';
+import type { LocalNode } from '../../member/shards/local-node.ts';
+import { topologyOf } from '../../member/shards/topology.ts';
+import type { ClusterClient, Topology } from '../../member/shards/topology.ts';
+import type { Leader } from '../../member/writes/leader.ts';
+
+const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains a command that runs on all shards');
+
+export class RoutedCalls implements CommandService, DispatchRules {
+  readonly cluster: ClusterClient | null;
+  readonly #node: LocalNode;
+  readonly #local: ShardService;
+  readonly #dispatcher: Dispatcher;
+  /** The stream that read the latest watched revisions. They mean nothing to another shard. */
+  #watchedOn: Stream | null = null;
+  /** For WAIT: by shard, the stream of the oldest write that it reports on. */
+  readonly #writtenOn = new Map<number, Stream>();
+  /** WAIT has reported on all writes so far, so the next write starts a new series. */
+  #isReported = false;
+
+  /** @param isClusterClient it is connected to the port for clients of Redis Cluster */
+  constructor(node: LocalNode, isClusterClient: boolean) {
+    this.#node = node;
+    this.#local = node.connectLocally();
+    this.#dispatcher = new Dispatcher(node, this.#local, this);
+    this.cluster = isClusterClient ? { readsFromFollowers: false, describe: (done) => this.#describe(done) } : null;
+  }
+
+  leaderFor(command: Command): Leader | null {
+    const leader = this.#local.leaderFor(command);
+    const shards = this.#node.shards();
+    if (!leader || !shards || (command.keys.length === 0 && concernsAllShards(command))) return null;
+    if (!shards.isSharded) return leader;
+    // A plain client's next command would probably be for another shard, and have to wait for this one.
+    const slot = this.cluster ? slotOfKeys(command.keys) : NO_SLOT;
+    return slot >= 0 && shards.admits(slot, command.action.type === 'write') ? leader : null;
+  }
+
+  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
+    this.#local.wroteDirectly(term, arrivedAtMs, isAcknowledged);
+    this.#wrote(this.#node.shard, this.#dispatcher.gate);
+  }
+
+  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
+    if (this.cluster) this.#sendForCluster(operation, done);
+    else if (operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
+    else if (operation.type === 'transaction' && this.#sharded() && operation.commands.some(concernsAllShards))
+      this.#node.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
+    else if (concernsAllShards(operation)) this.#runOnAll(operation, operation, done);
+    else this.#dispatcher.send(operation, done);
+  }
+
+  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
+    const request = { type: 'read', command, replyBytesMax } as const;
+    if (this.cluster) this.#sendForCluster(request, done);
+    else if (concernsAllShards(command)) this.#runOnAll(command, request, done);
+    else this.#dispatcher.send(request, done);
+  }
+
+  lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
+    this.#dispatcher.send({ type: 'last-touches', keys }, done);
+  }
+
+  waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void {
+    this.#isReported = true;
+    const shards = this.#sharded();
+    if (!shards || this.#writtenOn.size === 0) return this.#local.waitForReplicas(count, timeoutMs, done);
+    let isCancelled = false;
+    this.#ask({ type: 'replicas', count, timeoutMs }, [...this.#writtenOn.keys()], (outcomes) => {
+      if (!isCancelled) done(Math.min(...outcomes.map((outcome) => (outcome.type === 'replied' ? countOf(outcome.reply) : 0))));
+    });
+    return () => (isCancelled = true);
+  }
+
+  callChannels(call: ChannelCall, done: ChannelCallback): boolean {
+    const shards = this.#sharded();
+    if (!shards || (this.cluster && call.type === 'clients')) return this.#local.callChannels(call, done);
+    // Other connections may wait for the same list, so that call must outlive this connection.
+    const own = mayListAll(call) ? new Dispatcher(this.#node, this.#node.connectLocally()) : null;
+    const finish = (outcomes: readonly Outcome[]): void => {
+      own?.close();
+      done(resultOf(outcomes));
+    };
+    this.#ask({ type: 'channels', call }, shards.numbers, finish, own ?? this.#dispatcher);
+    return true;
+  }
+
+  redirect(request: ShardRequest, slot: number, shards: ShardPart): Reply | 'wait' | null {
+    if (!this.cluster) return null;
+    const shard = shards.ownerOf(slot);
+    const isOwn = shard === shards.number;
+    const isRead = request.type === 'read' || request.type === 'read-after-write';
+    if (isOwn && (shards.isLeader || (isRead && this.cluster.readsFromFollowers))) return null;
+    const leader = isOwn ? shards.leader : (shards.remote(shard).link()?.notice?.leader ?? null);
+    const address = leader === null ? null : shards.clusterAddressOf(leader);
+    if (!address) return isOwn ? null : 'wait';
+    shards.redirections += 1;
+    return errorReply(`MOVED ${slot} ${address.host}:${address.port}`);
+  }
+
+  sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
+    const shards = this.#node.shards();
+    if (shards && shard !== shards.number) shards.forwarded += 1;
+    switch (request.type) {
+      case 'last-touches':
+        // If earlier keys were watched elsewhere, the transaction can't succeed.
+        if (request.keys.length > 0)
+          this.#watchedOn = this.#watchedOn === null || this.#watchedOn === stream ? stream : NO_STREAM;
+        return null;
+      case 'replicas':
+        // Only the member that took the writes knows whether a failover has discarded them.
+        return this.#node.mayDiscardWrites() && this.#writtenOn.get(shard) !== stream ? integerReply(0) : null;
+      case 'transaction':
+        if (request.watches.length > 0 && this.#watchedOn !== stream) return NULL_ARRAY;
+        return this.#wrote(shard, stream);
+      case 'command':
+        return this.#wrote(shard, stream);
+      default:
+        return null;
+    }
+  }
+
+  forgetWatches(): void {
+    this.#watchedOn = null;
+  }
+
+  stopWaiting(reply: 'timeout' | 'error'): void {
+    this.#dispatcher.stopWaiting(reply);
+  }
+
+  close(): void {
+    this.#dispatcher.close();
+  }
+
+  get subscriptions(): CommandService['subscriptions'] {
+    return this.#local.subscriptions;
+  }
+
+  isOverloaded(): boolean {
+    return this.#local.isOverloaded();
+  }
+
+  isReady(): boolean {
+    return this.#local.isReady();
+  }
+
+  facts(): ReturnType<CommandService['facts']> {
+    return this.#local.facts();
+  }
+
+  commandFacts(): ReturnType<CommandService['commandFacts']> {
+    return this.#local.commandFacts();
+  }
+
+  halt(): ReturnType<CommandService['halt']> {
+    return this.#local.halt();
+  }
+
+  /**
+   * A cluster client sends commands without keys, such as FLUSHALL, to the shard that it means, even if that has no slots. Until a shard
+   * has a directory, it would accept any key, so it runs nothing.
+   */
+  #sendForCluster(request: ShardRequest, done: OutcomeCallback): void {
+    const problem = this.#node.shards()?.problem ?? null;
+    if (problem === null) this.#dispatcher.send(request, done, this.#node.shard);
+    else this.#node.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message: problem }));
+  }
+
+  /** Null if there is only one shard. */
+  #sharded(): ShardPart | null {
+    const shards = this.#node.shards();
+    return shards?.isSharded ? shards : null;
+  }
+
+  #wrote(shard: number, stream: Stream): null {
+    if (this.#isReported) this.#writtenOn.clear();
+    this.#isReported = false;
+    if (!this.#writtenOn.has(shard)) this.#writtenOn.set(shard, stream);
+    return null;
+  }
+
+  /** @param request the operation as a request, if there is only one shard */
+  #runOnAll(operation: Write, request: ShardRequest, done: OutcomeCallback): void {
+    const runOn = (shards: ShardPart, except?: number): Promise<Outcome> =>
+      new AllShards(this.#node, this.#dispatcher).run(operation, shards, except);
+    // This member may have been behind, for example after a restart. Once it has applied the command, it knows about all shards before it.
+    const confirm = (outcome: Outcome): void => {
+      const shards = this.#sharded();
+      if (!shards || outcome.type !== 'replied') done(outcome);
+      else void runOn(shards, request.type === 'read' ? undefined : shards.ownerOf(NO_SLOT)).then(done);
+    };
+    const awaitApplied = (outcome: Outcome): void => {
+      if (request.type === 'read' || outcome.type !== 'replied') confirm(outcome);
+      else this.#local.lastTouches([], () => confirm(outcome));
+    };
+    const shards = this.#sharded();
+    if (shards) void runOn(shards).then(done);
+    else this.#dispatcher.send(request, awaitApplied);
+  }
+
+  #ask(
+    request: ShardRequest,
+    numbers: readonly number[],
+    done: (outcomes: readonly Outcome[]) => void,
+    dispatcher = this.#dispatcher,
+  ): void {
+    const outcomes: Outcome[] = [];
+    const add = (outcome: Outcome): void => {
+      if (outcomes.push(outcome) === numbers.length) done(outcomes);
+    };
+    for (const shard of numbers) dispatcher.send(request, add, shard);
+  }
+
+  /** Has its own dispatcher, so that a shard that doesn't answer can't hold up the client's next commands. */
+  #describe(done: (topology: Topology | null) => void): void {
+    const numbers = this.#node.shards()?.numbers ?? [0];
+    const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
+    let missing = numbers.length;
+    const finish = (): void => {
+      missing = 0;
+      cancelTimeout();
+      dispatcher.close();
+      const shards = this.#node.shards();
+      done(shards && topologyOf(shards));
+    };
+    const cancelTimeout = this.#node.clock.schedule(DESCRIBE_MS, finish);
+    const answered = (): void => {
+      missing -= 1;
+      if (missing === 0) finish();
+    };
+    for (const shard of numbers) dispatcher.send({ type: 'describe' }, answered, shard);
+  }
+}
+
+/** Stands for several streams. */
+const NO_STREAM: Stream = { send: () => undefined, stopWaiting: () => undefined, close: () => undefined };
+
+/** A shard that didn't answer isn't counted. */
+function resultOf(outcomes: readonly Outcome[]): ChannelResult {
+  const results = outcomes.flatMap((each) =>
+    each.type === 'replied' && each.reply.type === 'bulk' ? decodeResults(each.reply.bytes) : [NO_RESULT],
+  );
+  return results.length === 0 ? NO_RESULT : results.reduce(mergeResults);
+}

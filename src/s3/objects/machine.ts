@@ -1,0 +1,283 @@
+/** Applies the operations of the space `objects`. Each one runs all of its checks before it changes anything. */
+import { createHash } from 'node:crypto';
+import { assertNever } from '../../base/assert.ts';
+import type { SpaceMachine, SpaceView, SpaceWriter } from '../../base/space.ts';
+import {
+  abandon,
+  addReferences,
+  begin,
+  changeHolders,
+  drop,
+  epochOf,
+  expire,
+  keep,
+  keepGarbage,
+  move,
+  recordSweep,
+  renew,
+  storable,
+  store,
+} from './blobs.ts';
+import { confirmDrops } from './locations.ts';
+import { objectOperation } from './operations.ts';
+import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
+import {
+  blobsIn,
+  BUCKETS_MAX,
+  deleteRow,
+  hasPrefix,
+  objectKey,
+  objectOf,
+  objectRow,
+  partKey,
+  rowOf,
+  rowsOf,
+  SEPARATOR,
+  setRow,
+  uploadKey,
+} from './records.ts';
+import type { Blob, ObjectName, StoredObject, UploadName } from './records.ts';
+
+/** Longer operations are malformed, so that no row exceeds the limit of a table. */
+const OPERATION_BYTES_MAX = 256 * 1024;
+/** The approximate size of the rows of one blob. */
+const BLOB_ROWS_BYTES = 256;
+
+/** The other operations free space or repair data, so they also work while the memory or the disk is full (rule S17). */
+const ADDS_DATA: ReadonlySet<ObjectOperation['type']> = new Set([
+  'create-bucket',
+  'configure-bucket',
+  'begin',
+  'reserve',
+  'keep',
+  'put',
+  'copy',
+  'tag',
+  'create-upload',
+  'put-part',
+]);
+
+export const objectsMachine: SpaceMachine = {
+  apply(space, payload) {
+    const operation = parseOperation(payload);
+    const rejection = operation === null ? 'malformed' : (refusalOf(space, operation, payload.length) ?? apply(space, operation));
+    return Buffer.from(JSON.stringify({ rejection, timeMs: space.timeMs } satisfies OperationReply));
+  },
+  addsData(payload) {
+    const operation = parseOperation(payload);
+    return operation === null || ADDS_DATA.has(operation.type);
+  },
+};
+
+export function storedBlob(view: SpaceView, id: string): Blob | null {
+  const row = rowOf(view, 'blobs', id);
+  return row ? { id, size: row[0] } : null;
+}
+
+export function digestOf(parts: readonly Blob[]): string {
+  return createHash('sha256')
+    .update(parts.map(({ id }) => id).join())
+    .digest('hex');
+}
+
+function parseOperation(payload: Buffer): ObjectOperation | null {
+  if (payload.length > OPERATION_BYTES_MAX) return null;
+  try {
+    return objectOperation.safeParse(JSON.parse(payload.toString())).data ?? null;
+  } catch {
+    return null;
+  }
+}
+
+function refusalOf(space: SpaceWriter, operation: ObjectOperation, bytes: number): Rejection | null {
+  if ('bucket' in operation && operation.type !== 'create-bucket' && !rowOf(space, 'buckets', operation.bucket))
+    return 'NoSuchBucket';
+  return ADDS_DATA.has(operation.type) && !space.hasRoom(bytes + BLOB_ROWS_BYTES) ? 'memory-full' : null;
+}
+
+function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null {
+  switch (operation.type) {
+    case 'create-bucket':
+      return createBucket(space, operation);
+    case 'configure-bucket':
+      return configureBucket(space, operation);
+    case 'delete-bucket':
+      return deleteBucket(space, operation.bucket);
+    case 'begin':
+    case 'reserve':
+      return begin(space, operation);
+    case 'renew':
+      return renew(space, operation.id);
+    case 'put':
+      return put(space, operation);
+    case 'copy':
+      return copy(space, operation);
+    case 'tag':
+      return tag(space, operation);
+    case 'delete':
+      return deleteObject(space, operation);
+    case 'create-upload':
+      return createUpload(space, operation);
+    case 'put-part':
+      return putPart(space, operation);
+    case 'complete':
+      return complete(space, operation);
+    case 'abort':
+      return abort(space, operation);
+    case 'abandon':
+      abandon(space, operation.id);
+      return null;
+    case 'hold':
+      changeHolders(space, operation.blobs, (ids) => [...ids.filter((id) => operation.members.includes(id)), operation.member]);
+      return null;
+    case 'release':
+      changeHolders(space, operation.blobs, (ids) => ids.filter((id) => id !== operation.member));
+      return null;
+    case 'swept':
+      recordSweep(space, operation);
+      return null;
+    case 'expire':
+      expire(space, operation.blobs);
+      return null;
+    case 'keep-garbage':
+      keepGarbage(space, operation.sinceMs);
+      return null;
+    case 'fence':
+      setRow(space, 'counters', 'epoch', epochOf(space) + 1);
+      return null;
+    case 'keep':
+      return keep(space, operation.content);
+    case 'drop':
+      drop(space, operation.blobs);
+      return null;
+    case 'dropped':
+      confirmDrops(space, operation.shard, operation.blobs);
+      return null;
+    case 'move':
+      return move(space, operation);
+    default:
+      return assertNever(operation);
+  }
+}
+
+function createBucket(space: SpaceWriter, { bucket, tags }: OperationOf<'create-bucket'>): Rejection | null {
+  if (rowOf(space, 'buckets', bucket)) return 'BucketAlreadyOwnedByYou';
+  if (space.table('buckets').size >= BUCKETS_MAX) return 'TooManyBuckets';
+  setRow(space, 'buckets', bucket, { createdMs: space.timeMs, tags });
+  return null;
+}
+
+function configureBucket(space: SpaceWriter, { bucket, tags, cors }: OperationOf<'configure-bucket'>): Rejection | null {
+  const current = rowOf(space, 'buckets', bucket);
+  if (!current) return 'NoSuchBucket';
+  setRow(space, 'buckets', bucket, { ...current, tags: tags ?? current.tags, cors: cors ?? current.cors });
+  return null;
+}
+
+function deleteBucket(space: SpaceWriter, bucket: string): Rejection | null {
+  if (hasPrefix(space.table('objects'), bucket + SEPARATOR)) return 'BucketNotEmpty';
+  // The member aborts them first, one at a time.
+  if (hasPrefix(space.table('uploads'), bucket + SEPARATOR)) return 'changed';
+  deleteRow(space, 'buckets', bucket);
+  return null;
+}
+
+function failedCondition(current: StoredObject | undefined, { ifMatch, ifAbsent }: Conditions): Rejection | null {
+  if (current === undefined) return ifMatch === undefined ? null : 'NoSuchKey';
+  const matches = ifMatch === undefined || ifMatch === '*' || ifMatch === current.head.etag;
+  return matches && ifAbsent !== true ? null : 'PreconditionFailed';
+}
+
+/** Adds the new references first, because both objects may contain the same blobs. */
+function replace(space: SpaceWriter, name: ObjectName, current: StoredObject | undefined, next: StoredObject | null): null {
+  addReferences(space, blobsIn(next?.content), 1);
+  addReferences(space, blobsIn(current?.content), -1);
+  if (next) space.table('objects').set(Buffer.from(objectKey(name)), objectRow(next));
+  else deleteRow(space, 'objects', objectKey(name));
+  return null;
+}
+
+function put(space: SpaceWriter, operation: OperationOf<'put'>): Rejection | null {
+  const { description, etag, checksum, content } = operation;
+  const current = objectOf(space, operation);
+  const failed = failedCondition(current, operation.conditions);
+  if (failed) return failed;
+  const headOf = (size: number) => ({ ...description, size, etag, checksum, modifiedMs: space.timeMs });
+  if (typeof content === 'string')
+    return replace(space, operation, current, { head: headOf(Buffer.from(content, 'base64').length), content });
+  const blob = storable(space, content);
+  if (typeof blob === 'string') return blob;
+  store(space, blob, content.holders);
+  return replace(space, operation, current, { head: headOf(blob.size), content: [blob] });
+}
+
+function copy(space: SpaceWriter, operation: OperationOf<'copy'>): Rejection | null {
+  const [source, current] = [objectOf(space, operation.source), objectOf(space, operation)];
+  if (source?.head.etag !== operation.source.etag || source.head.modifiedMs !== operation.source.modifiedMs) return 'changed';
+  const { size, etag } = source.head;
+  const checksum = operation.checksum ?? source.head.checksum;
+  // The checksums of the parts only apply to the algorithm of the source.
+  const keepsParts = typeof source.content === 'string' || checksum?.algorithm === source.head.checksum?.algorithm;
+  const content = keepsParts ? source.content : blobsIn(source.content).map((blob) => ({ id: blob.id, size: blob.size }));
+  const next = { head: { ...operation.description, size, etag, checksum, modifiedMs: space.timeMs }, content };
+  if (!space.hasRoom(objectRow(next).length)) return 'memory-full';
+  return failedCondition(current, operation.conditions) ?? replace(space, operation, current, next);
+}
+
+function tag(space: SpaceWriter, operation: OperationOf<'tag'>): Rejection | null {
+  const current = objectOf(space, operation);
+  if (!current) return 'NoSuchKey';
+  const head = { ...current.head, tags: operation.tags };
+  space.table('objects').set(Buffer.from(objectKey(operation)), objectRow({ ...current, head }));
+  return null;
+}
+
+function deleteObject(space: SpaceWriter, operation: OperationOf<'delete'>): Rejection | null {
+  const current = objectOf(space, operation);
+  return current ? (failedCondition(current, operation.conditions) ?? replace(space, operation, current, null)) : null;
+}
+
+function createUpload(space: SpaceWriter, operation: OperationOf<'create-upload'>): Rejection | null {
+  const { description, checksum } = operation;
+  setRow(space, 'uploads', uploadKey(operation), { ...description, checksum, createdMs: space.timeMs });
+  return null;
+}
+
+function putPart(space: SpaceWriter, operation: OperationOf<'put-part'>): Rejection | null {
+  const { uploadId, number, etag, checksum, content } = operation;
+  if (!rowOf(space, 'uploads', uploadKey(operation))) return 'NoSuchUpload';
+  const blob = storable(space, content);
+  if (typeof blob === 'string') return blob;
+  const current = rowOf(space, 'parts', partKey(uploadId, number));
+  store(space, blob, content.holders);
+  addReferences(space, [blob], 1);
+  if (current) addReferences(space, [current], -1);
+  setRow(space, 'parts', partKey(uploadId, number), { ...blob, number, etag, checksum, modifiedMs: space.timeMs });
+  return null;
+}
+
+function complete(space: SpaceWriter, operation: OperationOf<'complete'>): Rejection | null {
+  const { uploadId, numbers, etag, checksum } = operation;
+  const upload = rowOf(space, 'uploads', uploadKey(operation));
+  if (!upload) return 'changed';
+  const parts = numbers.flatMap((number) => rowOf(space, 'parts', partKey(uploadId, number)) ?? []);
+  if (digestOf(parts) !== operation.digest) return 'changed';
+  const current = objectOf(space, operation);
+  const failed = failedCondition(current, operation.conditions);
+  if (failed) return failed;
+  const content = parts.map((part) => ({ id: part.id, size: part.size, checksum: checksum && part.checksum?.value }));
+  const size = parts.reduce((sum, part) => sum + part.size, 0);
+  const head = { headers: upload.headers, tags: upload.tags, size, etag, checksum, uploadId, modifiedMs: space.timeMs };
+  replace(space, operation, current, { head, content });
+  return abort(space, operation);
+}
+
+function abort(space: SpaceWriter, name: UploadName): Rejection | null {
+  if (!rowOf(space, 'uploads', uploadKey(name))) return 'NoSuchUpload';
+  deleteRow(space, 'uploads', uploadKey(name));
+  for (const [key, part] of Array.from(rowsOf(space, 'parts', name.uploadId))) {
+    deleteRow(space, 'parts', key);
+    addReferences(space, [part], -1);
+  }
+  return null;
+}

@@ -1,0 +1,233 @@
+/** Runs the members of `quorate serve` on this machine, and makes them voters of one cluster. */
+import { randomBytes } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeStatus } from '../api/node-status.ts';
+import { addressText } from '../base/address-book.ts';
+import type { Address } from '../base/address-book.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { pause } from '../base/timing.ts';
+import { systemClock } from '../system/clock.ts';
+import type { CommandContext } from '../cli/command.ts';
+import { Discovery } from './discovery.ts';
+import { MemberProcess } from './member-process.ts';
+import { Membership, NO_LEADER } from './membership.ts';
+import type { Leader, SeenMember } from './membership.ts';
+import { availablePorts, derivedPort } from './ports.ts';
+import type { ChosenPorts } from './ports.ts';
+import type { MemberAddress, StoreFolder } from './store-folder.ts';
+
+const STARTING_ROUND_MS = 50;
+const ROUND_MS = 1000;
+/** A start that takes longer says what it waits for. */
+const QUIET_WAIT_MS = 3000;
+
+export interface StoreSettings {
+  readonly folder: StoreFolder;
+  readonly secret: string;
+  readonly passwordFile: string | null;
+  readonly bind: string;
+  /** Of the first member; each further one uses the next. */
+  readonly ports: ChosenPorts;
+  readonly memberCount: number;
+  /** Of each member. */
+  readonly memoryBytes: number;
+  /** The Redis address of a member on another machine. */
+  readonly join: Address | null;
+  readonly logLevel: string;
+  readonly reads: string | undefined;
+  readonly scriptMsMax: number | undefined;
+}
+
+export interface ReadyStore {
+  readonly own: readonly MemberAddress[];
+  readonly leader: Leader;
+}
+
+export class LocalStore {
+  readonly #settings: StoreSettings;
+  readonly #context: CommandContext;
+  readonly #own: readonly MemberAddress[];
+  readonly #discovery: Discovery;
+  readonly #membership: Membership;
+  readonly #processes = new Map<string, MemberProcess>();
+  #lastSaid = '';
+
+  /** @throws if a port is in use */
+  static async prepare(settings: StoreSettings, context: CommandContext): Promise<LocalStore> {
+    const { folder, bind, ports, memberCount } = settings;
+    const others = folder.addresses().filter(({ isLocal }) => !isLocal);
+    // Numbers would collide with those on other machines.
+    if (settings.join !== null) folder.removeEmptyNumberedMembers();
+    const names = folder.members();
+    const isNumbered = settings.join === null && others.length === 0;
+    for (let number = 1; names.length < memberCount; number += 1) {
+      const name = `member-${isNumbered ? number : randomBytes(4).toString('hex')}`;
+      if (!names.includes(name)) names.push(name);
+    }
+    const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[bind] ?? bind;
+    const own: MemberAddress[] = [];
+    for (const [index, name] of names.sort().entries()) {
+      const next = (port: number | undefined): number | undefined => port && port + index;
+      const chosen = { client: ports.client + index, s3: next(ports.s3), etcd: next(ports.etcd) };
+      own.push({ name, host, ports: await availablePorts(bind, chosen) });
+    }
+    return new LocalStore(settings, context, own, others);
+  }
+
+  private constructor(
+    settings: StoreSettings,
+    context: CommandContext,
+    own: readonly MemberAddress[],
+    others: readonly MemberAddress[],
+  ) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#own = own;
+    this.#membership = new Membership(settings.secret);
+    const flags = [
+      ...(settings.passwordFile === null ? [] : ['--requirepass']),
+      ...(settings.ports.s3 === undefined ? [] : ['--s3-port']),
+    ];
+    this.#discovery = new Discovery({ ...settings, flags, own, others, onChange: () => this.#updateFiles() });
+  }
+
+  /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
+  async run(signal: AbortSignal, onReady: (store: ReadyStore) => void): Promise<void> {
+    try {
+      this.#writeFiles();
+      for (const { name } of this.#own) this.#start(name);
+      const leader = await this.#becomeReady(signal);
+      if (leader !== null) onReady({ own: this.#own, leader });
+      while (await pause(systemClock, ROUND_MS, signal)) await this.#maintain();
+    } finally {
+      await Promise.all([...this.#processes.values()].map((member) => member.stop()));
+      await Promise.all([this.#discovery.close(), this.#membership.close()]);
+    }
+  }
+
+  /** Null if it was stopped first. */
+  async #becomeReady(signal: AbortSignal): Promise<Leader | null> {
+    const startedAtMs = systemClock.monotonicMs();
+    do {
+      const outcome = await this.#advance();
+      if (typeof outcome !== 'string') return outcome;
+      if (systemClock.monotonicMs() - startedAtMs > QUIET_WAIT_MS) this.#say(`Waiting: ${outcome}`);
+    } while (await pause(systemClock, STARTING_ROUND_MS, signal));
+    return null;
+  }
+
+  /** Takes one step. Returns the leader once all local members are ready voters, and until then what it waits for. */
+  async #advance(): Promise<Leader | string> {
+    for (const [name, { end }] of this.#processes) if (end !== null) throw new Error(`${name} ${end}${this.#remedyFor(name)}`);
+    const seen = await this.#seeOwn();
+    const halted = seen.find(({ status }) => status.halt !== null);
+    if (halted) throw new Error(haltText(halted.status) + this.#remedyFor(halted.status.name));
+    const [first] = seen;
+    if (first === undefined || seen.length < this.#own.length) return 'the members are loading their data';
+    // Not before: the cluster ID must be known, so that the members of another cluster are told apart.
+    await this.#discovery.listen();
+    const unreachable = await this.#exchangeAddresses();
+    // Until it has met the others, this store must not serve in place of the one that the user asked for.
+    if (this.#isAlone && unreachable !== null) return unreachable;
+    if (this.#isAlone && this.#discovery.clusterId === null)
+      return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
+    const leader = await this.#membership.leaderAmong(this.#discovery.members);
+    if (leader === null) return unreachable ?? NO_LEADER;
+    const voters = leader.configuration.members.filter(({ role }) => role === 'voter');
+    const joining = seen.find(({ status }) => !voters.some(({ id }) => id === status.memberId));
+    if (joining) return `${joining.status.name} is joining: ${(await this.#membership.admit(joining, leader)) ?? 'in progress'}`;
+    const waiting = seen.find(({ status }) => !status.ready)?.status;
+    return waiting ? `${waiting.name} is not ready: ${waiting.readyReason}` : leader;
+  }
+
+  get #isAlone(): boolean {
+    return this.#discovery.members.length === this.#own.length;
+  }
+
+  #remedyFor(name: string): string {
+    const { folder, memberCount } = this.#settings;
+    if (this.#discovery.members.length < 3) return '';
+    const flags = this.#isAlone
+      ? `--members ${memberCount}`
+      : `--members ${memberCount}; then remove ${name} with \`quorate remove-member\``;
+    return `\nIf its data is damaged, move ${join(folder.path, name)} away, and start with ${flags}. It then copies the data of the others.`;
+  }
+
+  async #seeOwn(): Promise<readonly SeenMember[]> {
+    const seen = (await Promise.all(this.#own.map((member) => this.#membership.see(member)))).filter((one) => one !== null);
+    this.#discovery.clusterId ??= seen.find(({ status }) => status.clusterId !== null)?.status.clusterId ?? null;
+    return seen;
+  }
+
+  /** Returns why the address of `--join` didn't work, or null. @throws if it rejects a store that has never joined */
+  async #exchangeAddresses(): Promise<string | null> {
+    const { join: address } = this.#settings;
+    const asked = address && this.#discovery.exchange({ ...address, port: derivedPort(address.port, 'discovery') });
+    const [answer] = await Promise.all([asked, this.#discovery.exchangeWithAll()]);
+    if (address === null || answer?.ok !== false) return null;
+    const text = `cannot join ${addressText(address)}: ${answer.reason.message}`;
+    if (!answer.reason.isRejected) return `${text}; is \`quorate serve\` running there, with --bind?`;
+    if (this.#discovery.clusterId === null) throw new Error(text);
+    if (this.#isAlone) throw new Error(`${text}; ${this.#settings.folder.path} has a store of its own, so pass an empty --dir`);
+    this.#say(`Warning: ${text}`);
+    return text;
+  }
+
+  async #maintain(): Promise<void> {
+    for (const [name, { end }] of this.#processes) {
+      if (end === null) continue;
+      this.#context.stdout.write(`${name} ${end}; restarting it\n`);
+      this.#start(name);
+    }
+    await this.#exchangeAddresses();
+    const statuses = (await this.#seeOwn()).map(({ status }) => status);
+    const configuration = statuses.find(({ ready }) => ready)?.replication?.configuration;
+    if (configuration) this.#discovery.keepOnly(configuration.members.map(({ name }) => name));
+    const halted = statuses.find(({ halt }) => halt !== null);
+    if (halted) this.#say(`Warning: ${haltText(halted)}`);
+  }
+
+  #start(name: string): void {
+    const { folder, memoryBytes } = this.#settings;
+    mkdirSync(join(folder.path, name), { recursive: true });
+    this.#processes.set(name, new MemberProcess(join(folder.path, `${name}.yaml`), memoryBytes, this.#context.env));
+  }
+
+  #updateFiles(): void {
+    try {
+      this.#writeFiles();
+    } catch (error) {
+      this.#say(`Warning: failed to save the addresses of the members: ${errorMessage(error)}`);
+    }
+  }
+
+  /** Members read the list of peers again when it changes. */
+  #writeFiles(): void {
+    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax } = this.#settings;
+    const { members } = this.#discovery;
+    folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
+    const peers = members.map(({ name, host, ports }) => {
+      return { name, host, port: ports.peer, chunkPort: ports.chunk, etcdPort: ports.etcd };
+    });
+    for (const { name, ports } of this.#own) {
+      const config = {
+        ...{ name, dataFolder: join(folder.path, name), host: bind, peers, memoryLimitBytes: memoryBytes, logLevel },
+        ...{ clientPort: ports.client, peerPort: ports.peer, httpPort: ports.http },
+        ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
+        ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
+        ...{ reads, limits: { scriptMsMax } },
+      };
+      folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);
+    }
+  }
+
+  #say(text: string): void {
+    if (text !== this.#lastSaid) this.#context.stdout.write(`${text}\n`);
+    this.#lastSaid = text;
+  }
+}
+
+function haltText({ name, halt }: NodeStatus): string {
+  return `${name} has halted (${halt?.reason}): ${halt?.message}`;
+}

@@ -1,0 +1,91 @@
+/** Adds and removes members through their admin calls, as the operator does on Kubernetes. */
+import { randomUUID } from 'node:crypto';
+import type { ConfigurationChange } from '../api/admin-calls.ts';
+import type { NodeConfiguration, NodeStatus } from '../api/node-status.ts';
+import { HttpNodeClient } from '../operator/observe/http-node-client.ts';
+import type { NodeAddress } from '../operator/observe/node-client.ts';
+import { present } from '../base/assert.ts';
+import { FIRST_GENERATION, parseClusterId } from '../base/ids.ts';
+import type { MemberId } from '../base/ids.ts';
+import { systemClock } from '../system/clock.ts';
+import type { MemberAddress } from './store-folder.ts';
+
+export const NO_LEADER = 'no leader is reachable; a majority of the members must be running';
+
+export interface SeenMember {
+  readonly address: NodeAddress;
+  readonly status: NodeStatus;
+}
+
+/** A leader that a quorum has confirmed. */
+export interface Leader extends SeenMember {
+  readonly configuration: NodeConfiguration;
+}
+
+/** Changes return why they failed, or null. Each names the configuration that it is based on, so a retry is safe (S1). */
+export class Membership {
+  readonly #client = new HttpNodeClient(systemClock);
+  readonly #options: { readonly token: string };
+
+  constructor(secret: string) {
+    this.#options = { token: secret };
+  }
+
+  async see({ name, host, ports }: MemberAddress, confirm = false): Promise<SeenMember | null> {
+    const address = { host, port: ports.http };
+    const status = await this.#client.status(address, { ...this.#options, confirm });
+    return status.ok && status.value.name === name ? { address, status: status.value } : null;
+  }
+
+  /** Doesn't wait for members that are unreachable if the leader answers. */
+  leaderAmong(members: readonly MemberAddress[]): Promise<Leader | null> {
+    return new Promise((resolve, reject) => {
+      const asked = members.map(async (member) => {
+        const seen = await this.see(member, true);
+        const configuration = seen?.status.replication?.committedConfiguration;
+        if (seen?.status.confirmed === true && configuration) resolve({ ...seen, configuration });
+      });
+      Promise.all(asked).then(() => resolve(null), reject);
+    });
+  }
+
+  /** Creates a cluster of this member alone. */
+  async bootstrap({ address, status }: SeenMember): Promise<string | null> {
+    const clusterId = present(parseClusterId(randomUUID()), 'a UUID is a cluster ID');
+    const request = { clusterId, generation: FIRST_GENERATION, epoch: 1, members: [{ id: status.memberId, name: status.name }] };
+    const done = await this.#client.bootstrap(address, request, this.#options);
+    return done.ok ? null : done.reason.message;
+  }
+
+  /** Takes the next step that makes the member a voter. */
+  async admit({ address, status }: SeenMember, leader: Leader): Promise<string | null> {
+    const { memberId: id, name } = status;
+    const { clusterId, generation } = leader.status;
+    if (status.state === 'awaiting-membership' && clusterId !== null && generation !== null) {
+      const request = { clusterId, generation, leader: { id: leader.status.memberId, name: leader.status.name } };
+      const joined = await this.#client.join(address, request, this.#options);
+      return joined.ok ? null : joined.reason.message;
+    }
+    const known = leader.configuration.members.find((member) => member.name === name);
+    if (known === undefined) return this.#change(leader, { type: 'add-learner', id, name });
+    // Only one folder has this name, so the member that had it before has lost its data.
+    return this.#change(leader, known.id === id ? { type: 'promote', id } : { type: 'remove', id: known.id });
+  }
+
+  /** Takes the next step that removes the member. A leader hands over first, so that writes continue. */
+  async dismiss(id: MemberId, leader: Leader): Promise<string | null> {
+    const hasOtherVoters = leader.configuration.members.some((member) => member.role === 'voter' && member.id !== id);
+    if (leader.status.memberId !== id || !hasOtherVoters) return this.#change(leader, { type: 'remove', id });
+    const done = await this.#client.transferLeadership(leader.address, { to: null }, this.#options);
+    return done.ok ? null : done.reason.message;
+  }
+
+  async #change({ address, configuration }: Leader, change: ConfigurationChange): Promise<string | null> {
+    const done = await this.#client.changeConfiguration(address, { change, expectedIndex: configuration.index }, this.#options);
+    return done.ok ? null : done.reason.message;
+  }
+
+  close(): Promise<void> {
+    return this.#client.close();
+  }
+}

@@ -1,0 +1,347 @@
+/**
+ * Connects the storage node to its HTTP server: translates the results of admin calls into HTTP responses, each with a deadline.
+ */
+import { SNAPSHOT_HEADERS } from '../api/admin-calls.ts';
+import type {
+  ChangeConfigurationRequest,
+  BootstrapRequest,
+  ChunkRequest,
+  KeepGarbageRequest,
+  RestoreChunkRequest,
+  JoinRequest,
+  PodDeletedRequest,
+  RaiseFeatureLevelRequest,
+  RecoverRequest,
+  LogPage,
+  LogRequest,
+  RestoreDataRequest,
+  RestoreRequest,
+  TransferLeadershipRequest,
+} from '../api/admin-calls.ts';
+import type { NodeStatus } from '../api/node-status.ts';
+import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import type { ShardStep } from '../store/shard/steps.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import type { MembershipRefusal } from '../disk/data-folder.ts';
+import type { AdminOutcome, HttpBackend, SnapshotOutcome } from './http-server.ts';
+import { Durations } from '../base/durations.ts';
+import type { ClientRegistry } from '../redis/clients/client-state.ts';
+import type { CommandTotals } from '../redis/clients/command-statistics.ts';
+import { describeNode } from '../member/describe.ts';
+import { describeEtcd } from '../etcd/server/etcd-metrics.ts';
+import { configuredInterfaces } from '../member/interfaces.ts';
+import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from '../member/limits.ts';
+import type { NodeMetrics } from './metrics.ts';
+import { describeObjects, removalRefusal } from '../s3/content/copies-report.ts';
+import type { ObjectActivity } from '../s3/content/object-metrics.ts';
+import { ObjectsError, ObjectSpace } from '../s3/content/object-space.ts';
+import type { ShardPart } from '../member/shards/shard-part.ts';
+import type { StorageNode } from '../member/storage-node.ts';
+import type { MemberTls } from '../net/tls/member-tls.ts';
+import type { UsersWatch } from './users-watch.ts';
+import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
+import { acceptsRestore, NOT_EMPTY, RestoreUpload } from './restore-upload.ts';
+
+export interface HttpBackendParts {
+  readonly node: StorageNode;
+  readonly metrics: NodeMetrics;
+  readonly tls?: MemberTls | undefined;
+  readonly adminToken: () => string | null;
+  readonly clients: () => number;
+  readonly registry?: ClientRegistry;
+  readonly users?: UsersWatch | null;
+  readonly objectActivity?: ObjectActivity;
+  readonly commands: () => CommandTotals;
+  /** Stops the process gracefully. */
+  readonly stop: () => void;
+}
+
+export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
+  'not-leader': 'this member is not the leader; send the request to the member in `leader`',
+  busy: 'too many open requests; try again',
+  transferring: 'leadership is being transferred; send the request to the next leader',
+  'switching-protocol': 'the cluster is switching to another replication protocol; send the request to the next leader',
+  'same-protocol': 'the cluster already uses this replication protocol',
+  'change-in-flight': 'another configuration change is not committed yet (S1)',
+  'configuration-index-mismatch': 'the configuration has changed since it was read; read it again',
+  'no-commit-in-term': 'a majority does not have the log up to the first entry of this leader yet (S1); try again',
+  'not-caught-up': 'the learner has not caught up with the leader yet; try again later',
+  'unknown-member': 'no member of the configuration has this id',
+  'already-member': 'a member with this ID and role already exists',
+  'id-was-removed': 'this ID was removed and cannot be reused (S2); the member must create a new data folder with a new ID',
+  'name-in-use': 'another member has this name',
+  'last-voter': 'the last voter cannot be removed',
+  'would-lose-quorum': 'too few voters of the new configuration are reachable',
+  'chunks-lack-copies':
+    'without this member, chunks of objects would lack copies (S26); try again when the others have copied them',
+  'too-many-members': 'the configuration already has the maximum number of members',
+  'snapshot-failed': 'the member failed to write a snapshot to its disk; see its log and its free disk space',
+  'transfer-failed': 'the other member did not become the leader in time',
+  'feature-level-unsupported': 'a member does not support this feature level or is not connected (S16)',
+  'feature-level-skipped': 'the feature level can only be raised by one (S16)',
+  'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
+  unknown: 'leadership was lost before the outcome was known; check the state before you retry',
+};
+
+/** Rendering takes a millisecond or more, and anyone can ask for metrics, so calls within this time get the same text (rule S19). */
+export const METRICS_REUSE_MS = 200;
+
+type RenderedMetrics = ReturnType<NodeMetrics['render']>;
+
+export class NodeHttpBackend implements HttpBackend {
+  readonly #parts: HttpBackendParts;
+  /** Each takes a round trip to a majority, but no disk write. */
+  readonly #confirmations = new Durations();
+  readonly #upload = new RestoreUpload();
+  readonly #chunks: ChunkCalls;
+  #rendered: { readonly atMs: number; readonly metrics: RenderedMetrics } | null = null;
+
+  constructor(parts: HttpBackendParts) {
+    this.#parts = parts;
+    this.#chunks = new ChunkCalls(parts.node);
+  }
+
+  get tls(): MemberTls | undefined {
+    return this.#parts.tls;
+  }
+
+  async status(confirm: boolean): Promise<NodeStatus> {
+    const { node, clients } = this.#parts;
+    const admin = node.serving?.admin;
+    const { clock } = node.ports;
+    const askedAtMs = clock.monotonicMs();
+    const confirmed = confirm && admin ? await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmLeadership(), false) : false;
+    if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
+    const interfaces = configuredInterfaces(node.config);
+    return {
+      ...describeNode(node, confirmed, clients()),
+      ...(interfaces.length === 0 ? {} : { interfaces }),
+      crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
+      objects: describeObjects(node, this.#parts.objectActivity),
+      etcd: describeEtcd(node),
+      tls: this.tls?.status,
+      users: this.#parts.users?.status(this.adminToken()),
+    };
+  }
+
+  readiness(): { readonly ready: boolean; readonly reason: string } {
+    return this.#parts.node.readiness();
+  }
+
+  async metrics(): RenderedMetrics {
+    const { metrics, node, clients, commands, objectActivity, registry } = this.#parts;
+    const nowMs = node.ports.clock.monotonicMs();
+    if (this.#rendered === null || nowMs - this.#rendered.atMs >= METRICS_REUSE_MS)
+      this.#rendered = {
+        atMs: nowMs,
+        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status, objectActivity, registry),
+      };
+    return this.#rendered.metrics;
+  }
+
+  adminToken(): string | null {
+    return this.#parts.adminToken();
+  }
+
+  async bootstrap(request: BootstrapRequest): Promise<AdminOutcome> {
+    return this.#membership(await this.#parts.node.bootstrap(request));
+  }
+
+  async join(request: JoinRequest): Promise<AdminOutcome> {
+    return this.#membership(await this.#parts.node.join(request));
+  }
+
+  async changeConfiguration({ change, expectedIndex, ignoresChunkCopies }: ChangeConfigurationRequest): Promise<AdminOutcome> {
+    return this.#ask(
+      async (serving) => {
+        const refusal = change.type === 'remove' ? await removalRefusal(this.#parts.node, change.id, ignoresChunkCopies) : null;
+        return refusal === null ? serving.admin.changeConfiguration(change, expectedIndex) : refuse(refusal);
+      },
+      (index) => ({ index }),
+    );
+  }
+
+  async transferLeadership({ to }: TransferLeadershipRequest): Promise<AdminOutcome> {
+    return this.#ask(
+      (serving) => serving.admin.transferLeadership(to),
+      () => ({}),
+    );
+  }
+
+  async raiseFeatureLevel({ level }: RaiseFeatureLevelRequest): Promise<AdminOutcome> {
+    return this.#ask(
+      () => this.#parts.node.raiseFeatureLevel(level),
+      () => ({ level }),
+    );
+  }
+
+  async storeDirectory({ id, shards, slots }: DirectoryRequest): Promise<AdminOutcome> {
+    return this.#shardStep(({ number }) => ({ type: 'directory', number, directory: { id, shards }, claims: slots }));
+  }
+
+  async moveSlots({ target, slots }: MoveSlotsRequest): Promise<AdminOutcome> {
+    return this.#shardStep(() => ({ type: 'start', target, slots }));
+  }
+
+  async cancelMove({ target }: CancelMoveRequest): Promise<AdminOutcome> {
+    // No move has epoch 0, so the step is rejected if there is no such move.
+    return this.#shardStep(({ state }) => {
+      const epoch = state?.outgoing?.target === target ? state.outgoing.epoch : 0;
+      return { type: 'phase', epoch, phase: 'cancelling' };
+    });
+  }
+
+  async #shardStep(stepFor: (shards: ShardPart) => ShardStep): Promise<AdminOutcome> {
+    const rejection: { message?: string } = {};
+    const outcome = await this.#ask(
+      async ({ shards }) => {
+        const result = shards.isLeader ? await shards.commitStep(stepFor(shards)) : null;
+        if (result?.type !== 'replied') return refuse(result?.type === 'unknown' ? 'unknown' : 'not-leader');
+        if (result.reply.type !== 'error') return succeed(null);
+        rejection.message = result.reply.message;
+        return refuse('shard-step-rejected');
+      },
+      () => ({}),
+    );
+    return outcome.ok ? outcome : { ...outcome, ...rejection };
+  }
+
+  async podDeleted({ id }: PodDeletedRequest): Promise<AdminOutcome> {
+    this.#parts.node.serving?.replica.enqueue({ type: 'leader-exited', id });
+    return { ok: true, body: {} };
+  }
+
+  async folder(): Promise<AdminOutcome> {
+    return { ok: true, body: await this.#parts.node.inspect() };
+  }
+
+  async recover(request: RecoverRequest): Promise<AdminOutcome> {
+    const { node } = this.#parts;
+    const recovered = await node.recover(request);
+    if (recovered.ok) return { ok: true, body: recovered.value };
+    const leader = node.serving?.replica.status.leader ?? null;
+    return { ok: false, status: 409, code: 'not-recoverable', message: recovered.reason, leader };
+  }
+
+  async saveSnapshot(): Promise<SnapshotOutcome> {
+    const { node } = this.#parts;
+    const { serving } = node;
+    if (!serving) return notServing(node);
+    const copy = await serving.saver.save();
+    if (copy.ok) {
+      const { index, bytes, end } = copy.value;
+      const stateHash = copy.value.stateHash ?? serving.tail.stateHashAt(index) ?? '';
+      const headers = { [SNAPSHOT_HEADERS.index]: String(index), [SNAPSHOT_HEADERS.stateHash]: stateHash };
+      return { ok: true, headers, bytes, end };
+    }
+    const { leader } = serving.replica.status;
+    return { ok: false, status: 409, code: copy.reason, message: REFUSAL_EXPLANATIONS[copy.reason] ?? copy.reason, leader };
+  }
+
+  async log({ after }: LogRequest): Promise<AdminOutcome> {
+    const { node } = this.#parts;
+    const { serving } = node;
+    if (!serving) return notServing(node);
+    const { replica, tail, admin } = serving;
+    // More writes may follow in this millisecond. PrimaryReplica acknowledges a write once it is applied.
+    const [timeMs, appliedIndex] = [replica.timeMs() - 1, replica.appliedIndex];
+    const index = await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmIndex(), null);
+    if (replica.isStopped) return notServing(node);
+    const { clusterId, generation } = serving.identity();
+    const confirmed = index === null ? null : { index: Math.max(index, appliedIndex), timeMs };
+    const entries = after === null ? [] : tail.entriesAfter(after);
+    const objects = replica.state.spaces.view('objects').bytes > 0 && { hasObjects: true };
+    return {
+      ok: true,
+      body: { clusterId, generation, lastIndex: tail.lastIndex, confirmed, ...objects, entries } satisfies LogPage,
+    };
+  }
+
+  async chunk(request: ChunkRequest): Promise<AdminOutcome> {
+    const read = await this.#chunks.read(request);
+    if (read.ok) return { ok: true, body: read.value };
+    return { ok: false, status: 409, code: 'no-chunk', message: read.reason, leader: null };
+  }
+
+  async keepGarbage({ sinceMs }: KeepGarbageRequest): Promise<AdminOutcome> {
+    try {
+      await new ObjectSpace(this.#parts.node).write({ type: 'keep-garbage', sinceMs });
+      return { ok: true, body: {} };
+    } catch (error) {
+      if (!(error instanceof ObjectsError)) throw error;
+      return { ok: false, status: 503, code: 'unknown', message: error.message, leader: null };
+    }
+  }
+
+  async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome> {
+    if (!acceptsRestore(this.#parts.node.dataFolder.identity, request.memberId)) return notRestorable(NOT_EMPTY);
+    const received = await this.#chunks.receive(request, bytes);
+    return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
+  }
+
+  async restoreData(request: RestoreDataRequest): Promise<AdminOutcome> {
+    const { dataFolder, config } = this.#parts.node;
+    const { dataBytesMax } = config.limits;
+    if (!acceptsRestore(dataFolder.identity, request.memberId)) return notRestorable(NOT_EMPTY);
+    if (request.dataBytes > dataBytesMax) {
+      return notRestorable(
+        `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with more memory`,
+      );
+    }
+    const added = this.#upload.add(request);
+    return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
+  }
+
+  async restore(request: RestoreRequest): Promise<AdminOutcome> {
+    const state = this.#upload.finish(request.sha256);
+    if (!state.ok) return notRestorable(state.reason);
+    // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
+    if (this.#parts.node.config.s3Port === undefined && state.value.spaces.view('objects').table('objects').size > 0)
+      return notRestorable(NO_S3_API);
+    if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
+      return notRestorable('the data has objects whose chunks this member has not received');
+    return (await this.#parts.node.restore(request, state.value)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+  }
+
+  stop(): void {
+    this.#parts.stop();
+  }
+
+  #membership(result: Result<null, MembershipRefusal>): AdminOutcome {
+    if (result.ok) return { ok: true, body: { memberId: this.#parts.node.dataFolder.identity.memberId } };
+    return { ok: false, status: 409, code: result.reason.reason, message: result.reason.message, leader: null };
+  }
+
+  async #ask<Value>(
+    act: (serving: NonNullable<StorageNode['serving']>) => Promise<Result<Value, string>>,
+    body: (value: Value) => object,
+  ): Promise<AdminOutcome> {
+    const { node } = this.#parts;
+    const { serving } = node;
+    if (!serving) return notServing(node);
+    const leader = serving.replica.status.leader;
+    const timedOut = { ok: false, reason: 'timeout' } as const;
+    const result = await this.#within<Result<Value, string>>(ADMIN_TIMEOUT_MS, act(serving), timedOut);
+    if (result.ok) return { ok: true, body: body(result.value) };
+    const isUnknown = result.reason === 'unknown' || result.reason === 'timeout';
+    const message =
+      REFUSAL_EXPLANATIONS[result.reason] ?? `timed out after ${ADMIN_TIMEOUT_MS} ms; check the state before you retry`;
+    return { ok: false, status: isUnknown ? 503 : 409, code: result.reason, message, leader };
+  }
+
+  async #within<Value>(timeoutMs: number, promise: Promise<Value>, otherwise: Value): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.#parts.node.ports.clock.schedule(timeoutMs, () => resolve(otherwise));
+      promise.then(resolve, reject).finally(cancel);
+    });
+  }
+}
+
+function notServing(node: StorageNode): AdminOutcome & { readonly ok: false } {
+  return { ok: false, status: 409, code: 'not-serving', message: node.readiness().reason, leader: null };
+}
+
+function notRestorable(message: string): AdminOutcome {
+  return { ok: false, status: 409, code: 'not-restorable', message, leader: null };
+}

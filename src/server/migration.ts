@@ -1,0 +1,34 @@
+/** Migrates a data folder of release 0.1.0 before the node opens its ports. */
+import { once } from 'node:events';
+import { migrateFolder } from '../backup/recovery/format-1/migrate.ts';
+import type { Address } from '../base/address-book.ts';
+import type { Result } from '../base/result.ts';
+import { systemClock } from '../system/clock.ts';
+import { createHttpServer } from '../system/http-server.ts';
+import { guardMemory, processMemory } from '../system/memory-guard.ts';
+import { systemRandom } from '../system/random.ts';
+import type { DataFolder } from '../disk/data-folder.ts';
+import type { Disk } from '../disk/disk.ts';
+import type { FolderDamage, Identity } from '../disk/types.ts';
+
+/** Answers the startup probe meanwhile. Otherwise, the kubelet would interrupt a long migration again and again. */
+export async function migrateWhileProbed(
+  disk: Disk,
+  identity: Identity,
+  httpAddress: Address,
+  memoryLimitBytes?: number | null,
+): Promise<Result<DataFolder, FolderDamage>> {
+  const server = createHttpServer({}, ({ url }, response) => {
+    response.writeHead(url === '/healthz' ? 200 : 503).end('migrating the data of release 0.1.0\n');
+  });
+  await once(server.listen(httpAddress), 'listening');
+  // The data is loaded three times: from the original, from the copy, and by the member.
+  const stopGuard = memoryLimitBytes ? guardMemory(memoryLimitBytes, systemClock) : null;
+  try {
+    return await migrateFolder({ disk, clock: systemClock, random: systemRandom }, identity);
+  } finally {
+    stopGuard?.();
+    processMemory.collect();
+    server.close().closeAllConnections();
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Receives a restored state in memory. It reaches the disk only once it is complete, so a member never has a part of it. The chunks of
+ * objects arrive earlier (chunk-calls.ts).
+ */
+import { createHash } from 'node:crypto';
+import type { RestoreDataRequest, RestoreRequest } from '../api/admin-calls.ts';
+import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
+import { StateMachineRestorer } from '../store/restorer.ts';
+import type { StateMachine } from '../store/state-machine.ts';
+import { soleMemberBase, writeNewMember } from '../backup/recovery/new-member.ts';
+import { present } from '../base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../base/build.ts';
+import { MalformedBytesError } from '../base/bytes.ts';
+import { FIRST_GENERATION } from '../base/ids.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import { generateMemberId, openDataFolder } from '../disk/data-folder.ts';
+import type { DataFolder } from '../disk/data-folder.ts';
+import type { Identity } from '../disk/types.ts';
+import type { NodePorts } from '../member/ports.ts';
+
+export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
+
+/** A restore gives the member a new ID, so a request for one ID can succeed only once. */
+export function acceptsRestore({ memberId, membership, fenced }: Identity, id: string): boolean {
+  return memberId === id && membership === null && fenced === null;
+}
+
+export class RestoreUpload {
+  #restorer = new StateMachineRestorer();
+  #digest = createHash('sha256');
+  #offset = 0;
+
+  add({ offset, bytes }: RestoreDataRequest): Result<null, string> {
+    if (offset === 0) this.#reset();
+    if (offset !== this.#offset) return refuse(`expected the data at offset ${this.#offset} (got ${offset})`);
+    const chunk = Buffer.from(bytes, 'base64');
+    this.#digest.update(chunk);
+    this.#offset += chunk.length;
+    return this.#decode(() => {
+      this.#restorer.push(chunk);
+      return null;
+    });
+  }
+
+  finish(sha256: string): Result<StateMachine, string> {
+    const isIntact = this.#digest.digest('hex') === sha256;
+    const state = isIntact
+      ? this.#decode(() => this.#restorer.finish())
+      : refuse('the checksum of the received data does not match');
+    this.#reset();
+    if (!state.ok || state.value.featureLevel <= FEATURE_LEVEL_MAX) return state;
+    return refuse(`the data has feature level ${state.value.featureLevel}, but this version supports only ${FEATURE_LEVEL_MAX}`);
+  }
+
+  #decode<Value>(act: () => Value): Result<Value, string> {
+    try {
+      return succeed(act());
+    } catch (error) {
+      this.#reset();
+      if (error instanceof MalformedBytesError) return refuse(error.message);
+      throw error;
+    }
+  }
+
+  #reset(): void {
+    this.#restorer = new StateMachineRestorer();
+    this.#digest = createHash('sha256');
+    this.#offset = 0;
+  }
+}
+
+/** Replaces an empty data folder with that of the only member of a new cluster. @throws DiskError */
+export async function installRestored(
+  { disk, clock, random }: NodePorts,
+  name: string,
+  request: RestoreRequest,
+  state: StateMachine,
+): Promise<DataFolder> {
+  const memberId = generateMemberId(random);
+  const membership = { clusterId: request.clusterId, generation: FIRST_GENERATION, bootstrap: null };
+  const identity = {
+    memberId,
+    membership,
+    formerIds: [request.memberId],
+    fenced: null,
+    lostThroughTerm: null,
+    protocol: request.protocol ?? null,
+  };
+  const base = soleMemberBase({ index: request.index, term: 0 }, 0, EMPTY_CONFIGURATION, { id: memberId, name }, []);
+  await writeNewMember({ disk, clock, random, identity, base, state });
+  const opened = await openDataFolder(disk, random);
+  const folder = present(opened.ok ? opened.value : null, 'the folder has just been written');
+  await folder.deleteAside();
+  return folder;
+}

@@ -1,0 +1,212 @@
+/** Runs a storage node as a process, with the real disk, clock and network, and its three servers. */
+import { sameAddress } from '../base/address-book.ts';
+import type { ResolveAddress } from '../base/address-book.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import { openDataFolder } from '../disk/data-folder.ts';
+import { lockFolder } from '../disk/folder-lock.ts';
+import { openNodeDisk } from '../disk/node-disk.ts';
+import { NodeHttpServer } from './http-server.ts';
+import type { MemberNetwork } from '../net/peer/network.ts';
+import { openTcpNetwork } from '../net/peer/tcp-network.ts';
+import { findUser } from '../redis/clients/authentication.ts';
+import { answerOtherMember } from '../redis/server-commands/client-command.ts';
+import { ClientServer } from '../redis/clients/client-server.ts';
+import { NodeHttpBackend } from './http-backend.ts';
+import { interfaceProblem, startInterfaces } from '../member/interfaces.ts';
+import type { Log } from '../member/log.ts';
+import { NodeMetrics } from './metrics.ts';
+import { migrateWhileProbed } from './migration.ts';
+import type { NodeConfig } from '../member/node-config.ts';
+import { NodeService } from '../member/calls/node-service.ts';
+import { ObjectActivity } from '../s3/content/object-metrics.ts';
+import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
+import { clientPasswords, readSecret, secretReader } from '../member/secrets.ts';
+import { StorageNode } from '../member/storage-node.ts';
+import { systemClock } from '../system/clock.ts';
+import { announcingMemory, guardMemory, residentMemory } from '../system/memory-guard.ts';
+import { systemRandom } from '../system/random.ts';
+import { MemberTls } from '../net/tls/member-tls.ts';
+import { UsersWatch } from './users-watch.ts';
+
+/** How long a shutdown waits for open client commands. */
+export const CLIENT_DRAIN_MS_MAX = 5000;
+
+const CLIENT_ID_PREFIXES = 1_000_000;
+const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
+
+export interface RunningNode {
+  readonly node: StorageNode;
+  /** The actual ports; they differ from the configuration if that is 0. */
+  readonly clientPort: number;
+  readonly httpPort: number;
+  /** Transfers leadership, waits for open calls and closes everything. */
+  stop(): Promise<void>;
+}
+
+export interface RunNodeParts {
+  readonly config: NodeConfig;
+  readonly log: Log;
+  /** Called when the process must exit without another acknowledgement (rules S10, S15). */
+  readonly fatal: (reason: string) => void;
+  /** Called when a shutdown was requested over HTTP. */
+  readonly stopRequested: () => void;
+  /** Maps addresses to addresses on this machine; by default they are used unchanged. */
+  readonly addresses?: ResolveAddress | undefined;
+}
+
+/** On failure, the reason is a message for the user who started the node. @throws DiskError, SecretError or a socket's error */
+export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, string>> {
+  const { config, log, fatal, stopRequested, addresses = sameAddress } = parts;
+  // Read the secrets at the start, so that a missing one is reported immediately and not at the first handshake.
+  for (const file of [config.peerSecretFile, config.adminTokenFile, config.clientPasswordFile]) if (file) readSecret(file);
+  const problem = interfaceProblem(config);
+  if (problem !== null) return refuse(problem);
+  const secured = openTls(parts);
+  if (!secured.ok) return secured;
+  const tls = secured.value;
+  if (config.usersFile && !config.clientPasswordFile)
+    return refuse('usersFile requires clientPasswordFile: without it, every client has all permissions');
+  const users = config.usersFile ? new UsersWatch(config.usersFile) : null;
+  if (users?.error) return refuse(users.error);
+  const disk = openNodeDisk(config.dataFolder);
+  await disk.makeFolder('');
+  const lock = await lockFolder(config.dataFolder);
+  if (!lock.ok) return refuse(lock.reason.message);
+  const httpAddress = addresses({ host: config.host, port: config.httpPort });
+  let opened = await openDataFolder(disk, systemRandom);
+  if (opened.ok && opened.value.identity.isFormat1) {
+    log.info({ event: 'data-folder-migrating' }, 'migrating the data folder of release 0.1.0');
+    opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress, config.memoryLimitBytes);
+  }
+  if (!opened.ok) {
+    await lock.value.release();
+    return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
+  }
+  const expectWork = (ms: number): void => node.serving?.watchdog.expect(ms);
+  const memory = announcingMemory(expectWork);
+  const ports: NodePorts = {
+    disk,
+    clock: systemClock,
+    random: systemRandom,
+    memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes, memory) : undefined,
+    openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
+  };
+  const node: StorageNode = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });
+  const service = new NodeService(node, process.pid);
+  const { clientPasswordFile } = config;
+  const passwords = clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null;
+  const clients = new ClientServer({
+    ...addresses({ host: config.host, port: config.clientPort }),
+    cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
+    // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
+    idOffset: systemRandom.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
+    connect: (isClusterClient) => service.connect(isClusterClient),
+    limits: config.limits,
+    tlsGate: tls?.gates.clients,
+    expectWork,
+    passwords,
+    clock: systemClock,
+    events: {
+      disconnected: (address, reason) => log.info({ event: 'client-disconnected', address, reason }, 'disconnected a client'),
+      failed: (error) => log.error({ event: 'client-server-failed', error: error.message }, 'the client server failed'),
+    },
+  });
+  const { registry } = clients;
+  node.subscriptions.answerClientsCall = (call) => answerOtherMember(registry, call);
+  registry.hidesPasswordHashes = config.s3Port !== undefined;
+  const objectActivity = new ObjectActivity();
+  const metrics = new NodeMetrics();
+  const http = new NodeHttpServer(
+    new NodeHttpBackend({
+      node,
+      tls,
+      metrics,
+      adminToken: secretReader(config.adminTokenFile, log),
+      clients: () => clients.count,
+      registry: clients.registry,
+      users,
+      objectActivity,
+      commands: () => clients.registry.commands.totals,
+      stop: stopRequested,
+    }),
+  );
+  const httpPort = await http.listen(httpAddress.host, httpAddress.port);
+  await node.start();
+  await clients.listen();
+  tls?.watch();
+  const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock, memory) : null;
+  users?.start(systemClock, log, (loaded) => clients.registry.setUsers(loaded));
+  const interfaces = await startInterfaces({
+    node,
+    log,
+    addresses,
+    tls,
+    objectActivity,
+    requests: metrics.requests,
+    findUser: (name) => findUser({ environment: { registry, passwords } }, name),
+  });
+  const clientPort = clients.port;
+  log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
+  let stopping: Promise<void> | null = null;
+  const stop = async (): Promise<void> => {
+    log.info({ event: 'stopping' }, 'stopping');
+    await node.prepareStop();
+    if (config.stopDelayMs > 0) await new Promise<void>((resolve) => systemClock.schedule(config.stopDelayMs, resolve));
+    await Promise.all([clients.close(CLIENT_DRAIN_MS_MAX), interfaces.close(CLIENT_DRAIN_MS_MAX)]);
+    users?.stop();
+    await node.stop();
+    await http.close();
+    tls?.close();
+    stopGuard?.();
+    await lock.value.release();
+    log.info({ event: 'stopped' }, 'stopped');
+  };
+  return succeed({ node, clientPort, httpPort, stop: () => (stopping ??= stop()) });
+}
+
+function openTls({ config, log }: RunNodeParts): Result<MemberTls | undefined, string> {
+  if (config.tlsFolder === undefined) return succeed(undefined);
+  const configuredAddressOf = resolverOf(config, sameAddress);
+  return MemberTls.open({
+    folder: config.tlsFolder,
+    clock: systemClock,
+    hostOf: (member) => configuredAddressOf(member)?.host ?? null,
+    onLoaded: ({ revision, modes, expiresAtMs }) =>
+      log.info(
+        { event: 'tls-loaded', revision, ...modes, expiresAt: new Date(expiresAtMs).toISOString() },
+        'loaded TLS settings',
+      ),
+    onProblem: (error) => log.error({ event: 'tls-failed', error }, 'TLS error'),
+  });
+}
+
+async function openNetwork(
+  { config, log }: RunNodeParts,
+  addresses: ResolveAddress,
+  tls: MemberTls | undefined,
+  handler: PeerHandler,
+): Promise<MemberNetwork> {
+  const { network } = await openTcpNetwork(
+    {
+      ...addresses({ host: config.host, port: config.peerPort }),
+      resolve: resolverOf(config, addresses),
+      tls,
+      secret: secretReader(config.peerSecretFile, log),
+      clock: systemClock,
+      random: systemRandom,
+    },
+    handler,
+  );
+  return network;
+}
+
+function resolverOf(config: NodeConfig, addresses: ResolveAddress): ResolvePeer {
+  return (name) => {
+    // The list can change while the member runs.
+    const { peers, peerPort } = config;
+    if (typeof peers === 'string') return addresses({ host: peers.replaceAll('{name}', name), port: peerPort });
+    const peer = peers.findLast((each) => each.name === name);
+    return peer ? { host: peer.host, port: peer.port } : null;
+  };
+}

@@ -1,0 +1,215 @@
+/** What a command may use: memory and time (rule S17). Commands ask before they change anything. */
+import type { ScriptCost } from '../lua/cost.ts';
+import type { PausableRun, RunOptions, RunResult, ScriptHost } from '../lua/engine.ts';
+import { errorReply, OK } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import type { Keyspace } from './keyspace.ts';
+import {
+  DATA_BYTES_PER_REPLY_ELEMENT,
+  HEADROOM_SHARE,
+  REPLY_BYTES_MAX,
+  REPLY_ELEMENT_BYTES,
+  REPLY_ELEMENTS_MIN,
+  SCRIPT_CHANGES_BYTES_MIN,
+  SCRIPT_MEMORY_BYTES_MIN,
+  SHARED_REPLY_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from './limits.ts';
+import { BYTES_PER_ELEMENT } from './pace.ts';
+import { ReplyBudget } from './reply-budget.ts';
+import { OUT_OF_MEMORY, TOO_MANY_CHANGES } from './errors.ts';
+
+/** A script or function with its arguments. */
+export interface Program {
+  run(host: ScriptHost, options: RunOptions): RunResult;
+  start(host: ScriptHost, options: RunOptions): PausableRun;
+}
+
+/** The methods that refuse work instead of memory only do so in entries of format 2 (format-2/budget.ts). */
+export interface Budget {
+  /** Every member runs this command, so its result must be that of release 0.2.0. */
+  readonly isFormat2: boolean;
+  /** A script of such an entry has called it. */
+  readonly isInScript: boolean;
+  readonly valueBytesMax: number;
+  /** The reply if `spendGeneratedBytes` or `spendAnnouncedBytes` fails. */
+  readonly noRoomForResult: Reply;
+  readonly noRoomForMessage: Reply;
+  /** A command that would collect more items before it builds its reply must reply REPLY_TOO_LONG. */
+  readonly collectedItemsMax: number;
+  /**
+   * False if this key or value would make the reply too long. The command must then reply REPLY_TOO_LONG.
+   *
+   * @param elements how many elements of the reply to count; 1 by default
+   */
+  spendReplyBytes(bytes: number, elements?: number): boolean;
+  /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY. */
+  hasRoom(bytes: number): boolean;
+  /** Call this before adding bytes that the client didn't send. */
+  spendGeneratedBytes(bytes: number): boolean;
+  /**
+   * Call this before scanning or copying elements that are neither in the command's arguments nor in its reply. Other work counts as one
+   * element for each microsecond or so. If false, the command must reply ELEMENTS_EXCEEDED.
+   */
+  spendElements(count: number): boolean;
+  /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
+  hasElementsLeft(countMax?: number): boolean;
+  countElements(count: number): void;
+  /** Call this before announcing a message. */
+  spendAnnouncedBytes(bytes: number): boolean;
+  /** For INCRBYFLOAT. If false, the command must reply FLOAT_DIGITS_EXCEEDED. */
+  spendFloatDigits(digits: number): boolean;
+  /** Call this before compiling a script or library, with the expected work. Returns the reply if that must not start. */
+  beginLoading(elements: number): Reply | null;
+  endLoading(cost: ScriptCost): void;
+  runScript(program: Program, host: ScriptHost, draw: () => number): Reply;
+}
+
+export const SCRIPT_TIMED_OUT = errorReply(
+  'ERR the script exceeded its time limit; nothing was changed; do less at a time, or raise spec.limits.scriptSecondsMax or --script-seconds-max',
+);
+
+/** Only one member runs the command, and can undo it. So nothing is limited but memory, and the time of scripts. */
+export class MemoryBudget implements Budget {
+  readonly isFormat2 = false;
+  readonly isInScript = false;
+  readonly noRoomForResult = OUT_OF_MEMORY;
+  readonly noRoomForMessage = OUT_OF_MEMORY;
+  readonly valueBytesMax = VALUE_BYTES_MAX;
+  dataBytesMax = Number.MAX_SAFE_INTEGER;
+  /** Why the script or transaction has to be undone; null while it may continue. */
+  stop: Reply | null = null;
+  /** It has begun to change keys, so it gets extra room to finish. */
+  hasHeadroom = false;
+  /** If set, it gets the next script, which then doesn't run yet. */
+  onPausableRun: ((run: PausableRun) => void) | null = null;
+  readonly #keyspace: Keyspace;
+  readonly #isForReads: boolean;
+  #reply = new ReplyBudget();
+  /** Null once `#reply` has the limits of this operation. Most operations never need them. */
+  #replyBytesMax: number | null = REPLY_BYTES_MAX;
+  #announcedBytes = 0;
+
+  /** @param isForReads a member holds only one reply of a read at a time, so that may have more elements */
+  constructor(keyspace: Keyspace, isForReads: boolean) {
+    this.#keyspace = keyspace;
+    this.#isForReads = isForReads;
+  }
+
+  /** @param replyBytesMax below REPLY_BYTES_MAX, the only limit for the bytes of the reply */
+  reset(replyBytesMax = REPLY_BYTES_MAX): void {
+    this.#replyBytesMax = replyBytesMax;
+    this.#announcedBytes = 0;
+    this.stop = null;
+    this.hasHeadroom = false;
+  }
+
+  /** The memory that data could take, but doesn't. */
+  get #freeBytes(): number {
+    return this.dataBytesMax - this.#keyspace.dataBytes;
+  }
+
+  get collectedItemsMax(): number {
+    return Math.max(REPLY_ELEMENTS_MIN, this.dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT, this.#freeBytes / REPLY_ELEMENT_BYTES);
+  }
+
+  get replyElements(): number {
+    return this.#replyBytesMax === null ? this.#reply.spentElements : 0;
+  }
+
+  spendReplyBytes(bytes: number, elements = 1): boolean {
+    if (this.#replyBytesMax !== null) this.#limitReply(this.#replyBytesMax);
+    this.#keyspace.pace.count(elements);
+    return this.#reply.spend(bytes, elements);
+  }
+
+  #limitReply(bytesMax: number): void {
+    this.#replyBytesMax = null;
+    const fixedElements = Math.max(REPLY_ELEMENTS_MIN, this.dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
+    const elementsMax = Math.max(this.collectedItemsMax, this.#isForReads ? 2 * fixedElements : 0);
+    // Members of release 0.2.0 can't receive longer replies.
+    if (bytesMax < REPLY_BYTES_MAX || this.#keyspace.featureLevel === 1) this.#reply.reset(elementsMax, bytesMax);
+    else {
+      const copiedBytesMax = Math.max(bytesMax, Math.min(this.#freeBytes / 4, SHARED_REPLY_BYTES_MAX / 2));
+      this.#reply.reset(elementsMax, copiedBytesMax, Math.min(this.dataBytesMax, SHARED_REPLY_BYTES_MAX));
+    }
+  }
+
+  /** Gives a command of a script the limits of a whole reply. The previous command's reply is garbage by now. */
+  withOwnReply(run: () => Reply): Reply {
+    const [reply, bytesMax] = [this.#reply, this.#replyBytesMax];
+    this.#reply = new ReplyBudget();
+    this.#replyBytesMax = REPLY_BYTES_MAX;
+    const result = run();
+    this.#reply = reply;
+    this.#replyBytesMax = bytesMax;
+    return result;
+  }
+
+  /** Call this between the commands of a script or transaction. One that overwrites a key again and again adds no data, but needs ever more memory. */
+  checkChanges(): void {
+    const { recordedBytes } = this.#keyspace;
+    if (recordedBytes > SCRIPT_CHANGES_BYTES_MIN && recordedBytes > this.#freeBytes) this.stop ??= TOO_MANY_CHANGES;
+  }
+
+  hasRoom(bytes: number): boolean {
+    return bytes <= this.#freeBytes + (this.hasHeadroom ? 2 * HEADROOM_SHARE * this.dataBytesMax : 0);
+  }
+
+  spendGeneratedBytes(bytes: number): boolean {
+    this.#keyspace.pace.count(Math.floor(bytes / BYTES_PER_ELEMENT));
+    return this.hasRoom(bytes);
+  }
+
+  spendElements(count: number): boolean {
+    this.#keyspace.pace.count(count);
+    return true;
+  }
+
+  hasElementsLeft(countMax = 0): boolean {
+    return this.spendElements(Math.ceil(countMax));
+  }
+
+  countElements(): void {
+    // They were counted before the work.
+  }
+
+  /** Messages stay in memory until the entry is committed, and are in the entry, too. */
+  spendAnnouncedBytes(bytes: number): boolean {
+    this.#announcedBytes += bytes + REPLY_ELEMENT_BYTES;
+    return this.#announcedBytes <= Math.max(2 * REPLY_BYTES_MAX, this.#freeBytes);
+  }
+
+  spendFloatDigits(digits: number): boolean {
+    return this.spendElements(Math.floor(digits / 16));
+  }
+
+  beginLoading(elements: number): null {
+    this.#keyspace.pace.count(elements);
+    return null;
+  }
+
+  endLoading(): void {
+    // It was counted before the work.
+  }
+
+  runScript(program: Program, host: ScriptHost, draw: () => number): Reply {
+    const options = {
+      stepsMax: Infinity,
+      bytesMax: Math.max(SCRIPT_MEMORY_BYTES_MIN, Math.min(this.#freeBytes, 2 ** 30)),
+      seed: draw(),
+    };
+    host.shouldContinue = this.#mayContinue;
+    if (!this.onPausableRun) return this.endScript(program.run(host, options));
+    host.shouldPause = () => this.#keyspace.pace.supervisor.shouldScriptPause();
+    this.onPausableRun(program.start(host, options));
+    return OK;
+  }
+
+  readonly #mayContinue = (): boolean => this.stop === null && this.#keyspace.pace.supervisor.mayScriptContinue();
+
+  endScript({ reply, isStopped, isInterrupted }: RunResult): Reply {
+    if (isStopped) this.stop ??= isInterrupted ? SCRIPT_TIMED_OUT : reply;
+    return this.stop ?? reply;
+  }
+}

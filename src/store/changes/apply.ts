@@ -1,0 +1,210 @@
+/** Applies the changes that a leader has recorded (kinds.ts). Nothing here decides anything: no limit, no time, no command. */
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import { readReply } from '../../base/reply-codec.ts';
+import { SPACE_NAMES } from '../../base/space.ts';
+import type { Announcement, WaiterId } from '../announcement.ts';
+import { decodeBatch } from '../batch-codec.ts';
+import { Collection } from '../collection.ts';
+import { collectionOf, storedValue, TYPES } from '../collections.ts';
+import { DATABASES } from '../database.ts';
+import { ElementTree } from '../element-tree.ts';
+import type { Entry } from '../entry.ts';
+import { Key } from '../key.ts';
+import type { Keyspace } from '../keyspace.ts';
+import { NotifiedEvents } from '../notifications.ts';
+import type { ForwardedOutcome } from '../operation.ts';
+import { SORT_KEYS } from '../page.ts';
+import { SCRIPT_KINDS } from '../scripts.ts';
+import { ShardState } from '../shard/shard-state.ts';
+import { EMPTY_VALUE, writeIntoValue } from '../value.ts';
+import type { Value } from '../value.ts';
+import type { ChangeReader } from './bytes.ts';
+import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
+import { LIBRARY_ELEMENTS } from '../pace.ts';
+
+/**
+ * @param outcomes receives those of forwarded operations; null if nobody waits for them
+ * @throws MalformedBytesError if the changes don't fit the keyspace, which is then unusable
+ */
+export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes: ForwardedOutcome[] | null): void {
+  while (!reader.isAtEnd) {
+    const kind = reader.byte();
+    keyspace.pace.count(1);
+    if (kind === CHANGE.nextRevision) keyspace.nextRevision();
+    else if (kind <= CHANGE.patch) {
+      const key = readKey(reader);
+      const deadlineMs = reader.byte() === 0 ? null : reader.number();
+      keyspace.store(key, readValue(kind, keyspace, key, reader), deadlineMs);
+    } else if (kind === CHANGE.outcome) {
+      const [member, request, reply] = [reader.bytes(), reader.number(), reader.bytes()];
+      outcomes?.push({ member: member.toString(), request, reply: () => readReply(new ByteReader(reply)) });
+    } else applyOther(kind, keyspace, reader);
+  }
+}
+
+function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeReader): Value {
+  if (kind === CHANGE.put) return known(storedValue(known(TYPES[reader.byte()]), reader.bytes(), keyspace.owner));
+  if (kind === CHANGE.putTrees) {
+    const [type, header] = [known(TYPES[reader.byte()]), Buffer.from(reader.bytes())];
+    const trees = Array.from({ length: reader.number() }, () => edit(new ElementTree(), reader, keyspace));
+    return known(type === 'string' ? undefined : collectionOf(type, { packed: null, trees, header }));
+  }
+  const before = keyspace.held(key);
+  if (kind === CHANGE.patch) {
+    let value = before?.type === 'string' ? before.string : EMPTY_VALUE;
+    for (let left = reader.number(); left > 0; left -= 1)
+      value = writeIntoValue(value, reader.number(), reader.bytes(), keyspace.owner);
+    return value;
+  }
+  const collection = keyspace.changeable(collectionIn(before));
+  if (kind === CHANGE.splice) {
+    let packed = known(collection.packed);
+    for (let left = reader.number(); left > 0; left -= 1)
+      packed = packed.spliceBytes(reader.number(), reader.number(), reader.bytes());
+    collection.packed = packed.withCount(reader.number());
+  } else {
+    collection.header = Buffer.from(reader.bytes());
+    for (const tree of collection.trees) edit(tree, reader, keyspace);
+  }
+  return collection;
+}
+
+function collectionIn(entry: Entry | undefined): Collection {
+  const value = entry?.value;
+  return known(value instanceof Collection ? value : undefined);
+}
+
+function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace): ElementTree {
+  for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
+    const place = reader.number();
+    pace.count(1);
+    if (kind === EDIT.set) tree.set(place, reader.bytes(), reader.bytes());
+    else if (kind === EDIT.delete) tree.delete(place, reader.bytes());
+    else if (kind === EDIT.insertAt) tree.insertAt(place, reader.bytes());
+    else if (kind === EDIT.replaceAt) tree.replaceAt(place, reader.bytes());
+    else if (kind === EDIT.deleteAt) tree.deleteAt(place);
+    else throw new MalformedBytesError(`unsupported edit ${kind}`);
+  }
+  return tree;
+}
+
+function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): void {
+  switch (kind) {
+    case CHANGE.remove:
+    case CHANGE.expire:
+      known(keyspace.discard(readKey(reader)));
+      if (kind === CHANGE.expire) keyspace.expiredKeys += 1;
+      return;
+    case CHANGE.move:
+    case CHANGE.copy: {
+      const [from, to] = [readKey(reader), readKey(reader)];
+      const { value, deadlineMs } = known(keyspace.held(from));
+      if (kind === CHANGE.move) keyspace.discard(from);
+      keyspace.store(to, kind === CHANGE.move ? value : keyspace.copyOf(value), deadlineMs);
+      return;
+    }
+    case CHANGE.flush:
+      keyspace.removeAll(readDatabase(reader));
+      return;
+    case CHANGE.swap:
+      keyspace.exchange(readDatabase(reader), readDatabase(reader));
+      return;
+    case CHANGE.touchMissing:
+      keyspace.touchMissing();
+      return;
+    case CHANGE.putRow:
+    case CHANGE.removeRow: {
+      const table = keyspace.spaces.table(known(SPACE_NAMES[reader.number()]), reader.text());
+      if (kind === CHANGE.putRow) table.set(reader.bytes(), reader.bytes());
+      else table.delete(reader.bytes());
+      return;
+    }
+    case CHANGE.putScript: {
+      const scriptKind = known(SCRIPT_KINDS[reader.byte()]);
+      if (scriptKind === 'library') keyspace.pace.count(LIBRARY_ELEMENTS);
+      if (!keyspace.scripts.restore(scriptKind, reader.bytes()))
+        throw new MalformedBytesError('a library in the log cannot be loaded');
+      return;
+    }
+    case CHANGE.removeScript:
+      keyspace.scripts.drop(reader.text());
+      return;
+    case CHANGE.removeLibrary:
+      keyspace.scripts.deleteLibrary(reader.text());
+      return;
+    case CHANGE.putWaiter: {
+      const deadline = reader.number();
+      const [operation] = decodeBatch(reader.bytes()).operations;
+      const { waiter, command } = known(operation?.type === 'blocking' ? operation : undefined);
+      keyspace.waiters.add({ id: waiter, command: command.kept(), deadlineMs: deadline === 0 ? null : deadline - 1 });
+      return;
+    }
+    case CHANGE.removeWaiter:
+      keyspace.waiters.remove(known(keyspace.waiters.get(readWaiter(reader))));
+      return;
+    case CHANGE.notifiedEvents:
+      keyspace.notifiedEvents = known(NotifiedEvents.parse(reader.text()));
+      return;
+    case CHANGE.shard:
+      keyspace.shard = ShardState.fromText(reader.text());
+      return;
+    case CHANGE.slotWrites: {
+      const first = reader.number();
+      keyspace.setSlotWrites(
+        first,
+        Array.from({ length: reader.number() }, () => reader.number()),
+      );
+      return;
+    }
+    case CHANGE.featureLevel:
+      keyspace.featureLevel = reader.number();
+      return;
+    case CHANGE.announce:
+      keyspace.announce(readAnnouncement(reader));
+      return;
+    default:
+      throw new MalformedBytesError(`unsupported change ${kind}`);
+  }
+}
+
+function readAnnouncement(reader: ChangeReader): Announcement {
+  const type = known(ANNOUNCEMENTS[reader.byte()]);
+  switch (type) {
+    case 'event':
+      return { type, database: reader.number(), event: reader.text(), key: reader.bytes() };
+    case 'message':
+      return { type, channel: reader.bytes(), message: reader.bytes(), isSharded: reader.byte() === 1 };
+    case 'served':
+      return { type, waiter: readWaiter(reader), reply: readReply(new ByteReader(reader.bytes())) };
+    case 'forgotten':
+      return { type, waiter: readWaiter(reader) };
+    case 'slots':
+      return { type };
+    case 'space':
+      return { type, space: known(SPACE_NAMES[reader.byte()]) };
+    case 'stream':
+      return { type, database: reader.number(), key: reader.byte() === 1 ? reader.bytes() : null };
+  }
+}
+
+function readKey(reader: ChangeReader): Key {
+  const database = readDatabase(reader);
+  const position = reader.number();
+  if (position >= SORT_KEYS) throw new MalformedBytesError(`a change has a key at ${position}, which is out of range`);
+  return new Key(reader.bytes(), database, position);
+}
+
+function readDatabase(reader: ChangeReader): number {
+  const database = reader.number();
+  if (database >= DATABASES) throw new MalformedBytesError(`there is no database ${database}`);
+  return database;
+}
+
+function readWaiter(reader: ChangeReader): WaiterId {
+  return { member: reader.text(), process: reader.number(), request: reader.number() };
+}
+
+function known<Found>(found: Found | null | undefined): Found {
+  if (found === undefined || found === null) throw new MalformedBytesError('a change refers to something that does not exist');
+  return found;
+}

@@ -1,0 +1,159 @@
+/** Encodes what the leader's commands do to the keyspace (kinds.ts). The keyspace calls it, so no command can forget a change. */
+import { assertNever } from '../../base/assert.ts';
+import { ByteWriter } from '../../base/bytes.ts';
+import type { Reply } from '../../base/reply.ts';
+import { writeReply } from '../../base/reply-codec.ts';
+import { SPACE_NAMES } from '../../base/space.ts';
+import type { SpaceName } from '../../base/space.ts';
+import type { Announcement, WaiterId } from '../announcement.ts';
+import { encodeBatch } from '../batch-codec.ts';
+import { Collection } from '../collection.ts';
+import { TYPES } from '../collections.ts';
+import type { Entry } from '../entry.ts';
+import type { Key } from '../key.ts';
+import type { Origin } from '../operation.ts';
+import type { Packed } from '../packed.ts';
+import { SCRIPT_KINDS } from '../scripts.ts';
+import type { ScriptKind } from '../scripts.ts';
+import { LargeValue, valueBytes } from '../value.ts';
+import type { Value } from '../value.ts';
+import type { Waiter } from '../waiters.ts';
+import { ChangeWriter } from './bytes.ts';
+import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
+
+export class ChangeRecorder {
+  readonly out = new ChangeWriter();
+
+  /** For a change that consists of its kind and some numbers. */
+  record(kind: number, ...numbers: readonly number[]): void {
+    this.out.byte(kind);
+    for (const number of numbers) this.out.number(number);
+  }
+
+  /** Records the smallest change that turns `before` into this value. Call it before the value is stored. */
+  put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null): void {
+    if (value instanceof Collection) {
+      if (value.packed) this.#putPacked(key, before, value, value.packed, deadlineMs);
+      else this.#putTrees(key, before, value, deadlineMs);
+      return;
+    }
+    const patches = value instanceof LargeValue ? value.patchesSince(before) : null;
+    if (patches) {
+      this.#begin(CHANGE.patch, key, deadlineMs).number(patches.length);
+      for (const { offset, bytes } of patches) this.out.number(offset).bytes(bytes);
+    } else this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(valueBytes(value));
+  }
+
+  #putPacked(key: Key, before: Entry | undefined, { type }: Collection, packed: Packed, deadlineMs: number | null): void {
+    const splices = before?.type === type ? packed.splicesSince((bytes) => before.hasBytes(bytes)) : null;
+    if (!splices) {
+      this.#begin(CHANGE.put, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(packed.bytes);
+      return;
+    }
+    this.#begin(CHANGE.splice, key, deadlineMs).number(splices.length);
+    for (const { start, removedBytes, inserted } of splices) this.out.number(start).number(removedBytes).bytes(inserted);
+    this.out.number(packed.count);
+  }
+
+  #putTrees(key: Key, before: Entry | undefined, collection: Collection, deadlineMs: number | null): void {
+    const { out } = this;
+    const { type, header, trees } = collection;
+    const isEdit = collection.hasEditsSince(before?.outside);
+    if (isEdit) this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
+    else this.#begin(CHANGE.putTrees, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(header).number(trees.length);
+    for (const tree of trees) {
+      if (isEdit && tree.edits) out.append(tree.edits);
+      let rank = 0;
+      for (const { order, key: name, value } of isEdit ? [] : tree.from()) {
+        if (type === 'list') out.byte(EDIT.insertAt).number(rank++).bytes(value);
+        else out.byte(EDIT.set).number(order).bytes(name).bytes(value);
+      }
+      out.byte(EDIT.end);
+    }
+    collection.trackEdits(null);
+  }
+
+  keys(kind: number, first: Key, second?: Key): void {
+    this.out.byte(kind);
+    this.#key(first);
+    if (second) this.#key(second);
+  }
+
+  row(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void {
+    this.record(value ? CHANGE.putRow : CHANGE.removeRow, SPACE_NAMES.indexOf(space));
+    // Spaces may reuse their buffers.
+    this.out.text(table).bytes(Buffer.from(key));
+    if (value) this.out.bytes(Buffer.from(value));
+  }
+
+  text(kind: number, text: string): void {
+    this.out.byte(kind).text(text);
+  }
+
+  putScript(kind: ScriptKind, source: Buffer): void {
+    this.out.byte(CHANGE.putScript).byte(SCRIPT_KINDS.indexOf(kind)).bytes(source);
+  }
+
+  putWaiter({ id, command, deadlineMs }: Waiter): void {
+    this.record(CHANGE.putWaiter, deadlineMs === null ? 0 : deadlineMs + 1);
+    this.out.bytes(encodeBatch({ timeMs: 0, operations: [{ type: 'blocking', waiter: id, command }] }));
+  }
+
+  removeWaiter(id: WaiterId): void {
+    this.out.byte(CHANGE.removeWaiter);
+    this.#waiter(id);
+  }
+
+  outcome({ member, request }: Origin, encodedReply: Buffer): void {
+    this.out.byte(CHANGE.outcome).text(member).number(request).bytes(encodedReply);
+  }
+
+  announce(announcement: Announcement): void {
+    const out = this.out.byte(CHANGE.announce).byte(ANNOUNCEMENTS.indexOf(announcement.type));
+    switch (announcement.type) {
+      case 'event':
+        out.number(announcement.database).text(announcement.event).bytes(announcement.key);
+        return;
+      case 'message':
+        out.bytes(announcement.channel).bytes(announcement.message).byte(Number(announcement.isSharded));
+        return;
+      case 'served':
+        this.#waiter(announcement.waiter).bytes(encodedReply(announcement.reply));
+        return;
+      case 'forgotten':
+        this.#waiter(announcement.waiter);
+        return;
+      case 'slots':
+        return;
+      case 'space':
+        out.byte(SPACE_NAMES.indexOf(announcement.space));
+        return;
+      case 'stream':
+        out.number(announcement.database).byte(Number(announcement.key !== null));
+        if (announcement.key) out.bytes(announcement.key);
+        return;
+      default:
+        assertNever(announcement);
+    }
+  }
+
+  #begin(kind: number, key: Key, deadlineMs: number | null): ChangeWriter {
+    this.out.byte(kind);
+    if (deadlineMs === null) return this.#key(key).byte(0);
+    return this.#key(key).byte(1).number(deadlineMs);
+  }
+
+  #key({ database, position, bytes }: Key): ChangeWriter {
+    return this.out.number(database).number(position).bytes(bytes);
+  }
+
+  #waiter({ member, process, request }: WaiterId): ChangeWriter {
+    return this.out.text(member).number(process).number(request);
+  }
+}
+
+export function encodedReply(reply: Reply): Buffer {
+  const writer = new ByteWriter(32);
+  writeReply(writer, reply);
+  return writer.view();
+}

@@ -1,0 +1,113 @@
+/** A database that clients select with SELECT: its keys, their deadlines, and when deleted keys were last changed. */
+import { assert } from '../base/assert.ts';
+import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
+import type { SlotRange } from '../base/slots.ts';
+import { NO_KEY } from './branch.ts';
+import { Deadlines } from './deadlines.ts';
+import { Entry, entryBytes } from './entry.ts';
+import { positionOfSlot, slotAt } from './key.ts';
+import type { Key } from './key.ts';
+import type { Page } from './page.ts';
+import { loadRecord } from './record.ts';
+import { RecordTree } from './record-tree.ts';
+import type { RecordLocation } from './record-tree.ts';
+import { Tombstones } from './tombstones.ts';
+import type { ScanBudget } from './walk.ts';
+
+export const DATABASES = 16;
+
+/** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
+interface PrefixFilter {
+  readonly prefix: Buffer;
+  readonly walk: ScanBudget;
+}
+
+/** Returns `to` if there is no such key. The budget ends at a key, never at a page, because pages differ between members. */
+function nextWithPrefix(page: Page, from: number, to: number, { prefix, walk }: PrefixFilter): number {
+  for (let at = from; at < to; at += 1) {
+    const common = page.commonBytesAt(at, prefix);
+    if (common === prefix.length) return at;
+    if (!walk.skip(common)) break;
+  }
+  return to;
+}
+
+export class Database {
+  readonly number: number;
+  records = new RecordTree();
+  deadlines = new Deadlines();
+  tombstones = new Tombstones();
+  /** Accounted size of all keys and values (rule S17). */
+  dataBytes = 0;
+  /** The same for each slot; null until there is a key. */
+  #slotBytes: Uint32Array | null = null;
+
+  constructor(number: number) {
+    this.number = number;
+  }
+
+  /** Whether the database is indistinguishable from a new one. */
+  get isUnused(): boolean {
+    return this.records.size === 0 && this.tombstones.isEmpty;
+  }
+
+  /** Adds a valid record of a snapshot that contains its value. Returns its accounted size. */
+  restoreRecord(key: Key, bytes: Buffer, start: number, length: number): number {
+    const { size } = this.records;
+    const { length: valueLength, deadlineMs } = new Entry(bytes, start, key.position, null);
+    if (deadlineMs !== null) this.deadlines.add(deadlineMs, key.bytes);
+    loadRecord(bytes, start, length);
+    this.records.set(key.position, key.bytes, length);
+    assert(this.records.size > size, 'a snapshot has each key once');
+    const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);
+    this.account(key, accounted);
+    return accounted;
+  }
+
+  /** @param bytes negative if the key has become smaller */
+  account({ position }: Key, bytes: number): void {
+    this.dataBytes += bytes;
+    const slot = slotAt(position);
+    (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;
+  }
+
+  bytesIn(slot: number): number {
+    return this.#slotBytes?.[slot] ?? 0;
+  }
+
+  /** The number of keys in these slots, including expired ones. */
+  keysIn(slots: readonly SlotRange[]): number {
+    const before = (slot: number): number => (slot === SLOTS ? this.records.size : this.records.rankOf(positionOfSlot(slot)));
+    return slots.reduce((sum, { first, last }) => sum + before(last + 1) - before(first), 0);
+  }
+
+  /** Records in order, starting at a position; with `slots`, only those in them. */
+  *recordsFrom(
+    position: number,
+    slots: readonly SlotRange[] = [ALL_SLOTS],
+    filter?: PrefixFilter,
+  ): Generator<RecordLocation, void, undefined> {
+    for (const { first, last } of slots) {
+      const end = positionOfSlot(last + 1);
+      for (const { page, at: from } of position < end ? this.records.pagesFrom(Math.max(position, positionOfSlot(first))) : []) {
+        const to = page.lowerBound(end, NO_KEY);
+        for (let at = from; at < to; at += 1) {
+          if (filter) at = nextWithPrefix(page, at, to, filter);
+          if (filter?.walk.canContinue === false) return;
+          if (at < to) yield { page, at };
+        }
+        if (to < page.count) break;
+      }
+    }
+  }
+
+  clone(number = this.number): Database {
+    const copy = new Database(number);
+    copy.records = this.records.clone();
+    copy.deadlines = this.deadlines.clone();
+    copy.tombstones = this.tombstones.clone();
+    copy.dataBytes = this.dataBytes;
+    copy.#slotBytes = this.#slotBytes?.slice() ?? null;
+    return copy;
+  }
+}

@@ -1,0 +1,204 @@
+/**
+ * The entries that the leader has run, but that aren't committed yet (rule S27). The keyspace has their changes. This class can undo them,
+ * and knows what the state was without them.
+ */
+import { assert, present } from '../base/assert.ts';
+import type { Reply } from '../base/reply.ts';
+import type { Announcement } from './announcement.ts';
+import { sealEntry } from './changes/entry.ts';
+import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
+import { UndoLog } from './changes/undo-log.ts';
+import type { Command } from './command.ts';
+import { LeaderExecutor } from './executor.ts';
+import type { PausedScript } from './executor.ts';
+import { CommandsDraft } from './format-2/draft.ts';
+import type { Format2Executor } from './format-2/executor.ts';
+import type { Keyspace } from './keyspace.ts';
+import { UNLOGGED_REPLY_BYTES_MIN } from './limits.ts';
+import type { NotifiedEvents } from './notifications.ts';
+import type { Operation, Origin } from './operation.ts';
+import type { ScriptCalls } from './script-calls.ts';
+import type { ShardState } from './shard/shard-state.ts';
+import type { Spaces } from './spaces/spaces.ts';
+import type { StateHash } from './state-hash.ts';
+
+/** What the rest of a member may know about the state after an entry, once that is committed. */
+export interface EntryFacts {
+  readonly index: number;
+  readonly nowMs: number;
+  readonly hash: StateHash;
+  readonly featureLevel: number;
+  readonly shard: ShardState | null;
+  readonly notifiedEvents: NotifiedEvents;
+  readonly announcements: readonly Announcement[];
+}
+
+export interface EntryStart {
+  readonly term: number;
+  /** The index that it is expected to get. */
+  readonly index: number;
+  readonly timeMs: number;
+  readonly dataBytesMax: number;
+  /** Its first operation is a tick. No later one may be. */
+  readonly hasTick: boolean;
+}
+
+export interface SealedEntry {
+  /** For consecutive entries of the log. */
+  readonly payloads: readonly Buffer[];
+  /** It is only valid at this index; null if any will do. */
+  readonly index: number | null;
+  /** That of the state after it. */
+  readonly hash: StateHash;
+}
+
+interface Draft {
+  readonly undo: UndoLog;
+  readonly facts: EntryFacts;
+  readonly lastPayload: Buffer | undefined;
+  /** The spaces before it; null if it hasn't changed them. */
+  readonly spaces: Spaces | null;
+}
+
+export class Drafts {
+  readonly #keyspace: Keyspace;
+  readonly #executor: LeaderExecutor;
+  readonly #format2: Format2Executor;
+  readonly #recorder = new ChangeRecorder();
+  /** Oldest first. */
+  readonly #sealed: Draft[] = [];
+  #open: { readonly undo: UndoLog; readonly term: number; readonly commands: CommandsDraft | null } | null = null;
+  #committed: EntryFacts | null = null;
+  #spareUndo: UndoLog | null = null;
+
+  constructor(keyspace: Keyspace, calls: ScriptCalls, format2: Format2Executor) {
+    this.#keyspace = keyspace;
+    this.#executor = new LeaderExecutor(keyspace, calls);
+    this.#format2 = format2;
+  }
+
+  get isEmpty(): boolean {
+    return this.#committed === null;
+  }
+
+  get isOpen(): boolean {
+    return this.#open !== null;
+  }
+
+  /** The memory that the open entry and its inverse need. */
+  get openBytes(): number {
+    const open = this.#open;
+    return open ? (open.commands?.bytes ?? this.#recorder.out.length) + (open.undo.bytes >>> 2) : 0;
+  }
+
+  get committed(): EntryFacts {
+    return this.#committed ?? this.#keyspace;
+  }
+
+  get committedSpaces(): Spaces {
+    return this.#sealed.find(({ spaces }) => spaces)?.spaces ?? this.#keyspace.spacesBefore ?? this.#keyspace.spaces;
+  }
+
+  begin(start: EntryStart): void {
+    assert(this.#open === null, 'an entry is sealed before the next one begins');
+    const keyspace = this.#keyspace;
+    this.#committed ??= factsOf(keyspace);
+    const undo = this.#spareUndo ?? new UndoLog();
+    this.#spareUndo = null;
+    // Until the feature level rises, members may go back to release 0.2.0, so the log must hold commands (rule S16).
+    const logsCommands = keyspace.featureLevel === 1;
+    keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
+    this.#open = { undo, term: start.term, commands: logsCommands ? new CommandsDraft(keyspace, this.#format2, start) : null };
+    if (!logsCommands) this.#executor.beginEntry(start.timeMs, start.dataBytesMax, start.hasTick);
+  }
+
+  /** Runs an operation as part of the open entry. @param origin who forwarded it, and has to learn its outcome from the log */
+  run(operation: Operation, origin?: Origin): Reply {
+    const { commands } = present(this.#open, 'operations run in an open entry');
+    if (commands) return commands.run(operation, origin);
+    const lengthBefore = this.#recorder.out.length;
+    return this.#logOutcome(this.#executor.run(operation), origin, lengthBefore);
+  }
+
+  /** Like `run`, for a script that takes long. Only at feature level 2 and above. */
+  start(script: Command, origin?: Origin): PausedScript {
+    const lengthBefore = this.#recorder.out.length;
+    const resume = this.#executor.start(script);
+    return () => {
+      const reply = resume();
+      return reply && this.#logOutcome(reply, origin, lengthBefore);
+    };
+  }
+
+  /** Without its outcome in the log, an operation is sent again after a failover. That does no harm if it has changed nothing. */
+  #logOutcome(reply: Reply, origin: Origin | undefined, lengthBefore: number): Reply {
+    const hasChanged = this.#recorder.out.length > lengthBefore;
+    if (!origin || (!hasChanged && reply.type === 'error')) return reply;
+    const encoded = encodedReply(reply);
+    if (hasChanged || encoded.length < UNLOGGED_REPLY_BYTES_MIN) this.#recorder.outcome(origin, encoded);
+    return reply;
+  }
+
+  seal(payloadBytesMax: number): SealedEntry {
+    const keyspace = this.#keyspace;
+    const { undo, term, commands } = present(this.#open, 'only an open entry is sealed');
+    const spaces = keyspace.spacesBefore;
+    keyspace.endRecording();
+    const payloads = commands ? [commands.seal()] : sealEntry(keyspace, term, this.#recorder.out, payloadBytesMax);
+    this.#recorder.out.clear();
+    this.#open = null;
+    const facts = factsOf(keyspace);
+    this.#sealed.push({ undo, facts, lastPayload: payloads.at(-1), spaces });
+    return { payloads, index: commands && keyspace.index, hash: facts.hash };
+  }
+
+  /** False unless the payload ends the oldest draft. */
+  commit(index: number, payload: Uint8Array): boolean {
+    const [draft] = this.#sealed;
+    if (draft?.lastPayload !== payload) return false;
+    this.#sealed.shift();
+    draft.undo.clear();
+    this.#spareUndo = draft.undo;
+    this.#committed = { ...draft.facts, index };
+    if (this.#keyspace.index < index) this.#keyspace.index = index;
+    this.#forgetIfNone();
+    return true;
+  }
+
+  /** A committed entry that is no draft announces nothing. */
+  skip(): void {
+    if (this.#committed) this.#committed = { ...this.#committed, announcements: [] };
+    else this.#keyspace.announcements = [];
+  }
+
+  /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
+  undo(sealedCount = this.#sealed.length): void {
+    const keyspace = this.#keyspace;
+    keyspace.endRecording();
+    this.#recorder.out.clear();
+    this.#open?.undo.revert(keyspace);
+    this.#open = null;
+    for (let left = sealedCount; left > 0; left -= 1) this.#sealed.pop()?.undo.revert(keyspace);
+    this.#forgetIfNone();
+  }
+
+  /** An independent keyspace without the drafts. It takes time for their changes only. */
+  committedClone(): Keyspace {
+    const copy = this.#keyspace.clone();
+    this.#open?.undo.revert(copy);
+    for (const { undo } of this.#sealed.toReversed()) undo.revert(copy);
+    copy.index = this.committed.index;
+    return copy;
+  }
+
+  #forgetIfNone(): void {
+    if (!this.#committed || this.#open || this.#sealed.length > 0) return;
+    this.#keyspace.index = this.#committed.index;
+    this.#keyspace.announcements = [...this.#committed.announcements];
+    this.#committed = null;
+  }
+}
+
+function factsOf({ index, nowMs, hash, featureLevel, shard, notifiedEvents, announcements }: Keyspace): EntryFacts {
+  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, announcements };
+}

@@ -1,0 +1,102 @@
+/** Error replies, worded as in Redis 7 where Redis has the same error. */
+import { errorReply } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import { CHANNEL_BYTES_MAX, PATTERN_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
+import type { CommandArguments } from './command.ts';
+
+export const SYNTAX_ERROR = errorReply('ERR syntax error');
+export const NOT_AN_INTEGER = errorReply('ERR value is not an integer or out of range');
+export const INTEGER_OUT_OF_RANGE = errorReply('ERR value is out of range, value must between -2147483648 and 2147483647');
+export const NOT_A_FLOAT = errorReply('ERR value is not a valid float');
+export const INVALID_CURSOR = errorReply('ERR invalid cursor');
+export const OVERFLOW = errorReply('ERR increment or decrement would overflow');
+export const DECREMENT_OVERFLOW = errorReply('ERR decrement would overflow');
+export const NOT_FINITE = errorReply('ERR increment would produce NaN or Infinity');
+export const NO_SUCH_KEY = errorReply('ERR no such key');
+export const NOT_POSITIVE = errorReply('ERR value is out of range, must be positive');
+export const INDEX_OUT_OF_RANGE = errorReply('ERR index out of range');
+export const WRONG_TYPE = errorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
+export const UNBLOCKED = errorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
+export const SAME_OBJECT = errorReply('ERR source and destination objects are the same');
+export const DATABASE_OUT_OF_RANGE = errorReply('ERR DB index is out of range');
+export const OFFSET_OUT_OF_RANGE = errorReply('ERR offset is out of range');
+export const BIT_OFFSET_OUT_OF_RANGE = errorReply('ERR bit offset is not an integer or out of range');
+export const NOT_A_BIT = errorReply('ERR bit is not an integer or out of range');
+export const STRING_TOO_LONG = errorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
+export const EXPIRE_OPTIONS_CLASH = errorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
+export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the same time are not compatible');
+
+export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
+export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
+export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
+export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
+export const NO_ROOM_FOR_ARGUMENT = errorReply(
+  'OOM a value of this size needs twice as much free memory while it is stored, and a key, field or member up to eight times as much; nothing was changed',
+);
+export const TOO_MANY_CHANGES = errorReply(
+  'OOM the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
+);
+export const TRANSACTION_OUT_OF_MEMORY = errorReply(
+  "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
+);
+export const REPLY_TOO_LONG = errorReply(
+  'ERR reply exceeds the memory that is available for it; request less data at a time, or raise the memory limit',
+);
+
+export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
+
+/** A transaction or script that gets one of these can't do what it was meant to. */
+export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, NO_ROOM_FOR_ARGUMENT, REPLY_TOO_LONG]);
+
+export function wrongNumberOfArguments(name: string): Reply {
+  return errorReply(`ERR wrong number of arguments for '${name}' command`);
+}
+
+export function invalidExpireTime(name: string): Reply {
+  return errorReply(`ERR invalid expire time in '${name}' command`);
+}
+
+export function unsupportedOption(option: string): Reply {
+  return errorReply(`ERR Unsupported option ${option}`);
+}
+
+/** As Redis does, errors quote at most this many characters of the command's name and of its arguments. */
+const SHOWN_CHARACTERS_MAX = 128;
+
+export function unknownCommand(command: CommandArguments): Reply {
+  const [name = new Uint8Array(), ...rest] = command;
+  let shown = '';
+  for (const argument of rest) {
+    if (shown.length >= SHOWN_CHARACTERS_MAX) break;
+    shown += `'${printable(argument, SHOWN_CHARACTERS_MAX - shown.length)}' `;
+  }
+  return errorReply(`ERR unknown command '${printable(name, SHOWN_CHARACTERS_MAX)}', with args beginning with: ${shown}`);
+}
+
+/** @param rest what follows the names of the key and the group */
+export function noSuchGroup(key: Buffer, group: Buffer, rest = ''): Reply {
+  const [keyName, groupName] = [printable(key, SHOWN_CHARACTERS_MAX), printable(group, SHOWN_CHARACTERS_MAX)];
+  return errorReply(`NOGROUP No such key '${keyName}' or consumer group '${groupName}'${rest}`);
+}
+
+export function noSuchGroupOfKey(key: Buffer, group: Buffer): Reply {
+  const [keyName, groupName] = [printable(key, SHOWN_CHARACTERS_MAX), printable(group, SHOWN_CHARACTERS_MAX)];
+  return errorReply(`NOGROUP No such consumer group '${groupName}' for key name '${keyName}'`);
+}
+
+/** For commands such as XINFO. */
+export function unknownSubcommand(container: string, subcommand: Buffer): Reply {
+  return errorReply(`ERR unknown subcommand '${printable(subcommand, SHOWN_CHARACTERS_MAX)}'. Try ${container} HELP.`);
+}
+
+export function subcommandSyntaxError(container: string, subcommand: Buffer): Reply {
+  const name = printable(subcommand, SHOWN_CHARACTERS_MAX);
+  return errorReply(`ERR unknown subcommand or wrong number of arguments for '${name}'. Try ${container} HELP.`);
+}
+
+/** An error reply is a single line: line breaks become spaces, and the text ends at the first zero byte. */
+function printable(argument: Uint8Array, length: number): string {
+  const text = Buffer.from(argument.subarray(0, length)).toString('latin1');
+  const zero = text.indexOf('\0');
+  return (zero < 0 ? text : text.slice(0, zero)).replaceAll(/[\r\n]/g, ' ');
+}

@@ -1,0 +1,304 @@
+/** Runs operations against a keyspace: commands, transactions, scripts, blocked commands, and the steps of shards and spaces. */
+import type { PausableRun } from '../lua/engine.ts';
+import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import type { WaiterId } from './announcement.ts';
+import type { Budget } from './budget.ts';
+import { MemoryBudget } from './budget.ts';
+import { BLOCKED, sentBytesMax, waitOf } from './command.ts';
+import type { Command, CommandArguments, ReadAction, ScanAction } from './command.ts';
+import {
+  LIMIT_ERRORS,
+  NO_ROOM_FOR_ARGUMENT,
+  OUT_OF_MEMORY,
+  REPLY_TOO_LONG,
+  TOO_MANY_WAIT,
+  TRANSACTION_OUT_OF_MEMORY,
+  UNBLOCKED,
+  WRONG_TYPE,
+} from './errors.ts';
+import type { Key } from './key.ts';
+import type { Keyspace, Savepoint } from './keyspace.ts';
+import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
+import { NotifiedEvents } from './notifications.ts';
+import type { Operation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
+import { ReadView } from './read-view.ts';
+import type { ScriptCalls } from './script-calls.ts';
+import { commandRefusal } from './shard/refusals.ts';
+import { applyShardStep } from './shard/steps.ts';
+import type { Waiter } from './waiters.ts';
+import { BYTES_PER_ELEMENT } from './pace.ts';
+
+/** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
+const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
+
+/** Runs a script for a while. Returns its reply once it has ended. */
+export type PausedScript = () => Reply | null;
+
+/** What is the same in both formats of the log. They differ in their limits, and in what happens when one is reached. */
+export abstract class Executor {
+  protected readonly keyspace: Keyspace;
+  protected readonly calls: ScriptCalls;
+  protected abstract readonly budget: Budget;
+  /** False if nobody waits for the replies, as on most followers at feature level 1. */
+  protected isAnswered = true;
+
+  constructor(keyspace: Keyspace, calls: ScriptCalls) {
+    this.keyspace = keyspace;
+    this.calls = calls;
+  }
+
+  protected abstract beginOperation(isServingWaiter: boolean): void;
+  /** Runs a command that is not part of another operation. */
+  protected abstract runAlone(command: Command): Reply;
+  /** Runs the commands of a transaction whose watched keys are unchanged. */
+  protected abstract runQueued(commands: readonly Command[]): Reply;
+  protected abstract runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
+  protected abstract runRead(action: ReadAction): Reply;
+  protected abstract runScan(action: ScanAction, command: Command): Reply;
+  protected abstract countCommand(command: Command): void;
+  protected abstract hasRoomFor(command: Command, grows: boolean): boolean;
+
+  /** Begins an entry: time advances, and keys and blocked commands reach their deadlines (rule S13). */
+  protected expire(timeMs: number, hasTick: boolean): void {
+    const { keyspace } = this;
+    keyspace.budget = this.budget;
+    keyspace.callFromScript = this.#runForScript;
+    keyspace.advanceTime(timeMs);
+    keyspace.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
+    for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
+  }
+
+  readonly #runForScript = (words: CommandArguments, database: number, isReadOnly: boolean): Reply =>
+    this.runForScript(words, database, isReadOnly);
+
+  /** Runs an operation, and then the blocked commands whose keys it has changed. They may change further keys, as BLMOVE does. */
+  run(operation: Operation): Reply {
+    this.beginOperation(false);
+    const reply = this.calls.enter(operation) ?? this.#runEntered(operation);
+    this.serveWaiters();
+    return reply;
+  }
+
+  protected serveWaiters(): void {
+    this.keyspace.waiters.serveChanged(this.#tryWaiter);
+  }
+
+  #runEntered(operation: Operation): Reply {
+    const { keyspace } = this;
+    switch (operation.type) {
+      case 'command':
+        return this.runAlone(operation);
+      case 'transaction':
+        return this.#runTransaction(operation);
+      case 'tick':
+        return OK;
+      case 'forget-history':
+        keyspace.forgetHistory();
+        return OK;
+      case 'raise-feature-level':
+        keyspace.featureLevel = Math.max(keyspace.featureLevel, operation.level);
+        if (keyspace.hashesChanges) keyspace.hash.add(keyspace.featureLevel);
+        return integerReply(keyspace.featureLevel);
+      case 'blocking':
+        return this.#runBlocking(operation.command, operation.waiter);
+      case 'stop-waiting':
+        return this.#stopWaiting(operation);
+      case 'forget-waiters':
+        for (const waiter of [...keyspace.waiters.all()]) {
+          const { member, process } = waiter.id;
+          if (member !== operation.member || process === operation.currentProcess) continue;
+          keyspace.removeWaiter(waiter);
+          keyspace.announce({ type: 'forgotten', waiter: waiter.id });
+        }
+        return OK;
+      case 'notify-events':
+        keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? keyspace.notifiedEvents;
+        return OK;
+      case 'shard':
+        return this.#runShardStep(operation);
+      case 'space':
+        return keyspace.spacesForChange().apply(operation, keyspace, this.isAnswered);
+    }
+  }
+
+  #runShardStep({ step, payload }: ShardOperation): Reply {
+    const { keyspace } = this;
+    const before = keyspace.shard;
+    const reply = applyShardStep(keyspace, step, payload);
+    if (keyspace.shard?.served === before?.served && keyspace.shard?.isSharded === before?.isSharded) return reply;
+    for (const waiter of [...keyspace.waiters.all()]) {
+      const refusal = this.calls.enter(waiter.command);
+      if (refusal) this.#serve(waiter, refusal);
+    }
+    keyspace.announce({ type: 'slots' });
+    return reply;
+  }
+
+  #runBlocking(command: Command, id: WaiterId): Reply {
+    const { keyspace } = this;
+    const reply = this.runCommand(command, true);
+    if (reply !== BLOCKED) return reply;
+    if (!keyspace.waiters.hasRoomFor(command)) return TOO_MANY_WAIT;
+    const { timeoutMs } = waitOf(command);
+    const deadlineMs = timeoutMs === 0 ? null : Math.min(keyspace.nowMs + timeoutMs, LAST_DEADLINE_MS);
+    keyspace.addWaiter({ id, command: command.kept(), deadlineMs });
+    return BLOCKED;
+  }
+
+  readonly #tryWaiter = (waiter: Waiter, changed: Key): boolean => {
+    if (waitOf(waiter.command).endsAt?.(this.keyspace, changed) === false) return false;
+    this.beginOperation(true);
+    const reply = this.runCommand(waiter.command, true);
+    if (reply !== BLOCKED) this.#serve(waiter, reply);
+    return reply !== BLOCKED;
+  };
+
+  #serve(waiter: Waiter, reply: Reply): void {
+    this.keyspace.removeWaiter(waiter);
+    this.keyspace.announce({ type: 'served', waiter: waiter.id, reply });
+  }
+
+  /** CLIENT UNBLOCK returns whether the client was blocked. */
+  #stopWaiting({ waiter: id, reply }: StopWaitingOperation): Reply {
+    const waiter = this.keyspace.waiters.get(id);
+    if (!waiter) return integerReply(0);
+    if (reply === 'none') this.keyspace.removeWaiter(waiter);
+    else this.#serve(waiter, reply === 'error' ? UNBLOCKED : NULL_ARRAY);
+    return integerReply(1);
+  }
+
+  /** Runs all commands without interruption, or none if a watched key has changed or the memory is full. */
+  #runTransaction({ watches, commands }: TransactionOperation): Reply {
+    const { keyspace } = this;
+    keyspace.removeExpiredAmong(watches.map(({ key }) => key));
+    if (watches.some(({ key, modRevision }) => keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
+    const growing = commands.filter(({ action }) => action.type === 'write' && action.grows);
+    const bytes = growing.reduce((sum, command) => sum + sentBytesMax(command), 0);
+    return growing.length === 0 || this.hasRoomForAll(bytes) ? this.runQueued(commands) : TRANSACTION_OUT_OF_MEMORY;
+  }
+
+  protected hasRoomForAll(bytes: number): boolean {
+    return this.budget.hasRoom(bytes);
+  }
+
+  /** @param mayWait if false, a command that would have to wait returns its `nothing` reply */
+  protected runCommand(command: Command, mayWait = false): Reply {
+    const { keyspace } = this;
+    const { action, keys, definition } = command;
+    if (action.type === 'invalid') return action.reply;
+    const refusal = keyspace.shard?.isSharded && commandRefusal(command);
+    if (refusal) return refusal;
+    this.countCommand(command);
+    if (action.type === 'read' && action.wholeKeyspace) return this.runScan(action, command);
+    keyspace.removeExpiredAmong(keys);
+    if (!keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
+    if (action.type === 'read') return this.runRead(action);
+    if (!this.hasRoomFor(command, action.grows))
+      return command.arguments.some(({ length }) => length > LONG_ARGUMENT_BYTES_MIN) && !this.budget.isFormat2
+        ? NO_ROOM_FOR_ARGUMENT
+        : OUT_OF_MEMORY;
+    const reply = action.run(keyspace);
+    return reply === BLOCKED && !mayWait ? waitOf(command).nothing : reply;
+  }
+}
+
+/**
+ * Runs the operations of the leader at feature level 2 and above. A script or transaction that reaches a limit is undone. As in Redis,
+ * other errors don't undo anything.
+ */
+export class LeaderExecutor extends Executor {
+  protected readonly budget = new MemoryBudget(this.keyspace, false);
+  readonly #scans = new ReadView(this.keyspace, this.budget);
+
+  /** The keyspace must record its changes and their inverses from now on. */
+  beginEntry(timeMs: number, dataBytesMax: number, hasTick: boolean): void {
+    this.budget.dataBytesMax = dataBytesMax;
+    this.beginOperation(false);
+    this.expire(timeMs, hasTick);
+  }
+
+  /** Like `run`, for a script that takes long. Nothing else may use the keyspace until it has ended, or the entry is undone. */
+  start(script: Command): PausedScript {
+    this.beginOperation(false);
+    const savepoint = this.keyspace.savepoint();
+    const started: PausableRun[] = [];
+    this.budget.onPausableRun = (run) => started.push(run);
+    const early = this.calls.enter(script) ?? this.runCommand(script);
+    this.budget.onPausableRun = null;
+    return () => {
+      const result = started[0]?.resume();
+      if (result === null) return null;
+      const reply = this.#end(savepoint, result ? this.budget.endScript(result) : early);
+      this.serveWaiters();
+      return reply;
+    };
+  }
+
+  protected beginOperation(isServingWaiter: boolean): void {
+    this.keyspace.beginOperation(isServingWaiter);
+    this.budget.reset();
+  }
+
+  protected runAlone(command: Command): Reply {
+    return command.definition.isScript
+      ? this.#end(this.keyspace.savepoint(), this.runCommand(command))
+      : this.runCommand(command);
+  }
+
+  protected runQueued(commands: readonly Command[]): Reply {
+    const { budget } = this;
+    const savepoint = this.keyspace.savepoint();
+    budget.hasHeadroom = budget.hasRoom(0);
+    const replies: Reply[] = [];
+    for (const command of commands) {
+      const reply = this.runCommand(command);
+      if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
+      if (replies.length < commands.length - 1) budget.checkChanges();
+      if (budget.stop) break;
+      replies.push(reply);
+    }
+    const reply = this.#end(savepoint, arrayReply(replies));
+    return reply.type === 'error' ? errorReply(`EXECABORT Transaction discarded because of: ${reply.message}`) : reply;
+  }
+
+  #end(savepoint: Savepoint, reply: Reply): Reply {
+    const { stop } = this.budget;
+    if (stop) this.keyspace.rollBack(savepoint);
+    return stop ?? reply;
+  }
+
+  /** Until a script has changed something, it gets the errors of limits, as it gets OOM in Redis. */
+  protected runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
+    const { budget, keyspace } = this;
+    budget.checkChanges();
+    const command = budget.stop ?? this.calls.prepare(words, database, isReadOnly, keyspace.featureLevel);
+    if (command.type !== 'command') return command;
+    budget.hasHeadroom ||= keyspace.hasChanged;
+    const reply = budget.withOwnReply(() => this.runCommand(command));
+    if (reply.type === 'error' && keyspace.hasChanged && LIMIT_ERRORS.has(reply)) budget.stop = reply;
+    return reply;
+  }
+
+  protected runRead(action: ReadAction): Reply {
+    const before = this.budget.replyElements;
+    const reply = action.run(this.keyspace);
+    // Some replies aren't counted while they are built, and a transaction could repeat them any number of times.
+    const uncounted = 'items' in reply ? reply.items.length - (this.budget.replyElements - before) : 0;
+    return uncounted <= 0 || this.budget.spendReplyBytes(0, uncounted) ? reply : REPLY_TOO_LONG;
+  }
+
+  protected runScan({ run }: ScanAction, { database }: Command): Reply {
+    return run(this.#scans.begin(database, this.keyspace.nowMs));
+  }
+
+  protected countCommand({ arguments: words }: Command): void {
+    let bytes = 0;
+    for (const { length } of words) bytes += length;
+    this.keyspace.pace.count(words.length + Math.floor(bytes / BYTES_PER_ELEMENT));
+  }
+
+  protected hasRoomFor(command: Command, grows: boolean): boolean {
+    return !grows || this.budget.hasRoom(sentBytesMax(command));
+  }
+}

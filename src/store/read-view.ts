@@ -1,0 +1,84 @@
+/** A read-only view of the keyspace at a given time. */
+import { errorReply } from '../base/reply.ts';
+import type { Budget } from './budget.ts';
+import type { KeyspaceView, WholeKeyspaceView } from './command.ts';
+import type { Entry } from './entry.ts';
+import { drawFrom, hashOf } from './key.ts';
+import type { Key } from './key.ts';
+import type { Keyspace } from './keyspace.ts';
+import { COPIED_PART_BYTES_MAX } from './limits.ts';
+import type { Scripts } from './scripts.ts';
+import { LargeValue, valueBytes } from './value.ts';
+import type { StringValue } from './value.ts';
+import { ScanBudget } from './walk.ts';
+
+export class ReadView implements WholeKeyspaceView {
+  readonly budget: Budget;
+  /** Counts the steps of scans. */
+  readonly walk: ScanBudget;
+  database = 0;
+  nowMs = 0;
+  mayStream = false;
+  /** Keys that were looked up by name and exist, and those that don't. */
+  found = 0;
+  missed = 0;
+  callFromScript: KeyspaceView['callFromScript'] = () => errorReply('ERR scripts cannot run here');
+  readonly #keyspace: Keyspace;
+  #draws = 0;
+
+  constructor(keyspace: Keyspace, budget: Budget, walk = new ScanBudget()) {
+    this.#keyspace = keyspace;
+    this.budget = budget;
+    this.walk = walk;
+  }
+
+  begin(database: number, nowMs: number): this {
+    this.database = database;
+    this.nowMs = nowMs;
+    return this;
+  }
+
+  /** Differs for each read and each command of a transaction. */
+  randomPosition(): number {
+    const seed = `${this.#keyspace.index} ${this.walk.steps} ${this.#draws++}`;
+    return this.#keyspace.positionBy(this.database, hashOf(Buffer.from(seed)));
+  }
+
+  get scripts(): Scripts {
+    return this.#keyspace.scripts;
+  }
+
+  draw(count: number): number {
+    return drawFrom(count, this.nowMs, ++this.#draws);
+  }
+
+  get liveKeys(): number {
+    return this.#keyspace.liveKeys(this.database, this.walk);
+  }
+
+  find(key: Key): Entry | undefined {
+    const entry = this.#keyspace.find(key);
+    if (entry) this.found += 1;
+    else this.missed += 1;
+    return entry;
+  }
+
+  bytesOf(value: StringValue): Buffer {
+    return valueBytes(value);
+  }
+
+  partOf(value: StringValue, start: number, end: number): Buffer {
+    const isCopied = value instanceof LargeValue && end - start <= COPIED_PART_BYTES_MAX;
+    return isCopied ? value.copyPart(start, end) : valueBytes(value).subarray(start, end);
+  }
+
+  frozenEntries(prefix?: Buffer): () => Iterable<Entry> {
+    const [copy, { database }] = [this.#keyspace.clone(), this];
+    copy.pace.supervisor = this.#keyspace.pace.supervisor;
+    return () => copy.entriesFrom(database, 0, new ScanBudget(), prefix);
+  }
+
+  entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {
+    return this.#keyspace.entriesFrom(this.database, position, this.walk, prefix);
+  }
+}

@@ -1,0 +1,77 @@
+/** Answers reads without changing the keyspace. */
+import type { PausableRun } from '../lua/engine.ts';
+import { errorReply } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import { MemoryBudget } from './budget.ts';
+import { Command, readWaitOf } from './command.ts';
+import { WRONG_TYPE } from './errors.ts';
+import type { PausedScript } from './executor.ts';
+import type { Keyspace } from './keyspace.ts';
+import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
+import { ReadView } from './read-view.ts';
+import type { ScriptCalls } from './script-calls.ts';
+import { commandRefusal } from './shard/refusals.ts';
+
+const NOT_A_READ = errorReply('ERR this command changes the keyspace');
+
+export class Reader {
+  readonly budget: MemoryBudget;
+  readonly view: ReadView;
+  readonly #keyspace: Keyspace;
+  readonly calls: ScriptCalls;
+
+  constructor(keyspace: Keyspace, calls: ScriptCalls) {
+    this.#keyspace = keyspace;
+    this.calls = calls;
+    this.budget = new MemoryBudget(keyspace, true);
+    this.view = new ReadView(keyspace, this.budget);
+    this.view.callFromScript = (words, database, isReadOnly) => {
+      const command = calls.prepare(words, database, isReadOnly, keyspace.featureLevel);
+      if (command.type !== 'command') return command;
+      this.view.database = database;
+      return this.budget.withOwnReply(() => this.#run(command));
+    };
+  }
+
+  /**
+   * @param nowMs the current time, from which TTL is computed
+   * @param replyBytesMax a longer reply is replaced by REPLY_TOO_LONG; scripts ignore it. Only with STREAMED may the reply be lazy
+   */
+  read(command: Command, nowMs: number, replyBytesMax = REPLY_BYTES_MAX): Reply {
+    const refusal = this.calls.enter(command) ?? (this.#keyspace.shard?.isSharded && commandRefusal(command));
+    if (refusal) return refusal;
+    this.budget.reset(Math.min(replyBytesMax, REPLY_BYTES_MAX));
+    this.view.mayStream = replyBytesMax === STREAMED && !command.definition.isScript;
+    this.view.begin(command.database, Math.max(nowMs, this.#keyspace.nowMs));
+    return this.#run(command);
+  }
+
+  /** Like `read`, for a script that takes long. The keyspace must not change until it has ended. */
+  start(script: Command, nowMs: number): PausedScript {
+    const started: PausableRun[] = [];
+    this.budget.onPausableRun = (run) => started.push(run);
+    const early = this.read(script, nowMs);
+    this.budget.onPausableRun = null;
+    return () => {
+      const result = started[0]?.resume();
+      return result === undefined ? early : result && this.budget.endScript(result);
+    };
+  }
+
+  /** Returns the command that repeats a blocked read after new entries arrive. It doesn't share memory with the client's input. */
+  repeated(command: Command): Command {
+    const { definition, database } = command;
+    // A key of another type makes the read fail, so it won't be repeated.
+    if (!this.#keyspace.haveType(command.keys, 'stream')) return command;
+    const { found, missed } = this.view;
+    const words = readWaitOf(command).repeated(this.view.begin(database, this.#keyspace.nowMs));
+    Object.assign(this.view, { found, missed });
+    return Command.arrived(definition, words, database).kept();
+  }
+
+  #run({ action, keys, definition, arguments: words }: Command): Reply {
+    if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
+    this.#keyspace.pace.count(words.length);
+    return this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
+  }
+}

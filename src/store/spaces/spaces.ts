@@ -1,0 +1,194 @@
+/** The tables of all spaces (src/base/space.ts). Redis commands and slot moves never see them. */
+import { crc32 } from 'node:zlib';
+import { assert } from '../../base/assert.ts';
+import { bulkReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../base/space.ts';
+import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../base/space.ts';
+import type { Announcement } from '../announcement.ts';
+import { ElementTree } from '../element-tree.ts';
+import type { SpaceOperation } from '../operation.ts';
+import type { ShardState } from '../shard/shard-state.ts';
+import type { StateHash } from '../state-hash.ts';
+import { SPACE_MACHINES } from './machines.ts';
+import type { Budget } from '../budget.ts';
+import type { ChangeRecorder } from '../changes/recorder.ts';
+
+/** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
+const ORDER = 0;
+
+/** What an operation needs from the rest of the state. */
+interface ApplyContext {
+  readonly nowMs: number;
+  readonly hash: StateHash;
+  readonly shard: ShardState | null;
+  readonly hashesChanges: boolean;
+  readonly budget: Budget;
+  announce(announcement: Announcement): void;
+}
+
+export interface StoredTable {
+  readonly space: SpaceName;
+  readonly name: string;
+  readonly tree: ElementTree;
+}
+
+export class Spaces {
+  /** What all tables count towards the memory limit (rule S17). */
+  bytes = 0;
+  /** Counts the changed rows. Not part of the state. */
+  #changes = 0;
+  /** Set while the leader records its changes. */
+  changes: ChangeRecorder | null = null;
+  /** Called for each row that is added. */
+  onNewRow: ((space: SpaceName, table: string, key: Buffer) => void) | null = null;
+  /** Set while an operation of format 2 runs. */
+  #hash: StateHash | null = null;
+  readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
+
+  /** Takes constant time for each table. */
+  clone(): Spaces {
+    const copy = new Spaces();
+    copy.bytes = this.bytes;
+    for (const { space, name, tree } of this.stored())
+      copy.#tablesOf(space).set(name, new SpaceTable(copy, space, name, tree.clone()));
+    return copy;
+  }
+
+  #tablesOf(space: SpaceName): Map<string, SpaceTable> {
+    const tables = this.#tables.get(space) ?? new Map<string, SpaceTable>();
+    this.#tables.set(space, tables);
+    return tables;
+  }
+
+  table(space: SpaceName, name: string): Table {
+    const tables = this.#tablesOf(space);
+    let table = tables.get(name);
+    if (!table) tables.set(name, (table = new SpaceTable(this, space, name, new ElementTree())));
+    return table;
+  }
+
+  /** The view reflects later changes to this state. */
+  view(space: SpaceName): SpaceView {
+    const tables = this.#tablesOf(space);
+    return {
+      get bytes() {
+        return bytesOf(tables);
+      },
+      table: (name) => this.table(space, name),
+    };
+  }
+
+  /** The non-empty tables, in an order that doesn't depend on when they were created. */
+  stored(): StoredTable[] {
+    return SPACE_NAMES.flatMap((space) =>
+      [...(this.#tables.get(space) ?? [])]
+        .filter(([, table]) => table.size > 0)
+        .sort(([left], [right]) => (left < right ? -1 : 1))
+        .map(([name, { tree }]) => ({ space, name, tree })),
+    );
+  }
+
+  apply({ space, payload }: SpaceOperation, state: ApplyContext, isAnswered: boolean): Reply {
+    const tables = this.#tablesOf(space);
+    const writer: SpaceWriter = {
+      get bytes() {
+        return bytesOf(tables);
+      },
+      table: (name) => this.table(space, name),
+      timeMs: state.nowMs,
+      hasRoom: (bytes) => state.budget.hasRoom(bytes),
+      isShardOpen: (shard) => state.shard?.openShards.includes(shard) === true,
+      isAnswered,
+    };
+    this.#hash = state.hashesChanges ? state.hash : null;
+    const changesBefore = this.#changes;
+    const reply = bulkReply(SPACE_MACHINES[space].apply(writer, payload));
+    this.#hash = null;
+    if (this.#changes > changesBefore) state.announce({ type: 'space', space });
+    return reply;
+  }
+
+  /** The state hash covers every change (rule S15). */
+  changed(grownBytes: number, tableChecksum: number, key: Buffer, value: Buffer | null): void {
+    this.bytes += grownBytes;
+    this.#changes += 1;
+    if (!this.#hash) return;
+    this.#hash.add(checksumOf(key, tableChecksum));
+    if (value) this.#hash.add(checksumOf(value, value.length));
+  }
+}
+
+/** zlib returns 0 for some empty buffers, depending on how they were allocated. */
+function checksumOf(bytes: Buffer, seed: number): number {
+  return bytes.length === 0 ? seed : crc32(bytes, seed);
+}
+
+function bytesOf(tables: ReadonlyMap<string, SpaceTable>): number {
+  let bytes = 0;
+  for (const { tree } of tables.values()) bytes += tree.bytes;
+  return bytes;
+}
+
+class SpaceTable implements Table {
+  readonly tree: ElementTree;
+  readonly #spaces: Spaces;
+  readonly #space: SpaceName;
+  readonly #name: string;
+  readonly #checksum: number;
+
+  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree) {
+    this.#space = space;
+    this.#name = name;
+    this.#spaces = spaces;
+    this.#checksum = crc32(name);
+    this.tree = tree;
+  }
+
+  get size(): number {
+    return this.tree.size;
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    return this.tree.get(ORDER, key);
+  }
+
+  has(key: Buffer): boolean {
+    return this.tree.has(ORDER, key);
+  }
+
+  rankOf(key: Buffer): number {
+    return this.tree.rankOf(ORDER, key);
+  }
+
+  at(rank: number): Row | undefined {
+    return this.tree.at(rank);
+  }
+
+  *range(from: Buffer | null, to: Buffer | null, valueBytesMax?: number): Generator<Row, void, undefined> {
+    for (const row of this.tree.from(from ? this.rankOf(from) : 0, false, valueBytesMax)) {
+      if (to && row.key.compare(to) >= 0) return;
+      yield row;
+    }
+  }
+
+  share(key: Buffer, value: Buffer): void {
+    this.set(key, value, true);
+  }
+
+  set(key: Buffer, value: Buffer, isShared = false): void {
+    assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
+    const before = this.tree.bytes;
+    if (this.tree.set(ORDER, key, value, isShared)) this.#spaces.onNewRow?.(this.#space, this.#name, key);
+    this.#spaces.changes?.row(this.#space, this.#name, key, value);
+    this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
+  }
+
+  delete(key: Buffer): boolean {
+    const before = this.tree.bytes;
+    if (!this.tree.delete(ORDER, key)) return false;
+    this.#spaces.changes?.row(this.#space, this.#name, key, null);
+    this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, null);
+    return true;
+  }
+}

@@ -1,0 +1,307 @@
+/**
+ * The replicated state of a member. The same entries lead to the same state and hash everywhere (rule S15). A leader's state is ahead of
+ * the log (drafts.ts): reads and sizes include its drafts, but snapshots and all that is named "committed" here don't.
+ */
+import { assert } from '../base/assert.ts';
+import { asBuffer } from '../base/bytes.ts';
+import type { Reply } from '../base/reply.ts';
+import type { SlotRange } from '../base/slots.ts';
+import type { Announcement, WaiterId } from './announcement.ts';
+import { decodeBatch, originsIn } from './batch-codec.ts';
+import { applyEntry, holdsChanges, isPart, joinParts, withPart } from './changes/entry.ts';
+import type { Command } from './command.ts';
+import { Drafts } from './drafts.ts';
+import type { PausedScript } from './executor.ts';
+import { Format2Executor } from './format-2/executor.ts';
+import type { Key } from './key.ts';
+import { Keyspace } from './keyspace.ts';
+import type { NotifiedEvents } from './notifications.ts';
+import type { Batch, ForwardedOutcome } from './operation.ts';
+import type { Supervisor } from './pace.ts';
+import { Reader } from './reader.ts';
+import { onlyReads } from '../redis/reading-scripts.ts';
+import { ScriptCalls } from './script-calls.ts';
+import { loadOf } from './shard/load.ts';
+import type { LoadPart } from './shard/load.ts';
+import type { ShardState } from './shard/shard-state.ts';
+import { keysIn } from './shard/steps.ts';
+import { keyspaceChunks } from './snapshot.ts';
+import type { Spaces } from './spaces/spaces.ts';
+import type { StateHash } from './state-hash.ts';
+import type { Value } from './value.ts';
+import { ScanBudget } from './walk.ts';
+
+export interface KeyContent {
+  readonly database: number;
+  readonly key: Buffer;
+  readonly value: Value;
+  /** Milliseconds since the Unix epoch; null if the key doesn't expire. */
+  readonly deadlineMs: number | null;
+}
+
+export class StateMachine {
+  readonly drafts: Drafts;
+  /** The outcomes of the forwarded operations in the last applied entry, if they were asked for. */
+  outcomes: readonly ForwardedOutcome[] = [];
+  readonly #keyspace: Keyspace;
+  readonly #calls: ScriptCalls;
+  readonly #reader: Reader;
+  readonly #format2: Format2Executor;
+
+  constructor(keyspace = new Keyspace()) {
+    this.#keyspace = keyspace;
+    this.#calls = new ScriptCalls(keyspace);
+    this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
+    this.#format2 = new Format2Executor(keyspace, this.#calls);
+    this.drafts = new Drafts(keyspace, this.#calls, this.#format2);
+  }
+
+  /** @param dataBytesMax this member's limit for data, which sizes the replies of reads */
+  superviseBy(supervisor: Supervisor, dataBytesMax: number): void {
+    this.#keyspace.pace.supervisor = supervisor;
+    this.#reader.budget.dataBytesMax = dataBytesMax;
+  }
+
+  /**
+   * Applies a committed entry of kind `command`. If it ends the oldest draft, its changes are already here.
+   *
+   * @param payload it may be kept, and must not change
+   * @param isAnswered whether somebody waits for `outcomes`, or for the result
+   * @returns the replies of an entry that holds commands; none for one that holds changes
+   * @throws MalformedBytesError
+   */
+  apply(index: number, payload: Uint8Array, isAnswered = false): Reply[] {
+    const keyspace = this.#keyspace;
+    const parts = keyspace.parts;
+    this.outcomes = [];
+    keyspace.parts = [];
+    if (this.drafts.commit(index, payload)) return [];
+    this.drafts.skip();
+    if (isPart(payload)) keyspace.parts = withPart(parts, asBuffer(payload));
+    const entry = isPart(payload) ? joinParts(keyspace.parts) : asBuffer(payload);
+    if (entry === null) return [];
+    assert(this.drafts.isEmpty, "a leader undoes its drafts before it applies another leader's entry");
+    if (holdsChanges(payload)) {
+      const outcomes: ForwardedOutcome[] = [];
+      keyspace.beginChanges();
+      applyEntry(keyspace, index, entry, isAnswered ? outcomes : null);
+      this.outcomes = outcomes;
+      return [];
+    }
+    const replies = this.#format2.apply(index, payload, decodeBatch(payload), isAnswered);
+    this.outcomes = (isAnswered ? originsIn(payload) : []).flatMap(({ position, ...origin }) => {
+      const reply = replies[position];
+      return reply ? [{ ...origin, reply: () => reply }] : [];
+    });
+    return replies;
+  }
+
+  /** Applies operations that no log stores, to a state that no member runs. */
+  applyOffline(index: number, batch: Required<Batch>): void {
+    this.#format2.apply(index, Buffer.of(0), batch, false);
+  }
+
+  /** See `Reader.read`. */
+  read(command: Command, nowMs: number, replyBytesMax?: number): Reply {
+    return this.#reader.read(command, nowMs, replyBytesMax);
+  }
+
+  /** Starts a script that only reads on the state as it is now. Later changes don't affect it. */
+  startRead(script: Command, nowMs: number): PausedScript {
+    const copy = this.#keyspace.clone();
+    copy.pace.supervisor = this.#keyspace.pace.supervisor;
+    const reader = new Reader(copy, new ScriptCalls(copy));
+    reader.budget.dataBytesMax = this.#reader.budget.dataBytesMax;
+    return reader.start(script, nowMs);
+  }
+
+  /** See `Reader.repeated`. */
+  repeated(command: Command): Command {
+    return this.#reader.repeated(command);
+  }
+
+  /** Returns an independent state with the committed content. */
+  clone(): StateMachine {
+    return new StateMachine(this.drafts.committedClone());
+  }
+
+  /**
+   * Encodes the committed state in chunks of about SNAPSHOT_CHUNK_BYTES. Entries that are applied in the meantime don't affect it.
+   *
+   * @param isReusing if true, a chunk is only valid until the next one is requested. This saves garbage of the size of the data
+   */
+  chunks({ isReusing = false } = {}): Generator<Buffer, void, undefined> {
+    return keyspaceChunks(this.drafts.committedClone(), isReusing);
+  }
+
+  /** The committed keys, for copying them to another shard. */
+  frozenKeys(): Keyspace {
+    return this.drafts.committedClone();
+  }
+
+  /** All committed keys with their values, except those that had expired by the last entry. */
+  *contents(): Generator<KeyContent, void, undefined> {
+    const copy = this.drafts.committedClone();
+    // Sealed slots still count, because the other shard may not have them yet.
+    copy.shard = copy.shard?.with({ outgoing: null }) ?? null;
+    for (const { number } of copy.databases) {
+      for (const { key, value, deadlineMs } of copy.entriesFrom(number, 0, new ScanBudget()))
+        yield { database: number, key, value, deadlineMs };
+    }
+  }
+
+  /** Committed (rule S16). */
+  get featureLevel(): number {
+    return this.drafts.committed.featureLevel;
+  }
+
+  /** Committed log time in milliseconds since the Unix epoch; 0 before the first entry. */
+  get timeMs(): number {
+    return this.drafts.committed.nowMs;
+  }
+
+  /** Committed. 16 hex digits; equal on all members that have applied the same entries (rule S15). */
+  get stateHash(): string {
+    return this.drafts.committed.hash.toString();
+  }
+
+  hasHash({ first, second }: StateHash): boolean {
+    const { hash } = this.drafts.committed;
+    return hash.first === first && hash.second === second;
+  }
+
+  /** Committed. Null if this is the only shard, and always was. */
+  get shard(): ShardState | null {
+    return this.drafts.committed.shard;
+  }
+
+  /** Committed. */
+  get spaces(): Pick<Spaces, 'view' | 'bytes' | 'onNewRow'> {
+    return this.drafts.committedSpaces;
+  }
+
+  /** What the last committed entry announced to other clients. */
+  get announcements(): readonly Announcement[] {
+    return this.drafts.committed.announcements;
+  }
+
+  /** The committed value of `notify-keyspace-events`. */
+  get notifiedEvents(): NotifiedEvents {
+    return this.drafts.committed.notifiedEvents;
+  }
+
+  /** Whether the first parts of a long entry were applied, and its last one was not. */
+  get hasParts(): boolean {
+    return this.#keyspace.parts.length > 0;
+  }
+
+  /** Accounted size of all keys and values (rule S17). */
+  get dataBytes(): number {
+    return this.#keyspace.dataBytes;
+  }
+
+  get scriptBytes(): number {
+    return this.#keyspace.scripts.bytes;
+  }
+
+  /** Number of keys in all databases, including expired keys that weren't removed yet. */
+  get keys(): number {
+    return this.#keyspace.size;
+  }
+
+  get keysWithDeadline(): number {
+    return this.#keyspace.keysWithDeadline;
+  }
+
+  /** The databases with keys. */
+  get databases(): readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[] {
+    const used = this.#keyspace.databases.filter(({ records }) => records.size > 0);
+    return used.map(({ number, records, deadlines }) => ({ number, keys: records.size, keysWithDeadline: deadlines.size }));
+  }
+
+  /** Statistics since this state was created, restored or cloned. They may differ between members. */
+  get counts(): { readonly expiredKeys: number; readonly hits: number; readonly misses: number } {
+    const { found, missed } = this.#reader.view;
+    return { expiredKeys: this.#keyspace.expiredKeys, hits: found, misses: missed };
+  }
+
+  /** The work so far, in elements of collections. */
+  get work(): number {
+    return this.#keyspace.pace.total;
+  }
+
+  /** Calls of scripts on this member that would have failed with several shards. */
+  get crossSlotCalls(): number {
+    return this.#calls.crossSlot + this.#reader.calls.crossSlot;
+  }
+
+  resetCrossSlotCalls(): void {
+    this.#calls.crossSlot = this.#reader.calls.crossSlot = 0;
+  }
+
+  /** Whether the command's slot is no longer served here, or it has several. */
+  refuses(command: Command): boolean {
+    return this.#reader.calls.enter(command) !== null;
+  }
+
+  isStream(key: Key): boolean {
+    return this.#keyspace.find(key)?.type === 'stream';
+  }
+
+  /** Whether a blocked command is still waiting. */
+  isWaiting(waiter: WaiterId): boolean {
+    return this.#keyspace.waiters.get(waiter) !== undefined;
+  }
+
+  /** Whether commands are blocked that clients of an earlier process of this member have sent. */
+  hasEarlierWaiters(member: string, process: number): boolean {
+    for (const { id } of this.#keyspace.waiters.all()) if (id.member === member && id.process !== process) return true;
+    return false;
+  }
+
+  /** The members whose clients have blocked commands. */
+  get waitingMembers(): ReadonlySet<string> {
+    return new Set([...this.#keyspace.waiters.all()].map(({ id }) => id.member));
+  }
+
+  /** Whether the read involves a key that has expired by now. If so, log time must advance before the read is answered (rule S13). */
+  mustTickFirst({ action, keys, definition }: Command, nowMs: number): boolean {
+    if (this.#keyspace.nextDeadlineMs > nowMs || action.type !== 'read') return false;
+    // A script can read keys that it doesn't name.
+    return action.wholeKeyspace || definition.isScript || keys.some((key) => this.#keyspace.expiresBefore(key, nowMs));
+  }
+
+  /**
+   * For WATCH: whether one of the keys has expired and wasn't removed yet. It must be removed before WATCH records the keys'
+   * revisions. Otherwise its later removal would count as a change.
+   */
+  mustTickBeforeWatch(keys: readonly Key[], nowMs: number): boolean {
+    return keys.some((key) => this.#keyspace.containsExpired(key, nowMs));
+  }
+
+  /** Whether EVALSHA can run this script like EVALSHA_RO. */
+  onlyReads(sha: string): boolean {
+    return onlyReads(this.#keyspace.scripts, sha);
+  }
+
+  /** The earliest deadline of all keys and blocked commands, which may be in the past. */
+  nextDeadlineMs(): number | null {
+    const [key, waiter] = [this.#keyspace.deadlineAfter(-1), this.#keyspace.waiters.nextDeadlineMs()];
+    return key === null || waiter === null ? (key ?? waiter) : Math.min(key, waiter);
+  }
+
+  /** For WATCH: the revision of the key's last write, deletion, expiry or flush, whether or not the key exists (rule S14). */
+  modRevision(key: Key): number {
+    return this.#keyspace.modRevision(key);
+  }
+
+  /** Whether keys of slots that have moved away are still to be deleted. */
+  get needsSweep(): boolean {
+    const { shard } = this.#keyspace;
+    return shard !== null && keysIn(this.#keyspace, shard.abandoned, 1).length > 0;
+  }
+
+  loadOf(slots: readonly SlotRange[], nowMs: number): readonly LoadPart[] {
+    return loadOf(this.#keyspace, slots, nowMs);
+  }
+}

@@ -1,0 +1,115 @@
+/** Decides whether the rules of a user allow a command. Sessions use it for commands of clients, and members for those of scripts. */
+import { aclCommands, containers, FULL_ACCESS, READ_ACCESS, WRITE_ACCESS } from './commands.ts';
+import { RULES_BYTES_MAX } from './rules.ts';
+import type { Rules, Selector } from './rules.ts';
+import { errorReply } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import { argumentAt, optionAt, textOf } from '../store/arguments.ts';
+import { isKeyAt } from '../store/command.ts';
+import type { CommandArguments, CommandInformation } from '../store/command.ts';
+import { sortPatternOption } from '../redis/commands/sort.ts';
+import { Glob } from '../base/glob.ts';
+
+/** If all selectors deny a command, the reason that comes last here is reported. */
+const REASONS = ['command', 'key', 'channel', 'sort'] as const;
+
+export interface Denial {
+  readonly reason: (typeof REASONS)[number];
+  /** The command, key or channel, or the option of SORT. */
+  readonly object: Buffer;
+}
+
+/** They show the keys and values of other clients, so unlike in Redis, they need read access to all keys. */
+const REVEALING = new Set(['monitor', 'slowlog|get']);
+
+export class Permissions {
+  /** The text of the rules. */
+  readonly source: Buffer;
+  readonly #selectors: readonly CompiledSelector[];
+
+  constructor({ text, selectors }: Rules) {
+    this.source = Buffer.from(text);
+    this.#selectors = selectors.map((selector) => new CompiledSelector(selector));
+  }
+
+  /**
+   * Null if the command is allowed.
+   *
+   * @param command in lower case, without the subcommand
+   * @param positions where its keys are; null if it has none
+   */
+  denial(command: string, positions: CommandInformation | null, words: CommandArguments): Denial | null {
+    const subcommand = containers.has(command) ? withFirstArgument(command, words) : command;
+    const name = aclCommands.has(subcommand) ? subcommand : command;
+    let reported: Denial | null = null;
+    for (const selector of this.#selectors) {
+      const denial = selector.denial(name, positions, words);
+      if (denial === null) return null;
+      if (reported === null || REASONS.indexOf(denial.reason) > REASONS.indexOf(reported.reason)) reported = denial;
+    }
+    return reported;
+  }
+}
+
+export function sortDenied({ object }: Denial): Reply {
+  return errorReply(`ERR ${textOf(object)} option of SORT denied due to insufficient ACL permissions.`);
+}
+
+function withFirstArgument(command: string, words: CommandArguments): string {
+  return `${command}|${argumentAt(words, 1).toString('latin1', 0, RULES_BYTES_MAX).toLowerCase()}`;
+}
+
+class CompiledSelector {
+  readonly #commands: ReadonlySet<string>;
+  readonly #keys: readonly { readonly glob: Glob; readonly access: number }[];
+  readonly #channels: readonly { readonly glob: Glob; readonly pattern: Buffer }[];
+  readonly #readsAllKeys: boolean;
+  readonly #hasAllChannels: boolean;
+
+  constructor({ commands, keys, channels }: Selector) {
+    const globOf = (pattern: string): Glob => new Glob(textOf(Buffer.from(pattern)));
+    this.#commands = commands;
+    this.#keys = [...keys].map(([pattern, access]) => ({ glob: globOf(pattern), access }));
+    this.#channels = [...channels].map((pattern) => ({ glob: globOf(pattern), pattern: Buffer.from(pattern) }));
+    this.#readsAllKeys = ((keys.get('*') ?? 0) & READ_ACCESS) !== 0;
+    this.#hasAllChannels = channels.has('*');
+  }
+
+  denial(name: string, positions: CommandInformation | null, words: CommandArguments): Denial | null {
+    const isListed = this.#commands.has(name) || this.#commands.has(withFirstArgument(name, words));
+    if (!isListed || (!this.#readsAllKeys && REVEALING.has(name))) return { reason: 'command', object: Buffer.from(name) };
+    const key = positions && this.#deniedKey(name, positions, words);
+    if (key) return { reason: 'key', object: key };
+    const channel = this.#deniedChannel(name, words);
+    if (channel) return { reason: 'channel', object: channel };
+    const option = !this.#readsAllKeys && (name === 'sort' || name === 'sort_ro') ? sortPatternOption(words) : null;
+    return option === null ? null : { reason: 'sort', object: Buffer.from(option) };
+  }
+
+  #deniedKey(name: string, positions: CommandInformation, words: CommandArguments): Buffer | undefined {
+    const needs = keyAccessOf(name, words);
+    if (needs.length === 0) return undefined;
+    const keys = words.filter((_word, at) => isKeyAt(positions, at, words.length, words));
+    return keys.find((key, at) => {
+      const needed = needs[Math.min(at, needs.length - 1)] ?? FULL_ACCESS;
+      return !this.#keys.some(({ glob, access }) => (access & needed) === needed && glob.matches(key));
+    });
+  }
+
+  #deniedChannel(name: string, words: CommandArguments): Buffer | undefined {
+    if (this.#hasAllChannels) return undefined;
+    const isDenied = (channel: Buffer): boolean => !this.#channels.some(({ glob }) => glob.matches(channel));
+    if (name === 'publish' || name === 'spublish') return words.slice(1, 2).find(isDenied);
+    if (name === 'subscribe' || name === 'ssubscribe') return words.slice(1).find(isDenied);
+    if (name !== 'psubscribe') return undefined;
+    // As in Redis, patterns must be equal: `a?` matches the text `a*`, but fewer channels than that pattern.
+    return words.slice(1).find((word) => !this.#channels.some(({ pattern }) => pattern.equals(word)));
+  }
+}
+
+function keyAccessOf(name: string, words: CommandArguments): readonly number[] {
+  const has = (option: string, from: number): boolean => words.some((_word, at) => at >= from && optionAt(words, at) === option);
+  if (name === 'set') return [has('GET', 3) ? FULL_ACCESS : WRITE_ACCESS];
+  if (name === 'bitfield') return [has('SET', 2) || has('INCRBY', 2) ? FULL_ACCESS : READ_ACCESS];
+  return aclCommands.get(name)?.keyAccess ?? [FULL_ACCESS];
+}

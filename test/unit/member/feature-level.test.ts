@@ -1,0 +1,22 @@
+/** Rule S16, with complete nodes: the feature level rises only after every member has reported that it supports the next one. */
+import { expect, test } from '@jest/globals';
+import { present } from '../../../src/base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../../../src/base/build.ts';
+import { NodeGroup } from '../../support/node-group.ts';
+
+test('S16: a level that a member does not support is rejected, and the active level stays', async () => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'a leader');
+  const node = present(leader.node, 'the node runs');
+  const { featureLevel } = group.servingOf(leader).replica.state;
+  expect(featureLevel).toBe(FEATURE_LEVEL_MAX);
+  let answer: unknown = null;
+  void node.raiseFeatureLevel(featureLevel + 1).then((result) => (answer = result));
+  await group.time.advance(2000);
+  expect(answer).toMatchObject({ ok: false, reason: 'feature-level-unsupported' });
+  expect(await group.run(leader, 'SET', 'key', 'value')).toBe('OK');
+  for (const member of group.members) {
+    expect(member.fatal).toEqual([]);
+    expect(group.servingOf(member).replica.state.featureLevel).toBe(featureLevel);
+  }
+});

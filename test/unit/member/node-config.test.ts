@@ -1,0 +1,161 @@
+import { describe, expect, test } from '@jest/globals';
+import { NODE_SETTINGS } from '../../../src/api/node-settings.ts';
+import { nodeConfigFromEnvironment, parseNodeConfig } from '../../../src/member/node-config.ts';
+import { ALL_ADDRESSES } from '../../../src/base/address-book.ts';
+
+function linesOf(parsed: ReturnType<typeof parseNodeConfig>): readonly string[] {
+  return parsed.ok ? [] : parsed.reason.split('\n');
+}
+
+const whole = `
+name: member-1
+dataFolder: /var/lib/quorate
+peers: [{name: member-1, host: 127.0.0.1, port: 7946}]
+peerSecretFile: /etc/quorate/peer
+adminTokenFile: /etc/quorate/admin
+`;
+
+describe('the configuration file', () => {
+  test('has a default for every optional setting', () => {
+    expect(parseNodeConfig(whole)).toMatchObject({
+      ok: true,
+      value: { name: 'member-1', clientPort: 6379, peerPort: 7946, httpPort: 8080, clientPasswordFile: null, logLevel: 'info' },
+    });
+  });
+
+  test.each([
+    ['no YAML', 'name: [', 'invalid YAML'],
+    ['an unknown key', `${whole}clientport: 1`, 'clientport'],
+    ['an invalid port', `${whole}clientPort: 70000`, 'clientPort'],
+    ['a name that is not a DNS label', whole.replace('name: member-1\n', 'name: Member_1\n'), 'name'],
+    ['an invalid limit', `${whole}limits: {dataBytesMax: -1}`, 'limits.dataBytesMax'],
+    ['nothing', '', 'empty'],
+  ])('with %s is rejected, and the error names the field', (_what, text, field) => {
+    const parsed = parseNodeConfig(text);
+    expect(parsed).toMatchObject({ ok: false });
+    expect(parsed.ok ? '' : parsed.reason).toContain(field);
+  });
+
+  test('the error has a line for each invalid setting, with its value and the valid ones', () => {
+    const text = 'name: Member_1\nclientport: 1\nclientPort: 70000\npeers: []\nlimits: {segmentBytes: 5, sgmentBytes: 5}\n';
+    const lines = linesOf(parseNodeConfig(text));
+    expect(lines.map((line) => line.split(':')[0]).sort()).toEqual([
+      'adminTokenFile is missing',
+      'clientPort cannot be 70000',
+      'clientport is unknown',
+      'dataFolder is missing',
+      'limits.segmentBytes cannot be 5',
+      'limits.sgmentBytes is unknown',
+      'name cannot be "Member_1"',
+      'peerSecretFile is missing',
+      'peers cannot be []',
+    ]);
+    expect(lines).toContain(`clientPort cannot be 70000: ${NODE_SETTINGS.clientPort}`);
+    expect(lines).toContain(`limits.segmentBytes cannot be 5: at least 65536; ${NODE_SETTINGS['limits.segmentBytes']}`);
+    const known = (line: string): readonly string[] => line.replace(/^.*: valid settings are /, '').split(', ');
+    expect(known(lines.find((line) => line.startsWith('clientport'))!)).toEqual(expect.arrayContaining(['clientPort', 'limits']));
+    expect(known(lines.find((line) => line.startsWith('limits.sg'))!)).toContain('segmentBytes');
+  });
+
+  test('the error for an incomplete entry of peers names the entry', () => {
+    const incomplete = whole.replace('host: 127.0.0.1, ', '');
+    expect(linesOf(parseNodeConfig(incomplete))).toEqual([`peers.0.host is missing: ${NODE_SETTINGS.peers}`]);
+  });
+
+  test.each(['hello', '- name: member-1', '~'])(
+    '%j contains no settings, and the error names the page with a complete file',
+    (text) => {
+      expect(linesOf(parseNodeConfig(text))).toEqual([expect.stringContaining('docs/reference/configuration.md')]);
+    },
+  );
+
+  test('S17: the data limit depends on the memory limit', () => {
+    const parsed = parseNodeConfig(`${whole}memoryLimitBytes: 1000000000`);
+    expect(parsed.ok && parsed.value.limits.dataBytesMax).toBe(400_000_000);
+  });
+});
+
+describe('the environment of a pod', () => {
+  const environment = {
+    QUORATE_NAME: 'orders-shard-0-1',
+    QUORATE_DATA_FOLDER: '/data',
+    QUORATE_PEERS: '{name}.orders-members.default.svc',
+    QUORATE_PEER_SECRET_FILE: '/etc/quorate/peer/secret',
+    QUORATE_ADMIN_TOKEN_FILE: '/etc/quorate/admin/token',
+    QUORATE_MEMORY_LIMIT_BYTES: '536870912',
+  };
+
+  test('is sufficient', () => {
+    expect(nodeConfigFromEnvironment(environment)).toMatchObject({
+      ok: true,
+      value: {
+        name: 'orders-shard-0-1',
+        host: ALL_ADDRESSES,
+        peers: '{name}.orders-members.default.svc',
+        limits: { dataBytesMax: Math.floor(536870912 * 0.4) },
+      },
+    });
+  });
+
+  test.each(Object.keys(environment).filter((name) => name !== 'QUORATE_MEMORY_LIMIT_BYTES'))(
+    'without %s is rejected',
+    (name) => {
+      const parsed = nodeConfigFromEnvironment({ ...environment, [name]: undefined });
+      expect(parsed.ok ? '' : parsed.reason).toContain(name);
+    },
+  );
+
+  test('may have the names of release 0.1.0', () => {
+    const { QUORATE_DATA_FOLDER: QUORATE_DATA, QUORATE_PEERS: QUORATE_PEER_HOST_TEMPLATE, ...rest } = environment;
+    const former = {
+      ...rest,
+      QUORATE_DATA,
+      QUORATE_PEER_HOST_TEMPLATE,
+      QUORATE_DATA_BYTES_MAX: '50000000',
+      QUORATE_CLIENTS_MAX: '7',
+    };
+    expect(nodeConfigFromEnvironment(former)).toMatchObject({
+      value: { dataFolder: '/data', peers: QUORATE_PEER_HOST_TEMPLATE, limits: { dataBytesMax: 50_000_000, clientsMax: 7 } },
+    });
+    expect(nodeConfigFromEnvironment({ ...former, ...environment }).ok).toBe(true);
+    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_CLIENTS_MAX: 'many' }))[0]).toMatch(
+      /^QUORATE_CLIENTS_MAX cannot be/,
+    );
+    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_DATA_FOLDER: '/other' }))).toEqual([
+      expect.stringContaining('QUORATE_DATA is the former name of QUORATE_DATA_FOLDER'),
+    ]);
+  });
+
+  test('the error names each empty or invalid variable, and the file for a member run by hand', () => {
+    const missing = linesOf(nodeConfigFromEnvironment({}));
+    expect(missing.slice(0, -1)).toEqual([
+      `QUORATE_NAME is missing: ${NODE_SETTINGS.name}`,
+      `QUORATE_DATA_FOLDER is missing: ${NODE_SETTINGS.dataFolder}`,
+      `QUORATE_PEERS is missing: ${NODE_SETTINGS.peers}`,
+      `QUORATE_PEER_SECRET_FILE is missing: ${NODE_SETTINGS.peerSecretFile}`,
+      `QUORATE_ADMIN_TOKEN_FILE is missing: ${NODE_SETTINGS.adminTokenFile}`,
+    ]);
+    expect(missing.at(-1)).toContain('quorate node --config FILE');
+    const invalid = { QUORATE_CLIENT_PORT: 'x', QUORATE_PEERS: 'a', QUORATE_LOG_LEVEL: 'loud', QUORATE_LIMITS_CLIENTS_MAX: '0' };
+    expect(linesOf(nodeConfigFromEnvironment({ ...environment, ...invalid })).slice(0, -1)).toEqual([
+      `QUORATE_CLIENT_PORT cannot be "x": ${NODE_SETTINGS.clientPort}`,
+      `QUORATE_PEERS cannot be "a": ${NODE_SETTINGS.peers}`,
+      `QUORATE_LOG_LEVEL cannot be "loud": ${NODE_SETTINGS.logLevel}`,
+      `QUORATE_LIMITS_CLIENTS_MAX cannot be "0": at least 1; ${NODE_SETTINGS['limits.clientsMax']}`,
+    ]);
+  });
+
+  test.each(['QUORATE_PEER_SECRET_FILE', 'QUORATE_ADMIN_TOKEN_FILE', 'QUORATE_CLIENT_PASSWORD_FILE'])(
+    'S19: an empty %s is rejected, because it would let everyone in',
+    (name) => {
+      expect(linesOf(nodeConfigFromEnvironment({ ...environment, [name]: '' }))[0]).toContain(`${name} cannot be ""`);
+    },
+  );
+
+  test('variables are named after the keys in the file', () => {
+    const given = { QUORATE_CLIENT_PORT: '7000', QUORATE_LIMITS_CLIENTS_MAX: '50', QUORATE_LIMITS_SEGMENT_BYTES: '65536' };
+    expect(nodeConfigFromEnvironment({ ...environment, ...given })).toMatchObject({
+      value: { clientPort: 7000, limits: { clientsMax: 50, segmentBytes: 65_536 } },
+    });
+  });
+});

@@ -1,0 +1,36 @@
+/** A leader sends nothing while it runs a slow command. It says so first, or its followers would replace it (rule S18). */
+import { describe, expect, test } from '@jest/globals';
+import { BUSY_MS_MAX } from '../../../src/member/limits.ts';
+import { present } from '../../../src/base/assert.ts';
+import { NodeGroup } from '../../support/node-group.ts';
+
+const members = Array.from({ length: 22_000 }, (_, number) => `m${number}`);
+
+describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s', (protocol) => {
+  test('followers wait for a leader that falls silent in a slow command, but not forever', async () => {
+    const group = await NodeGroup.create(3, {}, undefined, protocol);
+    const [leader, followers] = [present(group.leader(), 'there is a leader'), group.followers()];
+    const isReplaced = (): boolean => followers.some((member) => group.servingOf(member).replica.status.role === 'leader');
+    await group.run(leader, 'SADD', 'set', ...members);
+    let notices = 0;
+    group.passes = ({ from, frame }) => {
+      if (from !== leader.name) return true;
+      if (frame.type !== 'busy' || frame.forMs === 0) return notices === 0;
+      notices += 1;
+      return true;
+    };
+    group.begin(leader, 'SUNIONSTORE', 'copy', 'set', 'set', 'set');
+    await group.time.advance(BUSY_MS_MAX - 1000);
+    expect([notices >= 2, isReplaced()]).toEqual([true, false]);
+    await group.until('a follower takes over', isReplaced);
+  });
+});
+
+test('quick commands do not add up to a slow one', async () => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'there is a leader');
+  const types = new Set<string>();
+  group.passes = ({ frame }) => Boolean(types.add(frame.type));
+  for (let round = 0; round < 80; round += 1) await group.run(leader, 'SADD', 'set', ...members.slice(0, 1000));
+  expect([types.has('protocol'), types.has('busy')]).toEqual([true, false]);
+});

@@ -1,0 +1,87 @@
+/** A member that is too far behind for the leader's log. */
+import { expect, test } from '@jest/globals';
+import { SCRUB_FIRST_MS, SCRUB_RETRY_MS } from '../../../../src/member/integrity/scrubber.ts';
+import { present } from '../../../../src/base/assert.ts';
+import { DiskError } from '../../../../src/disk/disk.ts';
+import { NodeGroup } from '../../../support/node-group.ts';
+
+async function withLaggard() {
+  const group = await NodeGroup.create(3, { trailingEntries: 1 });
+  const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
+  await group.kill(laggard);
+  for (let key = 0; key < 10; key += 1) await group.run(leader, 'SET', `k${key}`, 'v'.repeat(1000));
+  const serving = group.servingOf(leader);
+  await group.until('the leader misses it', () => serving.replica.status.progress.some(({ active }) => !active));
+  void serving.takeSnapshot();
+  await group.until('the log is compacted', () => serving.replica.status.firstIndex > 5);
+  return { group, leader, laggard, file: present(/\S+\.snapshot/.exec(leader.disk.listing().join(' '))?.[0], 'just taken') };
+}
+
+test('S11: a leader replaces its damaged snapshot as soon as a member rejects it', async () => {
+  const { group, leader, laggard, file } = await withLaggard();
+  leader.disk.flipBit(file, 3000, 1);
+  await group.start(laggard);
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(group.servingOf(leader).scrubber).toMatchObject({ damagesFound: 1, passes: 0 });
+});
+
+test('S21: a member is not ready while it receives a snapshot', async () => {
+  const { group, laggard } = await withLaggard();
+  let chunks = 0;
+  group.passes = ({ frame }) => frame.type !== 'snapshot-chunk' || (chunks += 1) > 1;
+  await group.start(laggard);
+  await group.until('a chunk is lost', () => chunks > 0);
+  expect(laggard.node?.readiness()).toEqual({ ready: false, reason: expect.stringContaining('snapshot') });
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(laggard.node?.readiness().ready).toBe(true);
+});
+
+test.each(['unreadable', 'truncated'])('S11: a leader replaces a snapshot that is %s', async (damage) => {
+  const { group, leader, laggard, file } = await withLaggard();
+  const { scrubber } = group.servingOf(leader);
+  const open = leader.disk.open.bind(leader.disk);
+  leader.disk.open = async (path, options) => {
+    const opened = await open(path, options);
+    if (path !== file || scrubber.damagesFound > 0) return opened;
+    if (damage === 'unreadable') throw new DiskError('EIO', 'bad inode');
+    return Object.assign(opened, { size: async () => 0, read: async () => Buffer.alloc(0) });
+  };
+  await group.start(laggard);
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(scrubber.damagesFound).toBe(1);
+});
+
+test('S11: a missing snapshot counts as damage until another one could be written', async () => {
+  const { group, leader, file } = await withLaggard();
+  const { scrubber } = group.servingOf(leader);
+  await leader.disk.remove(file);
+  const open = leader.disk.open.bind(leader.disk);
+  leader.disk.open = (path, options) => (options?.create ? Promise.reject(new DiskError('ENOSPC', 'full')) : open(path, options));
+  await group.time.advance(SCRUB_FIRST_MS + 3 * SCRUB_RETRY_MS);
+  expect(scrubber.damaged).toContain('.snapshot');
+  leader.disk.open = open;
+  await group.time.advance(3 * SCRUB_RETRY_MS);
+  expect([scrubber.damaged, await leader.disk.exists(file)]).toEqual([null, true]);
+});
+
+test('a member catches up although it cannot delete a snapshot that it has rejected', async () => {
+  const { group, leader, laggard, file } = await withLaggard();
+  leader.disk.flipBit(file, 3000, 1);
+  await group.start(laggard);
+  const remove = laggard.disk.remove.bind(laggard.disk);
+  laggard.disk.remove = (path) => (path.includes('.snapshot') ? Promise.reject(new DiskError('EIO', 'unlink')) : remove(path));
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(laggard.logged).toContain('snapshot-not-received');
+});
+
+test('S21: a member is not ready once it was too far behind for a read, even if no snapshot arrives', async () => {
+  const { group, laggard } = await withLaggard();
+  group.passes = ({ frame }) => frame.type !== 'snapshot-offer';
+  await group.start(laggard);
+  await group.until('it has a leader', () => Boolean(laggard.node?.serving?.replica.status.leader));
+  expect(await group.run(laggard, 'GET', 'k1')).toContain('LOADING');
+  expect(laggard.node?.readiness()).toEqual({ ready: false, reason: expect.stringContaining('behind') });
+  group.passes = () => true;
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(laggard.node?.readiness().ready).toBe(true);
+});

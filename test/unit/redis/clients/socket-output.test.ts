@@ -1,0 +1,82 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { afterEach, expect, test } from '@jest/globals';
+import { SocketOutput } from '../../../../src/redis/clients/socket-output.ts';
+import { decodeForwardAnswers, encodeForwardAnswers } from '../../../../src/member/writes/forwarding.ts';
+import { arrayReply, bulkReply, integerReply, materialize, OK } from '../../../../src/base/reply.ts';
+import type { LazyReply, Reply } from '../../../../src/base/reply.ts';
+import { encodeReply, ReplyEncoder } from '../../../../src/redis/resp/encoder.ts';
+import { eventually } from '../../../support/system.ts';
+
+const sockets: Socket[] = [];
+afterEach(() => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+});
+
+/** Sends the replies as a connection does, to a client that doesn't read yet. */
+async function send(replies: readonly Reply[]): Promise<{ client: Socket; output: SocketOutput }> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  server.close();
+  sockets.push(client, socket);
+  socket.on('error', () => socket.destroy());
+  const output = new SocketOutput(socket, { bytesSent: 0 }, () => undefined);
+  const encoder = new ReplyEncoder();
+  for (const reply of replies) encoder.write(reply, 2);
+  output.send(encoder.take(output));
+  output.finish(() => socket.end());
+  return { client, output };
+}
+
+function lazy(shape: LazyReply['shape'], length: number, items: readonly Reply[]): LazyReply {
+  return { type: 'lazy', shape, length, iterate: () => items.values() };
+}
+
+test.each(['array', 'set', 'map', 'pairs'] as const)('a lazy %s is encoded like the complete one', (shape) => {
+  const items = [bulkReply('a'), integerReply(1), bulkReply('b'), integerReply(-2)];
+  const reply = lazy(shape, shape === 'array' || shape === 'set' ? 4 : 2, items);
+  for (const protocol of [2, 3] as const) expect(encodeReply(reply, protocol)).toEqual(encodeReply(materialize(reply), protocol));
+  const [answer] = decodeForwardAnswers(encodeForwardAnswers([{ request: 1, outcome: { type: 'replied', reply } }]));
+  expect(answer?.outcome).toEqual({ type: 'replied', reply: materialize(reply) });
+});
+
+test('long and lazy replies arrive in order with the others, and their values stay intact', async () => {
+  const text = 'abcdefg'.repeat(100_000);
+  const long = bulkReply(text);
+  const numbers = Array.from({ length: 30_000 }, (_, at) => at);
+  const nested = lazy('array', 2, [long, lazy('array', numbers.length, numbers.map(integerReply))]);
+  const { client } = await send([OK, long, arrayReply([nested, OK]), long, OK]);
+  const received = Buffer.concat(await client.toArray()).toString();
+  const bulk = `$${text.length}\r\n${text}\r\n`;
+  const list = `*${numbers.length}\r\n${numbers.map((number) => `:${number}\r\n`).join('')}`;
+  expect(received === `+OK\r\n${bulk}*2\r\n*2\r\n${bulk}${list}+OK\r\n${bulk}+OK\r\n`).toBe(true);
+  expect(encodeReply(long, 2).length).toBe(bulk.length);
+});
+
+test('a lazy reply is created only as the client reads, and ends when the client is gone', async () => {
+  const item = bulkReply(Buffer.alloc(1000));
+  const length = 1_000_000;
+  let created = 0;
+  let hasEnded = false;
+  function* iterate(): Generator<Reply> {
+    try {
+      for (; created < length; created += 1) yield item;
+    } finally {
+      hasEnded = true;
+    }
+  }
+  const { client, output } = await send([{ type: 'lazy', shape: 'array', length, iterate }]);
+  let before = -1;
+  await eventually('the socket is full', () => {
+    const isStuck = created > 0 && created === before;
+    before = created;
+    return isStuck;
+  });
+  expect(output.unreadBytes).toBeLessThan(256 * 1024);
+  client.destroy();
+  await eventually('the iteration has ended', () => hasEnded);
+  expect(created).toBeLessThan(length / 10);
+});

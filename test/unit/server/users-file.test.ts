@@ -1,0 +1,63 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { parseRules } from '../../../src/users/rules.ts';
+import { parseUsersFile } from '../../../src/users/users-file.ts';
+import { UsersWatch } from '../../../src/server/users-watch.ts';
+
+test.each([
+  ['app on >hunter2', 'expected `user NAME'],
+  ['user a on hunter2', 'invalid rule at position 1'],
+  ['user a #hunter2', '64 lower-case'],
+  ['user a +gte', "'+gte': unknown command"],
+  ['user a +config|gte', 'unknown command'],
+  ['user a -select|1', 'unknown command'],
+  ['user a -@danger', 'unknown category'],
+  ['user a %~a', "'%~a'"],
+  ['user a ~* ~a', 'no effect'],
+  ['user a (+get', 'closing'],
+  ['user a\nuser a', 'line 2: user a is declared twice'],
+  ['user default off ~* &* +@all', 'default user'],
+  ['user default on >hunter2 ~a +get', 'default user'],
+  ['user default on nopass ~* &* +@all', 'default user'],
+])('S19: %j is rejected without showing a password', (text, reason) => {
+  const parsed = parseUsersFile(text);
+  expect(parsed).toEqual({ ok: false, reason: expect.stringContaining(reason) });
+  expect(JSON.stringify(parsed)).not.toContain('hunter2');
+});
+
+test('a member loads a changed file, and keeps its users while the file is invalid or missing', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-users-'));
+  const file = join(folder, 'users.acl');
+  writeFileSync(file, '# a comment\nuser a on >p\n');
+  const watch = new UsersWatch(file);
+  const applied: string[] = [];
+  let check = (): void => undefined;
+  const schedule = (_ms: number, next: () => void) => {
+    check = next;
+    return () => undefined;
+  };
+  const log = { info: () => undefined, error: () => undefined };
+  watch.start({ schedule, wallMs: () => 0, monotonicMs: () => 0 }, log, (users) => applied.push(users[0]!.name));
+  writeFileSync(file, 'user b on >p +gte');
+  check();
+  expect(watch.status('token')).toMatchObject({ loaded: [{ name: 'a' }], error: expect.stringContaining('+gte') });
+  writeFileSync(file, 'user b on >p +get');
+  check();
+  expect(watch.error).toBeNull();
+  expect(watch.status('token')).not.toEqual(watch.status('another token'));
+  rmSync(folder, { recursive: true });
+  check();
+  expect(watch.error).toContain('cannot be read');
+  expect(applied).toEqual(['a', 'b']);
+});
+
+test.each([
+  ['on ~* +get', 'leave out "on"'],
+  ['~* >hunter2', 'passwordSecretRef'],
+  ['nopass ~*', 'passwordSecretRef'],
+])('the rules %j, copied from an ACL file into the spec, are rejected with the fix', (rules, fix) => {
+  expect(parseRules(rules)).toEqual({ ok: false, reason: expect.stringContaining(fix) });
+  expect(JSON.stringify(parseRules(rules))).not.toContain('hunter2');
+});

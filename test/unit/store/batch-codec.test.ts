@@ -1,0 +1,89 @@
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import {
+  BATCH_FORMAT_VERSION,
+  decodeBatch,
+  encodeBatch,
+  encodedBatchBytes,
+  originsIn,
+  writeSingleBatch,
+} from '../../../src/store/batch-codec.ts';
+import { prepareCommand } from '../../../src/redis/command-table.ts';
+import { ByteWriter, joinParts, MalformedBytesError, PartsWriter, SHARED_BYTES_MIN } from '../../../src/base/bytes.ts';
+import { batches } from '../../support/arbitrary.ts';
+import { commandOf } from '../../support/commands.ts';
+
+describe('encoding batches', () => {
+  test('a decoded batch equals the original, and its length was computed correctly', () => {
+    fc.assert(
+      fc.property(batches, (value) => {
+        const bytes = encodeBatch(value);
+        expect(bytes.length).toBe(encodedBatchBytes(value));
+        expect(decodeBatch(bytes)).toEqual(value);
+      }),
+    );
+  });
+
+  test('S16: the bytes of a batch stay the same, including the positions of its keys', () => {
+    const transaction = { type: 'transaction', watches: [], commands: [commandOf('INCR', 'n')] } as const;
+    const operations = [commandOf('SET', 'key', 'value'), { type: 'tick' }, transaction] as const;
+    expect(encodeBatch({ timeMs: 1000, dataBytesMax: 2000, operations }).toString('hex')).toBe(
+      '03e8030000000000d00700000000000300000033000200000057374591edc300030000006b65790500000076616c7565' +
+        '0200010000000000010000002200010000009681c910a33500010000006e',
+    );
+  });
+
+  test('names the operations that a member forwarded', () => {
+    const [member, other] = ['a'.repeat(16), 'b'.repeat(16)];
+    const batch = { timeMs: 1, dataBytesMax: 2, operations: [{ type: 'tick' }, { type: 'tick' }, { type: 'tick' }] } as const;
+    const origins = [
+      { member, request: 5, position: 0 },
+      { member: other, request: 6, position: 1 },
+      { member, request: 7, position: 2 },
+    ];
+    const bytes = encodeBatch(batch, origins);
+    expect(decodeBatch(bytes)).toEqual(batch);
+    expect(originsIn(bytes)).toEqual(origins);
+    expect(originsIn(encodeBatch(batch))).toEqual([]);
+  });
+
+  test('the format version comes first, and the error for an unknown one names it', () => {
+    const bytes = encodeBatch({ timeMs: 1, operations: [] });
+    expect(bytes[0]).toBe(BATCH_FORMAT_VERSION);
+    bytes[0] = 77;
+    expect(() => decodeBatch(bytes)).toThrow('batch format 77');
+  });
+
+  test('bytes that are truncated, too long or random throw only the typed error', () => {
+    fc.assert(
+      fc.property(batches, fc.nat(), fc.nat(255), (value, at, replacement) => {
+        const bytes = encodeBatch(value);
+        expect(() => decodeBatch(bytes.subarray(0, at % bytes.length))).toThrow(MalformedBytesError);
+        expect(() => decodeBatch(Buffer.concat([bytes, Buffer.of(0)]))).toThrow(MalformedBytesError);
+        bytes[at % bytes.length] = replacement;
+        try {
+          decodeBatch(bytes);
+        } catch (error) {
+          expect(error).toBeInstanceOf(MalformedBytesError);
+        }
+      }),
+    );
+  });
+
+  test('an impossible count allocates no memory', () => {
+    const bytes = Buffer.concat([encodeBatch({ timeMs: 0, operations: [] }).subarray(0, 15), Buffer.of(255, 255, 255, 255)]);
+    expect(() => decodeBatch(bytes)).toThrow('a batch is too short for 4294967295 items');
+  });
+});
+
+test('an operation with long arguments is written like its batch, without a copy of them', () => {
+  const long = Buffer.alloc(SHARED_BYTES_MIN, 'abc');
+  const command = prepareCommand([Buffer.from('MSET'), Buffer.from('a'), long, Buffer.from('b'), long], 1);
+  if (command.type !== 'command') throw new Error('MSET is valid');
+  const operation = { type: 'transaction', watches: [], commands: [command, command] } as const;
+  const writer = new PartsWriter();
+  writeSingleBatch(writer, operation);
+  const parts = writer.finish();
+  expect(parts.filter(({ bytes, isShared }) => bytes === long && isShared)).toHaveLength(4);
+  expect(joinParts(parts).equals(new ByteWriter().bytes(encodeBatch({ timeMs: 0, operations: [operation] })).view())).toBe(true);
+});

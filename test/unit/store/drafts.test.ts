@@ -1,0 +1,148 @@
+/** A leader runs random operations, and undoes some. Its committed state and its follower's must have the same bytes at all times. */
+import { describe, expect, test } from '@jest/globals';
+import { mayWait } from '../../../src/store/command.ts';
+import type { Command } from '../../../src/store/command.ts';
+import { prepareCommand } from '../../../src/redis/command-table.ts';
+import type { SealedEntry } from '../../../src/store/drafts.ts';
+import type { Operation } from '../../../src/store/operation.ts';
+import type { StateMachine } from '../../../src/store/state-machine.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { wordsOf } from '../../support/commands.ts';
+import { restore, snapshotOf, stateAt } from './driver.ts';
+
+const MEMBER = '00000000000000aa';
+const DATA_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Each word in capitals after a colon stands for a random value. */
+const COMMANDS = `
+  SET s:KEY :VALUE | SET s:KEY :VALUE PX :MS | APPEND s:KEY :VALUE | SETRANGE s:KEY :OFFSET :VALUE | SETBIT s:KEY :OFFSET 1 | GETDEL s:KEY |
+  INCR n:KEY | BITFIELD s:KEY INCRBY u8 :OFFSET 3 SET u16 :OFFSET 9 | BITOP OR s:KEY s:KEY s:KEY | GETEX s:KEY PX :MS | MSET s:KEY a n:KEY 1 |
+  PFADD p:KEY :MANY | PFADD p:KEY :NAME | PFMERGE p:KEY p:KEY | DEL :ANY | PEXPIRE :ANY :MS | PERSIST :ANY | RENAME :ANY :ANY |
+  COPY :ANY :ANY REPLACE | MOVE :ANY 1 | HSET h:KEY :NAME :VALUE | HSET h:KEY :MANY | HDEL h:KEY :NAME :NAME | HINCRBY h:KEY count 1 |
+  RPUSH l:KEY :VALUE | LPUSH l:KEY :MANY | LPOP l:KEY :SMALL | LSET l:KEY :SMALL :VALUE | LTRIM l:KEY :SMALL -2 | LTRIM l:KEY 0 :SMALL |
+  LREM l:KEY 0 :NAME | LMOVE l:KEY l:KEY LEFT RIGHT | BLPOP l:KEY 1 | BLMOVE l:KEY l:KEY LEFT LEFT 0 | SORT l:KEY ALPHA STORE l:KEY |
+  SADD t:KEY :NAME | SADD t:KEY :MANY | SPOP t:KEY :SMALL | SMOVE t:KEY t:KEY :NAME | SUNIONSTORE t:KEY t:KEY t:KEY |
+  ZADD z:KEY :SMALL :NAME | ZUNIONSTORE z:KEY 2 z:KEY t:KEY | ZINCRBY z:KEY 1 :NAME | ZPOPMIN z:KEY :SMALL | ZREMRANGEBYRANK z:KEY :SMALL -3 |
+  ZREMRANGEBYRANK z:KEY 0 :SMALL | ZRANGESTORE z:KEY z:KEY 0 -2 | BZPOPMAX z:KEY 1 | XADD x:KEY * f :VALUE | XADD x:KEY * :MANY |
+  XADD x:KEY MAXLEN :SMALL * f v | XTRIM x:KEY MAXLEN ~ :SMALL | XGROUP CREATE x:KEY g 0 MKSTREAM | XGROUP DELCONSUMER x:KEY g c |
+  XREADGROUP GROUP g c COUNT 2 STREAMS x:KEY > | XREADGROUP GROUP g d BLOCK 500 STREAMS x:KEY > | XREADGROUP GROUP g c STREAMS x:KEY 0 |
+  XAUTOCLAIM x:KEY g e 0 0 COUNT 3 | XSETID x:KEY 99999999999999 | PUBLISH news :NAME | SCRIPT LOAD :SCRIPT | EVAL :SCRIPT 0 |
+  FUNCTION LOAD REPLACE :LIBRARY | FUNCTION DELETE :LIBRARYNAME`
+  .split('|')
+  .map((line) => line.trim().split(' '));
+const RARE_COMMANDS = [['FLUSHDB'], ['SWAPDB', '0', '1'], ['SCRIPT', 'FLUSH'], ['FUNCTION', 'FLUSH']];
+
+/** Runs the commands in its arguments, each after its number of words. With `forever` at the end, it has to be stopped. */
+const RUNNER = `local at = 1
+  while ARGV[at] and ARGV[at] ~= 'forever' do redis.pcall(unpack(ARGV, at + 1, at + ARGV[at])) at = at + ARGV[at] + 1 end
+  while ARGV[at] do end`;
+
+class Operations {
+  readonly #random: SeededRandom;
+  readonly #level: number;
+  #requests = 0;
+
+  constructor(random: SeededRandom, level: number) {
+    this.#random = random;
+    this.#level = level;
+  }
+
+  next(): Operation {
+    const kind = this.#random.below(40);
+    if (kind === 0) return { type: 'notify-events', flags: this.#pick(['', 'KEAn']) };
+    if (kind === 1) return { type: 'forget-waiters', member: MEMBER, currentProcess: this.#random.below(2) };
+    if (kind < 5) return { type: 'transaction', watches: [], commands: [this.#command(), this.#script(), this.#command()] };
+    const command = kind < 10 ? this.#script() : this.#command();
+    const waiter = { member: MEMBER, process: this.#random.below(2), request: (this.#requests += 1) };
+    return mayWait(command) ? { type: 'blocking', waiter, command } : command;
+  }
+
+  #script(): Command {
+    const calls = [this.#words(), this.#words(), this.#words()].flatMap((words) => [String(words.length), ...words]);
+    return this.#prepare(['EVAL', RUNNER, '0', ...calls, ...(this.#level > 1 && this.#random.below(2) === 0 ? ['forever'] : [])]);
+  }
+
+  #command(): Command {
+    return this.#prepare(this.#words());
+  }
+
+  #prepare(words: readonly string[]): Command {
+    const command = prepareCommand(wordsOf(words), this.#level);
+    if (command.type !== 'command') throw new Error(`${words[0]} is invalid`);
+    return command;
+  }
+
+  #words(): string[] {
+    return this.#pick(this.#random.below(150) === 0 ? RARE_COMMANDS : COMMANDS).flatMap((word) => this.#fill(word));
+  }
+
+  #fill(word: string): string | string[] {
+    const below = (bound: number): number => this.#random.below(bound);
+    const name = (): string => `name-of-a-member-${below(3000)}`;
+    const fillers: Record<string, () => string | string[]> = {
+      ':VALUE': () => String(below(10)).repeat(this.#pick([1, 30, 900, 3000, 20_000])),
+      ':NAME': name,
+      ':MANY': () => Array.from({ length: this.#pick([6, 80, 1200]) }, name),
+      ':MS': () => String(1 + below(3000)),
+      ':OFFSET': () => String(below(30_000)),
+      ':SMALL': () => String(1 + below(9)),
+      ':ANY': () => `${this.#pick('sshltzxp'.split(''))}:${below(3)}`,
+      ':SCRIPT': () => `return ${below(20)}`,
+      ':LIBRARYNAME': () => `l${below(3)}`,
+      ':LIBRARY': () => `#!lua name=l${below(3)}\nredis.register_function('f${below(5)}', function() return 1 end)`,
+    };
+    return fillers[word]?.() ?? word.replace('KEY', String(below(3)));
+  }
+
+  #pick<Item>(items: readonly Item[]): Item {
+    return items[this.#random.below(items.length)] as Item;
+  }
+}
+
+function supervised(state: StateMachine): StateMachine {
+  let questions = 0;
+  const idle = { onWork: () => undefined, shouldScriptPause: () => false, subscribersOf: () => 0 };
+  state.superviseBy({ ...idle, mayScriptContinue: () => (questions += 1) % 6 !== 0 }, DATA_BYTES_MAX);
+  return state;
+}
+
+describe.each([
+  { level: 2, seeds: [1, 2, 3] },
+  { level: 1, seeds: [5] },
+])('at feature level $level', ({ level, seeds }) => {
+  test.each(seeds)('a follower has what the leader has committed, whatever the leader undoes (seed %i)', (seed) => {
+    const random = new SeededRandom(seed);
+    const operations = new Operations(random, level);
+    let [leader, follower] = [supervised(stateAt(level)), supervised(stateAt(level))];
+    let [timeMs, index, term, comparisons] = [1_700_000_000_000, 0, 1, 0];
+    const sealed: SealedEntry[] = [];
+    for (let step = 0; step < 220; step += 1) {
+      timeMs += random.below(100);
+      const next = index + 1 + sealed.length;
+      leader.drafts.begin({ term, index: next, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
+      for (let left = random.below(8); left > 0; left -= 1) leader.drafts.run(operations.next());
+      if (random.below(8) === 0) leader.drafts.undo(0);
+      else sealed.push(leader.drafts.seal(16_000));
+      const committed = sealed.splice(0, random.below(3)).flatMap(({ payloads }) => payloads);
+      for (const payload of committed) {
+        index += 1;
+        for (const state of [leader, follower]) state.apply(index, payload);
+        expect(JSON.stringify(follower.announcements).length).toBe(JSON.stringify(leader.announcements).length);
+        // Also between the parts of a long entry.
+        if (random.below(40) === 0) follower = supervised(restore(snapshotOf(leader), 50_000));
+      }
+      const isFailover = random.below(12) === 0;
+      if (isFailover) {
+        leader.drafts.undo();
+        [leader, follower, term, sealed.length] = [follower, leader, term + 1, 0];
+        expect(leader.dataBytes).toBe(follower.dataBytes);
+      }
+      expect(follower.stateHash).toBe(leader.stateHash);
+      if (!isFailover && random.below(5) > 0) continue;
+      comparisons += 1;
+      expect({ step, isSame: snapshotOf(follower).equals(snapshotOf(leader)) }).toEqual({ step, isSame: true });
+    }
+    expect(comparisons).toBeGreaterThan(20);
+    expect(follower.keys).toBeGreaterThan(0);
+  });
+});

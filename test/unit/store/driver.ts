@@ -1,0 +1,133 @@
+/** Runs Redis commands, given as text, on a state machine, and returns the replies as text. */
+import { encodeBatch } from '../../../src/store/batch-codec.ts';
+import { prepareCommand } from '../../../src/redis/command-table.ts';
+import { Key } from '../../../src/store/key.ts';
+import type { Operation } from '../../../src/store/operation.ts';
+import { Pace } from '../../../src/store/pace.ts';
+import { StateMachineRestorer } from '../../../src/store/restorer.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
+import type { Reply } from '../../../src/base/reply.ts';
+import { commandOf, wordsOf } from '../../support/commands.ts';
+import { Keyspace } from '../../../src/store/keyspace.ts';
+
+export type Words = readonly (string | Uint8Array)[];
+
+/** Splits a line such as `a b "c d"` into words like a shell, without escapes; `""` is an empty word. */
+export function cut(line: string): string[] {
+  return [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
+}
+
+export type Shown = string | readonly Shown[];
+
+export function show(reply: Reply): Shown {
+  switch (reply.type) {
+    case 'simple':
+      return `+${reply.text}`;
+    case 'error':
+      return `-${reply.message}`;
+    case 'integer':
+      return `:${reply.value}`;
+    case 'bulk':
+      return Buffer.from(reply.bytes).toString('latin1');
+    case 'null':
+      return '(nil)';
+    case 'null-array':
+      return '(nil array)';
+    case 'array':
+    case 'set':
+      return reply.items.map(show);
+    case 'map':
+    case 'pairs':
+    case 'keyed':
+      return reply.entries.flat().map(show);
+    case 'double':
+      return String(reply.value);
+    default:
+      throw new Error(`the keyspace does not answer ${reply.type}`);
+  }
+}
+
+export function keyOf(text: string): Key {
+  return new Key(Buffer.from(text, 'latin1'));
+}
+
+/** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
+export function stateAt(featureLevel: number): StateMachine {
+  const keyspace = new Keyspace();
+  keyspace.featureLevel = featureLevel;
+  return new StateMachine(keyspace);
+}
+
+export class Driver {
+  readonly state: StateMachine;
+  timeMs: number;
+  index: number;
+  dataBytesMax = Number.MAX_SAFE_INTEGER;
+  /** At level 1: whether a client gets the replies. */
+  isAnswered = true;
+
+  constructor(state = stateAt(2), timeMs = 1_700_000_000_000, index = 0) {
+    this.state = state;
+    this.timeMs = timeMs;
+    this.index = index;
+  }
+
+  apply(...operations: Operation[]): Shown[] {
+    const { state, timeMs, dataBytesMax } = this;
+    this.index += 1;
+    if (state.featureLevel === 1)
+      return state.apply(this.index, encodeBatch({ timeMs, dataBytesMax, operations }), this.isAnswered).map(show);
+    state.drafts.begin({
+      term: 1,
+      index: this.index,
+      timeMs,
+      dataBytesMax,
+      hasTick: operations.some(({ type }) => type === 'tick'),
+    });
+    const replies = operations.map((operation) => show(state.drafts.run(operation)));
+    for (const payload of state.drafts.seal(Infinity).payloads) state.apply(this.index, payload);
+    return replies;
+  }
+
+  /** Runs any command as its own log entry. If a session would reject the command, returns the error without applying anything. */
+  run(...words: Words): Shown {
+    const prepared = prepareCommand(wordsOf(words), this.state.featureLevel);
+    return prepared.type === 'command' ? (this.apply(prepared)[0] ?? []) : show(prepared.reply);
+  }
+
+  line(line: string): Shown {
+    return this.run(...cut(line));
+  }
+
+  /** The limit for data determines how long the reply may be. */
+  read(line: string, nowMs = this.timeMs): Shown {
+    this.state.superviseBy(new Pace().supervisor, this.dataBytesMax);
+    return show(this.state.read(commandOf(...cut(line)), nowMs));
+  }
+
+  tick(): void {
+    this.apply({ type: 'tick' });
+  }
+
+  touch(key: string): number {
+    return this.state.modRevision(keyOf(key));
+  }
+
+  /** Runs EXEC. `watches` maps each watched key to its last touch as seen by WATCH. */
+  exec(watches: Readonly<Record<string, number>>, ...lines: string[]): Shown {
+    const watched = Object.entries(watches).map(([key, modRevision]) => ({ key: keyOf(key), modRevision }));
+    const commands = lines.map((line) => commandOf(...cut(line)));
+    return this.apply({ type: 'transaction', watches: watched, commands })[0] ?? [];
+  }
+}
+
+export function snapshotOf(state: StateMachine): Buffer {
+  return Buffer.concat([...state.chunks()]);
+}
+
+/** @param pieceBytes size of the pieces in which the snapshot arrives */
+export function restore(bytes: Uint8Array, pieceBytes = 1000): StateMachine {
+  const restorer = new StateMachineRestorer();
+  for (let start = 0; start < bytes.length; start += pieceBytes) restorer.push(bytes.subarray(start, start + pieceBytes));
+  return restorer.finish();
+}
