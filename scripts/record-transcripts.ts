@@ -1,12 +1,12 @@
 /**
- * Plays every transcript, records what happens now, and updates the page that shows some of them. `git diff` shows what changed.
+ * Plays every transcript, records what happens now, and updates the pages that show some of them. `git diff` shows what changed.
  *
  *   npx esbuild scripts/record-transcripts.ts --bundle --platform=node --format=esm --packages=external
  * node --input-type=module
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readTranscripts, writeTranscript } from '../test/transcripts/files.ts';
-import { drawPage, OTHER_PAGES, PAGE, redraw } from '../test/transcripts/page.ts';
+import { PAGES, redraw } from '../test/transcripts/page.ts';
 import { play } from '../test/transcripts/transcript.ts';
 
 let failures = 0;
@@ -20,7 +20,6 @@ for (const file of readTranscripts()) {
   }
 }
 if (failures === 0) {
-  writeFileSync(PAGE, drawPage(readTranscripts()));
-  for (const page of OTHER_PAGES) writeFileSync(page, redraw(readFileSync(page, 'utf8'), readTranscripts()));
+  for (const page of PAGES) writeFileSync(page, redraw(readFileSync(page, 'utf8'), readTranscripts()));
 }
 process.exitCode = failures === 0 ? 0 : 1;

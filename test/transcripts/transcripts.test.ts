@@ -1,10 +1,10 @@
-/** Checks that the transcripts match the behaviour of the protocol cores. `make transcripts` updates them. */
+/** Checks that the transcripts match the behaviour of the protocol cores. `make generate` updates them. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import type { AnyMessage } from '../support/promises.ts';
 import { readTranscripts } from './files.ts';
 import type { Happening } from './happenings.ts';
-import { drawPage, OTHER_PAGES, PAGE, redraw } from './page.ts';
+import { PAGES, redraw } from './page.ts';
 import { play } from './transcript.ts';
 
 const files = readTranscripts();
@@ -14,11 +14,7 @@ test.each(files)('$protocol: $name', (file) => {
   expect(play(file).text).toBe(file.text);
 });
 
-test(`${PAGE} matches the transcripts`, () => {
-  expect(readFileSync(PAGE, 'utf8')).toBe(drawPage(files));
-});
-
-test.each(OTHER_PAGES)('the diagrams in %s match the transcripts', (path) => {
+test.each(PAGES)('the diagrams in %s match the transcripts', (path) => {
   const page = readFileSync(path, 'utf8');
   expect(redraw(page, files)).toBe(page);
 });
