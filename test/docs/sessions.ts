@@ -151,7 +151,7 @@ export const NOT_RUN: readonly { readonly page: string; readonly heading: string
   {
     page: 'README.md',
     heading: 'Quorate',
-    why: '`make test` is what runs these tests, and `make run` is `quorate-dev`, which test/integration/cli/dev.long.test.ts starts',
+    why: '`make test` is what runs these tests; other tests install the program, run `quorate serve`, and start the cluster of `make run`',
   },
   {
     page: 'docs/guides/monitor.md',
