@@ -65,7 +65,7 @@ export const ISOLATED = { writesMs: 750, readsMs: 1_000 };
 
 /**
  * Processing time of the members, without disks and network latency, measured with all members and clients on two CPU cores
- * (docs/benchmarks.md).
+ * (docs/how-it-works/performance.md).
  */
 const MEASURED = {
   /** Of a single `SET` and a single `GET` on an idle cluster. */
