@@ -10,6 +10,7 @@ import { commandTable } from '../src/redis/command-table.ts';
 import { StateMachineRestorer } from '../src/store/restorer.ts';
 import { StateMachine } from '../src/store/state-machine.ts';
 import { present } from '../src/base/assert.ts';
+import { CATALOG } from '../src/catalog.ts';
 
 const keys = Number(process.argv[2] ?? 1_000_000);
 const COMMANDS_PER_ENTRY = 100;
@@ -51,7 +52,7 @@ function memoryBytes(): number {
 }
 
 class Member {
-  readonly state = new StateMachine();
+  readonly state = StateMachine.empty(CATALOG);
   #index = 0;
 
   /** Applies entries with several commands each, like a busy leader. */
@@ -112,7 +113,7 @@ function* collect(from: Iterable<Buffer>): Generator<void, void, undefined> {
 }
 
 function* restore(): Generator<void, void, undefined> {
-  const restorer = new StateMachineRestorer();
+  const restorer = new StateMachineRestorer(CATALOG);
   for (const chunk of snapshot) {
     restorer.push(chunk);
     yield;

@@ -68,4 +68,6 @@ export interface SpaceMachine {
   apply(space: SpaceWriter, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */
   addsData(payload: Buffer): boolean;
+  /** The other shards that hold content of this space, each with its number of blobs. */
+  usedShards?(view: SpaceView): ReadonlyMap<number, number>;
 }

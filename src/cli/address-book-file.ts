@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { addressIn, parseAddressBook, sameAddress } from '../base/address-book.ts';
 import type { AddressBook, ResolveAddress } from '../base/address-book.ts';
 import { errnoOf } from '../disk/errno.ts';
-import { UsageError } from './command.ts';
+import { UsageError } from '../system/command.ts';
 
 export const ADDRESS_BOOK_VARIABLE = 'QUORATE_ADDRESS_BOOK';
 

@@ -2,7 +2,7 @@
 import { Help, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { addArchiveCommands } from './backup/archive-commands.ts';
-import type { CommandContext } from './command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { addCompletionCommands } from './completion/completion-commands.ts';
 import { addConsoleCommand, addConsoleServerCommand } from './console-commands.ts';
 import { addDevAliases } from './dev-aliases.ts';

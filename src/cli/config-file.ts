@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { parseNodeConfig } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { Clock } from '../base/clock.ts';
-import { UsageError } from './command.ts';
+import { UsageError } from '../system/command.ts';
 
 const PEERS_REUSE_MS = 200;
 

@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { nearest } from './nearest.ts';
+import { nearest } from '../base/nearest.ts';
 
 /** Unlike commander's own help command, it supports nested commands and suggests similar names. */
 export function addHelpCommand(program: CommandUnknownOpts): void {

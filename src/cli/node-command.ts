@@ -4,8 +4,8 @@ import { nodeConfigFromEnvironment } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import { systemClock } from '../system/clock.ts';
 import { addressesFrom } from './address-book-file.ts';
-import { EXIT_DONE, EXIT_FAILED, UsageError } from './command.ts';
-import type { CommandContext } from './command.ts';
+import { EXIT_DONE, EXIT_FAILED, UsageError } from '../system/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { configFromFile } from './config-file.ts';
 import { openLog, stopOnSignal } from './process.ts';
 

@@ -3,8 +3,8 @@ import { operatorSettingsFrom } from '../operator/settings.ts';
 import { systemClock } from '../system/clock.ts';
 import { systemRandom } from '../system/random.ts';
 import { addressesFrom } from './address-book-file.ts';
-import { UsageError } from './command.ts';
-import type { CommandContext } from './command.ts';
+import { UsageError } from '../system/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { openLog, stopOnSignal } from './process.ts';
 
 export function addOperatorCommand(program: CommandUnknownOpts, { env }: CommandContext): void {

@@ -3,8 +3,8 @@ import type { RequestOptions } from 'node:http';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { ResolveAddress } from '../base/address-book.ts';
 import { addressesFrom } from './address-book-file.ts';
-import { CommandError, EXIT_FAILED, UsageError } from './command.ts';
-import type { CommandContext } from './command.ts';
+import { CommandError, EXIT_FAILED, UsageError } from '../system/command.ts';
+import type { CommandContext } from '../system/command.ts';
 
 const PROBE_TIMEOUT_MS = 5000;
 const HTTP_PORT = 80;

@@ -3,7 +3,7 @@ import { pino } from 'pino';
 import type { Logger } from 'pino';
 import { errorMessage } from '../base/error-message.ts';
 import { BUILD_VERSION } from '../base/build.ts';
-import { CommandError, EXIT_FAILED } from './command.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
 
 /** Writes synchronously, so that the last lines before an exit are not lost. */
 export function openLog(level: string): Logger {

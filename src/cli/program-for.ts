@@ -1,6 +1,6 @@
 /** Loads the commands that an invocation needs. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { CommandContext } from './command.ts';
+import type { CommandContext } from '../system/command.ts';
 import type { Invocation } from './invocation.ts';
 import { addNodeCommand } from './node-command.ts';
 import { createProgram } from './run.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { readSecret } from '../member/secrets.ts';
-import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from './command.ts';
-import type { CommandContext } from './command.ts';
+import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../system/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { Membership, NO_LEADER } from '../serve/membership.ts';
 import { DIR, readEnvironment } from './serve-command.ts';
 import { StoreFolder } from '../serve/store-folder.ts';

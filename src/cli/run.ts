@@ -1,8 +1,8 @@
 /** Runs a command line with commander, on the streams of the context instead of those of the process. */
 import { Command, CommanderError, Help } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { CommandError, EXIT_DONE, EXIT_FAILED, EXIT_USAGE, USAGE_HINT } from './command.ts';
-import type { CommandContext, ExitCode } from './command.ts';
+import { CommandError, EXIT_DONE, EXIT_FAILED, EXIT_USAGE, USAGE_HINT } from '../system/command.ts';
+import type { CommandContext, ExitCode } from '../system/command.ts';
 
 const HELP_COLUMNS = 100;
 

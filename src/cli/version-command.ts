@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
-import type { CommandContext } from './command.ts';
+import type { CommandContext } from '../system/command.ts';
 
 export const VERSION_TEXT = `${BUILD_VERSION} (feature level ${FEATURE_LEVEL_MAX})`;
 

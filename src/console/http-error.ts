@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { errorMessage } from '../base/error-message.ts';
-import { CommandError, EXIT_FORBIDDEN, EXIT_NOT_FOUND } from '../cli/command.ts';
+import { CommandError, EXIT_FORBIDDEN, EXIT_NOT_FOUND } from '../system/command.ts';
 import { UnknownUserError } from '../inspect/rights.ts';
 
 /** Ends a request to the console with this status. The page shows the message. */

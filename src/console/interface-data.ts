@@ -12,11 +12,11 @@ import { parseXml } from '../s3/http/xml.ts';
 import type { XmlElement } from '../s3/http/xml.ts';
 import type { Access } from '../inspect/access.ts';
 import { openMemberPort } from '../inspect/tunnel.ts';
-import { podFor } from '../cli/plugin/connect-command.ts';
 import { HttpError } from './http-error.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
 import { limitStream, permittedPassword, shownText } from './member-data.ts';
 import type { ObjectRow, Views } from './views.ts';
+import { podFor } from '../inspect/connection-target.ts';
 
 interface Search {
   readonly prefix: string;

@@ -1,7 +1,7 @@
 /** The console on the user's own machine, for `kubectl quorate console` and the development cluster. */
 import { CONSOLE_PORT } from '../api/constants.ts';
 import { errorMessage } from '../base/error-message.ts';
-import { CommandError, EXIT_FAILED } from '../cli/command.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import type { Access } from '../inspect/access.ts';
 import { ConsoleServer } from './server.ts';
 import { KeySignIn } from './sign-in.ts';

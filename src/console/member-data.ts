@@ -11,13 +11,13 @@ import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import type { Access } from '../inspect/access.ts';
 import { MissingPermissionError } from '../inspect/rights.ts';
 import { openMemberPort } from '../inspect/tunnel.ts';
-import { passwordOf, podFor } from '../cli/plugin/connect-command.ts';
 import { RespConnection } from '../redis/client/connection.ts';
 import { bytesText } from '../inspect/view/bytes.ts';
 import { quote } from '../inspect/view/reply-text.ts';
 import { HttpError, httpErrorOf } from './http-error.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
 import type { KeyRow, SlowRow, Views } from './views.ts';
+import { passwordOf, podFor } from '../inspect/connection-target.ts';
 
 /** Resolves with the reply as plain values. @throws HttpError for an error reply */
 type Ask = (...words: readonly (string | Buffer)[]) => Promise<unknown>;

@@ -8,8 +8,6 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { Access } from '../inspect/access.ts';
 import { MissingPermissionError } from '../inspect/rights.ts';
-import { explain } from '../cli/plugin/explain-command.ts';
-import { membersOf } from '../cli/plugin/members-command.ts';
 import { clusterView } from '../inspect/view/cluster-view.ts';
 import { summary } from '../inspect/view/explain-text.ts';
 import { HttpError } from './http-error.ts';
@@ -17,6 +15,8 @@ import { listEtcdKeys, listObjects } from './interface-data.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
 import { findKeys, slowCommands } from './member-data.ts';
 import type { Views } from './views.ts';
+import { explain } from '../inspect/explain.ts';
+import { membersOf } from '../inspect/look.ts';
 
 /** Names become parts of paths on the API server, so `..` must not pass. */
 const objectName = z.string().regex(/^[a-z0-9][-a-z0-9]{0,62}$/, 'must consist of lower-case letters, digits and hyphens');

@@ -1,6 +1,6 @@
 /** The program `quorate-dev`: it starts a development cluster, and has commands to work with it. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import type { CommandContext } from '../cli/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { addCompletionCommands } from '../cli/completion/completion-commands.ts';
 import { addHelpCommand } from '../cli/help-command.ts';
 import { createProgram } from '../cli/run.ts';

@@ -1,7 +1,7 @@
 /** Addresses such as `redis://user:password@old-redis:6379`, and connections to them. */
 import type { Duplex } from 'node:stream';
 import { PORTS } from '../api/constants.ts';
-import { CommandError, EXIT_FAILED, EXIT_UNREACHABLE, UsageError } from '../cli/command.ts';
+import { CommandError, EXIT_FAILED, EXIT_UNREACHABLE, UsageError } from '../system/command.ts';
 import { ConnectionLostError, RespConnection } from '../redis/client/connection.ts';
 import { tcpServer } from '../redis/client/server.ts';
 import type { Trust } from '../redis/client/server.ts';

@@ -1,6 +1,6 @@
 /** Shows the progress of an import: a terminal shows one line that is updated, other outputs get a new line regularly. */
 import type { Clock } from '../base/clock.ts';
-import type { CommandContext } from '../cli/command.ts';
+import type { CommandContext } from '../system/command.ts';
 
 const TERMINAL_MS = 500;
 const LOG_MS = 10_000;

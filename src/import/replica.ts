@@ -7,7 +7,7 @@ import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { pause } from '../base/timing.ts';
 import { encodeCommand } from '../redis/client/reply-parser.ts';
-import { CommandError, EXIT_FAILED } from '../cli/command.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import { authentication, openStream } from './endpoint.ts';
 import type { Endpoint } from './endpoint.ts';
 import { ReplicationStream } from './replication-stream.ts';

@@ -6,7 +6,7 @@ import type { Words } from '../redis/rdb/restore.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import { ConnectionLostError } from '../redis/client/connection.ts';
 import type { RespConnection } from '../redis/client/connection.ts';
-import { CommandError, EXIT_UNREACHABLE } from '../cli/command.ts';
+import { CommandError, EXIT_UNREACHABLE } from '../system/command.ts';
 import { connectTo } from './endpoint.ts';
 import type { Endpoint } from './endpoint.ts';
 

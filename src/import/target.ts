@@ -8,7 +8,7 @@ import { pause } from '../base/timing.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import { emptyReplyReason } from '../redis/rdb/restore.ts';
 import type { Words } from '../redis/rdb/restore.ts';
-import { CommandError, EXIT_FAILED } from '../cli/command.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import { ConnectionLostError } from '../redis/client/connection.ts';
 import type { RespConnection } from '../redis/client/connection.ts';
 import { connectTo } from './endpoint.ts';

@@ -18,7 +18,7 @@ import { queryNodes } from '../operator/observe/nodes.ts';
 import type { NodeAnswers, StatusClient } from '../operator/observe/nodes.ts';
 import type { ClusterObjects } from '../operator/observe/objects.ts';
 import type { Observation, UsersObservation } from '../operator/plan/observation.ts';
-import { selectorLabels, selectorText, secretName, statefulSetName } from '../operator/render/names.ts';
+import { selectorLabels, selectorText, secretName, statefulSetName, shardOfMember } from '../operator/render/names.ts';
 import { CONTAINER } from '../operator/render/pod-template.ts';
 import { OPENSHIFT_ANNOTATION } from '../operator/render/settings.ts';
 import { LABELS } from '../api/storage-cluster.ts';
@@ -32,6 +32,10 @@ import { observeUserSecrets } from '../operator/observe/users.ts';
 import { observeTls } from '../operator/observe/tls.ts';
 import { mapShards } from '../operator/shards/concurrently.ts';
 import { byShard } from '../operator/shards/views.ts';
+import type { MemberRow } from './view/members-table.ts';
+import type { NodeStatus } from '../api/node-status.ts';
+import { clusterView } from './view/cluster-view.ts';
+import { memberRow } from './view/members-table.ts';
 
 export interface ObservedCluster {
   readonly observation: Observation;
@@ -208,4 +212,24 @@ class TolerantReads {
   #note(right: Permission): void {
     this.#missing.set(`${right.verb} ${right.resource}`, right);
   }
+}
+
+/** All members that have a pod or are listed in the status. */
+export async function membersOf(
+  access: Access,
+  stored: StoredStorageCluster,
+  nowMs: number,
+): Promise<readonly { readonly row: MemberRow; readonly status: NodeStatus | null }[]> {
+  const view = clusterView(stored, nowMs);
+  const shards = await queryShards(access, view.name);
+  const asked = [...shards.values()].flatMap(({ nodes }) => [...nodes.keys()]);
+  const names = new Set([...view.members.map((member) => member.name), ...asked]);
+  return [...names]
+    .sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))
+    .map((member) => {
+      const place = { namespace: view.namespace, cluster: view.name, name: member };
+      const answers = shards.get(shardOfMember(view.name, member) ?? 0);
+      const node = answers?.nodes.get(member) ?? { kind: 'absent' };
+      return { row: memberRow(place, node, answers?.leader ?? null), status: node.kind === 'answered' ? node.status : null };
+    });
 }

@@ -1,7 +1,7 @@
 /** Errors for missing permissions, with the verb, the resource and the namespace to grant. */
 import type { KubernetesRequest, KubernetesTransport, RequestVerb, WatchRequest } from '../kubernetes/api.ts';
 import { isKubernetesApiError } from '../kubernetes/errors.ts';
-import { CommandError, EXIT_FORBIDDEN } from '../cli/command.ts';
+import { CommandError, EXIT_FORBIDDEN } from '../system/command.ts';
 
 /** In the terms of RBAC. */
 export interface Permission {

@@ -7,7 +7,7 @@ import { Duplex } from 'node:stream';
 import type { InterfaceName } from '../api/interfaces.ts';
 import type { Pod, StoredStorageCluster } from '../kubernetes/objects.ts';
 import { PODS } from '../kubernetes/resources.ts';
-import { CommandError, EXIT_UNREACHABLE } from '../cli/command.ts';
+import { CommandError, EXIT_UNREACHABLE } from '../system/command.ts';
 import type { ApiServer } from './api-server.ts';
 import { MissingPermissionError, permissionFor, UnknownUserError } from './rights.ts';
 import { parseSpec, parseStatus, PORTS } from '../api/storage-cluster.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { EXIT_FAILED, CommandError, UsageError } from '../cli/command.ts';
+import { EXIT_FAILED, CommandError, UsageError } from '../system/command.ts';
 import { kubeConfigCredentials } from '../kubernetes/credentials.ts';
 import { loadKubeConfig } from '../kubernetes/load-kube-config.ts';
 import { systemClock } from '../system/clock.ts';

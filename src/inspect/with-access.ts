@@ -1,5 +1,5 @@
 /** For the plugin's commands: loads the Kubernetes client only when one of them runs, because it takes time and memory. */
-import type { CommandContext } from '../cli/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import type { Access, AccessOptions } from './access.ts';
 
 /** See access.ts. */

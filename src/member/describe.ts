@@ -9,7 +9,7 @@ import { HEALING_REASON } from './readiness.ts';
 import type { StorageNode } from './storage-node.ts';
 import { writeLimit } from './writes/write-pace.ts';
 
-export function describeNode(node: StorageNode, confirmed: boolean, clients: number): NodeStatus {
+export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus {
   const { serving, dataFolder, config } = node;
   const { identity } = dataFolder;
   const { ready, reason } = node.readiness();
@@ -49,7 +49,7 @@ export function describeNode(node: StorageNode, confirmed: boolean, clients: num
     },
     healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
     writeGaps: node.writeGaps.latest,
-    clients,
+    clients: 0,
     shard: serving?.shards.report() ?? null,
     startedAt: new Date(node.startedAtMs).toISOString(),
   };

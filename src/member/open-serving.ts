@@ -47,7 +47,9 @@ export async function openMember(
     damaged: (file, message) => parts.log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
   });
   const snapshot = await files.newest();
-  const state = snapshotState ?? (snapshot ? await restoreState(files, snapshot, ports.clock) : new StateMachine());
+  const state =
+    snapshotState ??
+    (snapshot ? await restoreState(files, snapshot, ports.clock, parts.catalog) : StateMachine.empty(parts.catalog));
   const base: LogBase = snapshot?.header.base ?? initialBase(membership);
   const late: { serving: RunningMember | null } = { serving: null };
   const opened = await openLog({

@@ -150,6 +150,7 @@ export class RunningMember implements PeerHandler {
     this.#receiver = new SnapshotReceiver({
       files: opened.files,
       clock,
+      catalog: parts.catalog,
       reply: (to, receipt) => {
         this.replica.network.send(to, 'control', receipt);
       },

@@ -12,6 +12,7 @@ import type { NodePorts } from './ports.ts';
 import type { ReplicaParts } from './replica.ts';
 import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
+import type { Catalog } from '../store/catalog.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -30,6 +31,7 @@ export interface RunningMemberEvents extends ProtocolEvents {
 
 export interface RunningMemberParts {
   readonly config: NodeConfig;
+  readonly catalog: Catalog;
   readonly identity: Identity;
   readonly membership: Membership;
   readonly folder: string;

@@ -2,13 +2,8 @@
  * The lifecycle of a storage node: its data folder, the running member once the cluster is known, and the status of both. A node
  * that cannot serve keeps running and reports the reason (rules S11, S12, S15, S16), so that users and the operator can see it.
  */
-import type { BootstrapRequest, JoinRequest, RecoverRequest, RestoreRequest } from '../api/admin-calls.ts';
+import type { BootstrapRequest, JoinRequest, RecoverRequest } from '../api/admin-calls.ts';
 import type { Halt, NodeState } from '../api/node-status.ts';
-import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
-import type { FolderReport } from '../backup/recovery/folder-report.ts';
-import { inspectFolder } from '../backup/recovery/inspect-folder.ts';
-import { QUORUM_UNKNOWN, recoverRunningMember } from '../backup/recovery/recover-own.ts';
-import type { Recovered } from '../backup/recovery/recover.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { present } from '../base/assert.ts';
 import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../base/build.ts';
@@ -21,7 +16,6 @@ import type { LogDamage } from '../disk/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
-import type { EtcdActivity } from '../etcd/server/etcd-metrics.ts';
 import type { AdminRefusalReason } from './membership/admin-part.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
@@ -40,14 +34,19 @@ import type { Divergence } from './integrity/state-hashes.ts';
 import type { RunningMember } from './running-member.ts';
 import type { RunningMemberEvents } from './serving-parts.ts';
 import type { StateMachine } from '../store/state-machine.ts';
-import { acceptsRestore, installRestored } from '../server/restore-upload.ts';
+import type { Catalog } from '../store/catalog.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
 export const DRAIN_MS_MAX = 5000;
 
+const QUORUM_UNKNOWN =
+  'this member is halted, so it cannot tell whether the other members still have a quorum; ' +
+  'use `kubectl quorate recover`, or make sure that none of them has a leader and set "quorumIsLost" to true';
+
 export interface StorageNodeParts {
   readonly config: NodeConfig;
+  readonly catalog: Catalog;
   readonly ports: NodePorts;
   readonly dataFolder: DataFolder;
   readonly log: Log;
@@ -60,6 +59,7 @@ export interface StorageNodeParts {
 
 export class StorageNode {
   readonly config: NodeConfig;
+  readonly catalog: Catalog;
   readonly ports: NodePorts;
   readonly startedAtMs: number;
   /** Kept while `#serving` is replaced: calls wait while the member reopens its data. */
@@ -67,10 +67,6 @@ export class StorageNode {
   readonly writeGaps: WriteGaps;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
-  /** Set by the server of the etcd API. */
-  etcdActivity: (() => EtcdActivity) | null = null;
-  /** Set by the server of the S3 API. */
-  chunkClient: ChunkClient | null = null;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -87,6 +83,7 @@ export class StorageNode {
 
   constructor(parts: StorageNodeParts) {
     this.config = parts.config;
+    this.catalog = parts.catalog;
     this.ports = parts.ports;
     this.#log = parts.log;
     this.#fatal = parts.fatal;
@@ -168,11 +165,17 @@ export class StorageNode {
     });
   }
 
-  /** Returns false, and changes nothing, unless this member is empty. */
-  async restore(request: RestoreRequest, state: StateMachine): Promise<boolean> {
+  /** Whether this member is empty and has this ID. A restore gives it a new ID, so a request can succeed only once. */
+  acceptsRestore(id: string): boolean {
+    const { memberId, membership, fenced } = this.#dataFolder.identity;
+    return memberId === id && membership === null && fenced === null;
+  }
+
+  /** Returns false, and changes nothing, unless `acceptsRestore`. @param install writes `state` into a new data folder */
+  async restore(id: string, state: StateMachine, install: () => Promise<DataFolder>): Promise<boolean> {
     return this.#runExclusivelyOrExit(async () => {
-      if (this.#stopping || !acceptsRestore(this.#dataFolder.identity, request.memberId)) return false;
-      this.#dataFolder = await installRestored(this.ports, this.config.name, request, state);
+      if (this.#stopping || !this.acceptsRestore(id)) return false;
+      this.#dataFolder = await install();
       await this.#open(state);
       return true;
     });
@@ -185,16 +188,21 @@ export class StorageNode {
     await this.#fence('HigherGeneration', `this cluster has a newer generation: ${generation.number} (${generation.id})`);
   }
 
-  /** Returns what an operator needs to know before recovering from the loss of a quorum. */
-  async inspect(): Promise<FolderReport> {
-    return this.#runExclusively(async () => (await inspectFolder(this.ports.disk, this.config.name)).report);
+  /** Nothing replaces the data folder while `read` runs. */
+  async inspect<Report>(read: () => Promise<Report>): Promise<Report> {
+    return this.#runExclusively(read);
   }
 
   /**
    * Rule S5: someone decided that the quorum is permanently lost, and this member continues alone. If it is rejected, nothing has
    * changed.
+   *
+   * @param rewrite starts a new generation in the closed data folder
    */
-  async recover(request: RecoverRequest): Promise<Result<Recovered, string>> {
+  async recover<Recovered extends object>(
+    request: RecoverRequest,
+    rewrite: () => Promise<Result<Recovered, string>>,
+  ): Promise<Result<Recovered, string>> {
     // There may be no leader only because an election is in progress.
     while (this.#isAwaitingLeader) await new Promise<void>((resolve) => this.ports.clock.schedule(TICK_MS, resolve));
     return this.#runExclusivelyOrExit(async () => {
@@ -206,7 +214,7 @@ export class StorageNode {
       if (!this.#serving && request.quorumIsLost !== true) return refuse(QUORUM_UNKNOWN);
       await this.#close();
       const { disk, random } = this.ports;
-      const recovered = await recoverRunningMember({ ...this.ports, path: this.config.name, chunks: this.chunkClient }, request);
+      const recovered = await rewrite();
       if (recovered.ok) {
         const opened = await openDataFolder(disk, random);
         this.#dataFolder = present(opened.ok ? opened.value : null, 'the folder has just been written');
@@ -289,6 +297,7 @@ export class StorageNode {
     const clients = { admission, subscriptions, spaceListeners, target };
     const parts = {
       config,
+      catalog: this.catalog,
       membership,
       folder: CURRENT_FOLDER,
       ports,

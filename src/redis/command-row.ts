@@ -1,7 +1,9 @@
 /** How commands are declared: each file in `commands` ends with a table of its commands. */
 import { argumentAt, parseInteger } from '../store/arguments.ts';
 import type { ValueType } from '../store/collections.ts';
-import type { CommandDefinition, KeyFinder } from '../store/command.ts';
+import type { KeyFinder, CommandArguments, Action } from '../store/command.ts';
+import type { Key } from '../store/key.ts';
+import type { ScriptCaller } from './restricted-scripts.ts';
 
 /** The positions of the first and last key, and the distance between keys; see CommandInformation. */
 type Keys = readonly [first: number, last: number, step: number];
@@ -47,6 +49,9 @@ export const FAST_WRITE = ['write', 'fast'];
 export const GROW = ['write', 'denyoom'];
 export const FAST_GROW = ['write', 'denyoom', 'fast'];
 
+/** See `CommandDefinition.parse`. @param caller restricts what a script may call */
+export type Parse = (words: CommandArguments, keys: readonly Key[], database: number, caller?: ScriptCaller) => Action;
+
 /**
  * Opcodes are stored in logs: never change or reuse one. The flags, categories and keys are those of `COMMAND INFO` in Redis 7.
  * The value type is that of all keys, or null if there is no such rule. The feature level is 1 by default.
@@ -59,6 +64,6 @@ export type Row = readonly [
   categories: readonly string[],
   keys: Keys | MovableKeys,
   valueType: ValueType | null,
-  parse: CommandDefinition['parse'],
+  parse: Parse,
   sinceFeatureLevel?: number,
 ];

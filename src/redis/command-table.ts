@@ -3,7 +3,7 @@
  * command never throws (rule S15). Commands about the connection or the member (PING, MULTI, INFO …) are in src/redis/clients.
  */
 import type { Reply } from '../base/reply.ts';
-import type { Row } from './command-row.ts';
+import type { Row, Parse } from './command-row.ts';
 import { commandNameOf } from './command-name.ts';
 import { bitFieldCommands } from './commands/bit-fields.ts';
 import { bitRangeCommands } from './commands/bit-ranges.ts';
@@ -22,19 +22,19 @@ import { listCommands } from './commands/lists.ts';
 import { memoryCommands } from './commands/memory.ts';
 import { numberCommands } from './commands/numbers.ts';
 import { scanCommands } from './commands/scan.ts';
-import { scriptCommands } from './commands/scripts.ts';
+import { scriptCommands, UNKNOWN_IN_SCRIPT, NOT_IN_SCRIPT } from './commands/scripts.ts';
 import { setCommands } from './commands/sets.ts';
 import { sortedSetCombinationCommands } from './commands/sorted-set-combinations.ts';
 import { sortedSetRangeCommands } from './commands/sorted-set-ranges.ts';
 import { sortedSetCommands } from './commands/sorted-sets.ts';
-import { sortCommands } from './commands/sort.ts';
+import { sortCommands, sortPatternOption } from './commands/sort.ts';
 import { streamCommands } from './commands/streams.ts';
 import { streamClaimCommands } from './commands/stream-claims.ts';
 import { streamGroupCommands } from './commands/stream-groups.ts';
 import { streamInfoCommands } from './commands/stream-info.ts';
 import { streamReadCommands } from './commands/stream-reads.ts';
 import { stringCommands } from './commands/strings.ts';
-import { Command, commandBytes, fitsArity, invalid } from '../store/command.ts';
+import { Command, commandBytes, fitsArity, invalid, mayWait } from '../store/command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
 import { ARGUMENT_TOO_LONG, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
 import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from '../store/format-2/limits.ts';
@@ -42,6 +42,8 @@ import { resultError, sizeError } from '../store/format-2/sizes.ts';
 import { VALUE_BYTES_MAX } from '../store/limits.ts';
 import type { Permissions } from '../users/permissions.ts';
 import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
+import { absoluteDeadlineOf } from './commands/deadline.ts';
+import { errorReply } from '../base/reply.ts';
 
 /** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
 const rows: readonly Row[] = [
@@ -77,7 +79,9 @@ const rows: readonly Row[] = [
 ];
 
 const definitions = rows.map(
-  ([opcode, name, arity, flags, categories, keys, valueType, parse, sinceFeatureLevel = 1]): CommandDefinition => {
+  ([opcode, name, arity, flags, categories, keys, valueType, parse, sinceFeatureLevel = 1]): CommandDefinition & {
+    readonly parse: Parse;
+  } => {
     const movable = 'fixed' in keys ? keys : null;
     const [firstKey, lastKey, step] = 'fixed' in keys ? keys.fixed : keys;
     return {
@@ -95,6 +99,8 @@ const definitions = rows.map(
       lastKey,
       step,
       ...(movable ? { findKeys: movable.find } : {}),
+      ...(name === 'sort' || name === 'sort_ro' ? { patternOptionOf: sortPatternOption } : {}),
+      absoluteDeadlineOf,
       valueType,
       parse,
       sinceFeatureLevel,
@@ -159,4 +165,26 @@ export function restrictScript(command: Command, featureLevel: number, permissio
   const words = restrictedArguments(command.arguments, featureLevel, permissions);
   if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
   return new Command(definition, words, command.keys, command.database);
+}
+
+const WRONG_ARITY = errorReply('ERR Wrong number of args calling Redis command from script');
+const WRITE_IN_READ_ONLY_SCRIPT = errorReply('ERR Write commands are not allowed from read-only scripts.');
+
+/** Returns the command that a script calls, or the error for the script. */
+export function prepareForScript(
+  words: CommandArguments,
+  database: number,
+  isReadOnly: boolean,
+  featureLevel: number,
+): Command | Reply {
+  const prepared = prepareCommand(words, featureLevel, database);
+  if (prepared.type === 'unknown') return UNKNOWN_IN_SCRIPT;
+  if (prepared.type === 'wrong-arity') return WRONG_ARITY;
+  if (prepared.type === 'invalid') return prepared.reply;
+  if (prepared.definition.flags.includes('noscript')) return NOT_IN_SCRIPT;
+  if (isReadOnly && prepared.action.type === 'write') return WRITE_IN_READ_ONLY_SCRIPT;
+  // Other blocking commands reply as if they had timed out.
+  if (mayWait(prepared) && prepared.definition.name.startsWith('xread'))
+    return errorReply(`ERR ${words[0]?.toString('latin1')} command is not allowed with BLOCK option from scripts`);
+  return prepared;
 }

@@ -4,7 +4,6 @@
  */
 import { readScript } from '../lua/shebang.ts';
 import { commandTable } from './command-table.ts';
-import type { Scripts } from '../store/scripts.ts';
 
 /** A call with a fixed name: `redis.call('GET', …)`. */
 const CALL = /\bredis\s*\.\s*p?call\s*\(\s*(['"])(\w+)\1\s*(?=[,)])/g;
@@ -13,10 +12,7 @@ const OTHER_ACCESS = /\b(redis|server|_G|getfenv|setfenv|load|loadstring)\b/;
 
 const known = new WeakMap<Buffer, boolean>();
 
-/** False if the script isn't stored, or if it can't be proved to be read-only. */
-export function onlyReads(scripts: Scripts, sha: string): boolean {
-  const source = scripts.find(sha);
-  if (!source) return false;
+export function onlyReads(source: Buffer): boolean {
   const result = known.get(source) ?? provesToRead(source);
   known.set(source, result);
   return result;

@@ -10,6 +10,7 @@ import { invalid } from '../store/command.ts';
 import type { Command, CommandArguments, CommandDefinition } from '../store/command.ts';
 import { SYNTAX_ERROR } from '../store/errors.ts';
 import { Permissions } from '../users/permissions.ts';
+import type { Parse } from './command-row.ts';
 
 export const RESTRICTED_OPCODES: ReadonlyMap<string, number> = new Map([
   ['eval', 400],
@@ -37,7 +38,7 @@ export function sentArguments({ definition, arguments: words }: Command): Comman
 }
 
 export function restrictedDefinitions(
-  definitions: readonly CommandDefinition[],
+  definitions: readonly (CommandDefinition & { readonly parse: Parse })[],
   find: (words: CommandArguments, featureLevel: number) => CommandDefinition | undefined,
 ): readonly CommandDefinition[] {
   return definitions.flatMap((definition) => {

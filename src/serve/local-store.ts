@@ -8,7 +8,7 @@ import type { Address } from '../base/address-book.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { pause } from '../base/timing.ts';
 import { systemClock } from '../system/clock.ts';
-import type { CommandContext } from '../cli/command.ts';
+import type { CommandContext } from '../system/command.ts';
 import { Discovery } from './discovery.ts';
 import { MemberProcess } from './member-process.ts';
 import { Membership, NO_LEADER } from './membership.ts';

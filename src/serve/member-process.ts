@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { environmentOfMemory } from '../api/sizing.ts';
-import type { CommandContext } from '../cli/command.ts';
+import type { CommandContext } from '../system/command.ts';
 
 /**
  * A member, as a child process: the settings of Node.js and of the C library that keep it within its memory only work for a new

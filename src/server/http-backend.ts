@@ -23,36 +23,34 @@ import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../a
 import type { ShardStep } from '../store/shard/steps.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import type { MembershipRefusal } from '../disk/data-folder.ts';
+import type { MembershipRefusal, DataFolder } from '../disk/data-folder.ts';
 import type { AdminOutcome, HttpBackend, SnapshotOutcome } from './http-server.ts';
 import { Durations } from '../base/durations.ts';
-import type { ClientRegistry } from '../redis/clients/client-state.ts';
-import type { CommandTotals } from '../redis/clients/command-statistics.ts';
 import { describeNode } from '../member/describe.ts';
-import { describeEtcd } from '../etcd/server/etcd-metrics.ts';
-import { configuredInterfaces } from '../member/interfaces.ts';
 import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from '../member/limits.ts';
 import type { NodeMetrics } from './metrics.ts';
-import { describeObjects, removalRefusal } from '../s3/content/copies-report.ts';
-import type { ObjectActivity } from '../s3/content/object-metrics.ts';
+import { removalRefusal } from '../s3/content/copies-report.ts';
 import { ObjectsError, ObjectSpace } from '../s3/content/object-space.ts';
 import type { ShardPart } from '../member/shards/shard-part.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
-import { acceptsRestore, NOT_EMPTY, RestoreUpload } from './restore-upload.ts';
+import { NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
+import { configuredInterfaces } from '../member/node-config.ts';
+import type { Interface } from '../member/interface.ts';
+import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
+import { inspectMember, recoverMember } from '../backup/recovery/recover-own.ts';
 
 export interface HttpBackendParts {
   readonly node: StorageNode;
   readonly metrics: NodeMetrics;
   readonly tls?: MemberTls | undefined;
   readonly adminToken: () => string | null;
-  readonly clients: () => number;
-  readonly registry?: ClientRegistry;
+  readonly interfaces: readonly Pick<Interface, 'describe' | 'measure'>[];
   readonly users?: UsersWatch | null;
-  readonly objectActivity?: ObjectActivity;
-  readonly commands: () => CommandTotals;
+  /** Reads the content of objects from other members. */
+  readonly chunks?: () => ChunkClient | null;
   /** Stops the process gracefully. */
   readonly stop: () => void;
 }
@@ -107,7 +105,7 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async status(confirm: boolean): Promise<NodeStatus> {
-    const { node, clients } = this.#parts;
+    const { node } = this.#parts;
     const admin = node.serving?.admin;
     const { clock } = node.ports;
     const askedAtMs = clock.monotonicMs();
@@ -115,11 +113,9 @@ export class NodeHttpBackend implements HttpBackend {
     if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
     const interfaces = configuredInterfaces(node.config);
     return {
-      ...describeNode(node, confirmed, clients()),
+      ...describeNode(node, confirmed),
       ...(interfaces.length === 0 ? {} : { interfaces }),
-      crossSlotCommands: this.#parts.commands().crossSlot + (node.serving?.replica.state.crossSlotCalls ?? 0),
-      objects: describeObjects(node, this.#parts.objectActivity),
-      etcd: describeEtcd(node),
+      ...this.#parts.interfaces.reduce((all, each) => ({ ...all, ...each.describe() }), {}),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };
@@ -130,12 +126,12 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async metrics(): RenderedMetrics {
-    const { metrics, node, clients, commands, objectActivity, registry } = this.#parts;
+    const { metrics, node, interfaces } = this.#parts;
     const nowMs = node.ports.clock.monotonicMs();
     if (this.#rendered === null || nowMs - this.#rendered.atMs >= METRICS_REUSE_MS)
       this.#rendered = {
         atMs: nowMs,
-        metrics: metrics.render(node, clients(), commands(), this.#confirmations, this.tls?.status, objectActivity, registry),
+        metrics: metrics.render(node, interfaces, this.#confirmations, this.tls?.status),
       };
     return this.#rendered.metrics;
   }
@@ -213,12 +209,12 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async folder(): Promise<AdminOutcome> {
-    return { ok: true, body: await this.#parts.node.inspect() };
+    return { ok: true, body: await inspectMember(this.#parts.node) };
   }
 
   async recover(request: RecoverRequest): Promise<AdminOutcome> {
     const { node } = this.#parts;
-    const recovered = await node.recover(request);
+    const recovered = await recoverMember(node, request, this.#parts.chunks?.() ?? null);
     if (recovered.ok) return { ok: true, body: recovered.value };
     const leader = node.serving?.replica.status.leader ?? null;
     return { ok: false, status: 409, code: 'not-recoverable', message: recovered.reason, leader };
@@ -275,15 +271,15 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome> {
-    if (!acceptsRestore(this.#parts.node.dataFolder.identity, request.memberId)) return notRestorable(NOT_EMPTY);
+    if (!this.#parts.node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
     const received = await this.#chunks.receive(request, bytes);
     return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
   }
 
   async restoreData(request: RestoreDataRequest): Promise<AdminOutcome> {
-    const { dataFolder, config } = this.#parts.node;
-    const { dataBytesMax } = config.limits;
-    if (!acceptsRestore(dataFolder.identity, request.memberId)) return notRestorable(NOT_EMPTY);
+    const { node } = this.#parts;
+    const { dataBytesMax } = node.config.limits;
+    if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
     if (request.dataBytes > dataBytesMax) {
       return notRestorable(
         `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with more memory`,
@@ -301,7 +297,9 @@ export class NodeHttpBackend implements HttpBackend {
       return notRestorable(NO_S3_API);
     if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
-    return (await this.#parts.node.restore(request, state.value)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+    const { node } = this.#parts;
+    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state.value);
+    return (await node.restore(request.memberId, state.value, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 
   stop(): void {

@@ -4,23 +4,20 @@ import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../base/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { countSlots, SLOTS } from '../base/slots.ts';
-import { isSubscribed } from '../redis/server-commands/client-command.ts';
-import type { ClientRegistry, ClientState } from '../redis/clients/client-state.ts';
-import type { CommandTotals } from '../redis/clients/command-statistics.ts';
 import { storesContent } from '../member/node-config.ts';
-import { describeObjects } from '../s3/content/copies-report.ts';
-import { objectReadings } from '../s3/content/object-metrics.ts';
-import type { ObjectActivity } from '../s3/content/object-metrics.ts';
 import { REQUEST_METRIC_NAMES, RequestMetrics } from '../member/request-metrics.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import type { StorageNode } from '../member/storage-node.ts';
-import { etcdReadings } from '../etcd/server/etcd-metrics.ts';
 import { writeLimit } from '../member/writes/write-pace.ts';
 import type { NodeTls } from '../api/tls.ts';
+import type { Metrics } from '../member/metric.ts';
+import { REDIS_METRICS } from '../redis/interface.ts';
+import { S3_METRICS } from '../s3/content/object-metrics.ts';
+import { ETCD_METRICS } from '../etcd/interface.ts';
+import type { Interface } from '../member/interface.ts';
+import { measure } from '../member/metric.ts';
 
-type Reading = (serving: RunningMember, node: StorageNode) => number;
-
-const readings: Readonly<Record<string, { readonly help: string; readonly read: Reading }>> = {
+const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_raft_term: { help: 'Current term.', read: ({ replica }) => replica.status.term },
   quorate_raft_is_leader: { help: '1 on the leader, else 0.', read: ({ replica }) => (replica.status.role === 'leader' ? 1 : 0) },
   quorate_raft_has_leader: {
@@ -111,11 +108,6 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
     help: 'Size of the volume in bytes; NaN while unknown.',
     read: ({ diskWatch }) => diskWatch.totalBytes ?? NaN,
   },
-  quorate_chunk_free_bytes: {
-    help: 'Free bytes of the volume that objects may use; NaN while unknown, and without the S3 API.',
-    read: ({ diskWatch: { freeBytes } }, { config }) =>
-      freeBytes === null || !storesContent(config) ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax),
-  },
   quorate_scrub_passes: {
     help: 'Completed scrubs of the disk since the last restart.',
     read: ({ scrubber }) => scrubber.passes,
@@ -132,24 +124,9 @@ const readings: Readonly<Record<string, { readonly help: string; readonly read: 
     help: '1 while writes that need more space are rejected (S17), else 0.',
     read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1),
   },
-  ...etcdReadings,
 };
 
-const commandCounters: Readonly<Record<string, { readonly help: string; readonly read: (totals: CommandTotals) => number }>> = {
-  quorate_reads_total: { help: 'Commands of clients that read data.', read: ({ reads }) => reads },
-  quorate_writes_total: { help: 'Commands of clients that can change data.', read: ({ writes }) => writes },
-  quorate_cross_slot_commands_total: {
-    help: 'Commands and transactions that would fail with several shards.',
-    read: ({ crossSlot }) => crossSlot,
-  },
-};
-
-const clientCounts: Readonly<Record<string, { readonly help: string; readonly matches: (client: ClientState) => boolean }>> = {
-  quorate_blocked_clients: { help: 'Clients that wait in a blocking command.', matches: ({ isBlocked }) => isBlocked },
-  quorate_subscribed_clients: { help: 'Clients with at least one subscription.', matches: isSubscribed },
-};
-
-const tlsReadings: Readonly<Record<string, { readonly help: string; readonly read: (tls: NodeTls) => number }>> = {
+const TLS_METRICS: Metrics<NodeTls> = {
   quorate_certificate_start_timestamp_seconds: {
     help: 'When the certificate in use became valid; NaN without TLS.',
     read: ({ validFromMs }) => validFromMs / 1000,
@@ -164,15 +141,42 @@ const tlsReadings: Readonly<Record<string, { readonly help: string; readonly rea
   },
 };
 
-const otherMetrics: Readonly<Record<string, { readonly help: string }>> = {
-  quorate_clients: { help: 'Connected clients.' },
-  quorate_confirm_seconds_sum: { help: 'Time until a majority confirmed this leader, a round trip without a disk.' },
-  quorate_confirm_seconds_count: { help: 'Confirmations of this leader that `GET /status?confirm=true` requested.' },
-  quorate_write_gap_seconds_total: { help: 'Time in which clients of this member waited for writes, and none was acknowledged.' },
-  quorate_ready: { help: '1 while ready (S21), else 0.' },
+/** They also have values while the member has no open data. */
+const NODE_METRICS: Metrics<StorageNode> = {
+  quorate_ready: { help: '1 while ready (S21), else 0.', read: (node) => (node.readiness().ready ? 1 : 0) },
+  quorate_write_gap_seconds_total: {
+    help: 'Time in which clients of this member waited for writes, and none was acknowledged.',
+    read: ({ writeGaps }) => writeGaps.totalMs / 1000,
+  },
+  quorate_chunk_free_bytes: {
+    help: 'Free bytes of the volume that objects may use; NaN while unknown, and without the S3 API.',
+    read: ({ serving, config }) => {
+      const freeBytes = serving?.diskWatch.freeBytes ?? null;
+      return freeBytes === null || !storesContent(config) ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax);
+    },
+  },
 };
 
-const scraped = { ...readings, ...clientCounts, ...commandCounters, ...tlsReadings, ...objectReadings, ...otherMetrics };
+const CONFIRMATION_METRICS: Metrics<Durations> = {
+  quorate_confirm_seconds_sum: {
+    help: 'Time until a majority confirmed this leader, a round trip without a disk.',
+    read: ({ totalMs }) => totalMs / 1000,
+  },
+  quorate_confirm_seconds_count: {
+    help: 'Confirmations of this leader that `GET /status?confirm=true` requested.',
+    read: ({ count }) => count,
+  },
+};
+
+const scraped = {
+  ...MEMBER_METRICS,
+  ...NODE_METRICS,
+  ...CONFIRMATION_METRICS,
+  ...TLS_METRICS,
+  ...REDIS_METRICS,
+  ...S3_METRICS,
+  ...ETCD_METRICS,
+};
 
 /** All Quorate metrics of a node; docs/reference/metrics.md describes them. */
 export const METRIC_NAMES: readonly string[] = [...Object.keys(scraped), ...REQUEST_METRIC_NAMES, 'quorate_build_info'];
@@ -211,34 +215,25 @@ export class NodeMetrics {
 
   async render(
     node: StorageNode,
-    clients: number,
-    commands: CommandTotals,
+    interfaces: readonly Pick<Interface, 'measure'>[],
     confirmations: Durations,
     tls?: NodeTls,
-    activity?: ObjectActivity,
-    registry?: ClientRegistry,
   ): Promise<{ readonly contentType: string; readonly text: string }> {
-    const { serving } = node;
-    this.#set('quorate_clients', clients);
-    for (const [name, { matches }] of Object.entries(clientCounts))
-      this.#set(name, registry?.all().filter(matches).length ?? NaN);
-    const objects = describeObjects(node, activity);
-    for (const [name, { read }] of Object.entries(objectReadings))
-      this.#set(name, objects && activity ? read(objects, activity) : NaN);
-    for (const [name, { read }] of Object.entries(tlsReadings)) this.#set(name, tls ? read(tls) : NaN);
-    for (const [name, { read }] of Object.entries(commandCounters)) this.#set(name, read(commands));
-    this.#set('quorate_confirm_seconds_sum', confirmations.totalMs / 1000);
-    this.#set('quorate_confirm_seconds_count', confirmations.count);
-    this.#set('quorate_write_gap_seconds_total', node.writeGaps.totalMs / 1000);
-    this.#set('quorate_ready', node.readiness().ready ? 1 : 0);
-    for (const [name, { read }] of Object.entries(readings)) this.#set(name, serving ? read(serving, node) : NaN);
+    const own = [
+      measure(MEMBER_METRICS, node.serving),
+      measure(NODE_METRICS, node),
+      measure(CONFIRMATION_METRICS, confirmations),
+    ];
+    const values = new Map(
+      [...own, measure(TLS_METRICS, tls), ...interfaces.map((each) => each.measure())].flatMap((each) => Object.entries(each)),
+    );
+    for (const [name, metric] of this.#metrics) {
+      const value = values.get(name) ?? NaN;
+      if (metric instanceof Counter) {
+        metric.reset();
+        metric.inc(value);
+      } else metric.set(value);
+    }
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
-  }
-
-  #set(name: string, value: number): void {
-    const metric = this.#metrics.get(name);
-    if (!(metric instanceof Counter)) return metric?.set(value);
-    metric.reset();
-    metric.inc(value);
   }
 }

@@ -16,18 +16,13 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { generateMemberId, openDataFolder } from '../disk/data-folder.ts';
 import type { DataFolder } from '../disk/data-folder.ts';
-import type { Identity } from '../disk/types.ts';
 import type { NodePorts } from '../member/ports.ts';
+import { CATALOG } from '../catalog.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 
-/** A restore gives the member a new ID, so a request for one ID can succeed only once. */
-export function acceptsRestore({ memberId, membership, fenced }: Identity, id: string): boolean {
-  return memberId === id && membership === null && fenced === null;
-}
-
 export class RestoreUpload {
-  #restorer = new StateMachineRestorer();
+  #restorer = new StateMachineRestorer(CATALOG);
   #digest = createHash('sha256');
   #offset = 0;
 
@@ -64,7 +59,7 @@ export class RestoreUpload {
   }
 
   #reset(): void {
-    this.#restorer = new StateMachineRestorer();
+    this.#restorer = new StateMachineRestorer(CATALOG);
     this.#digest = createHash('sha256');
     this.#offset = 0;
   }

@@ -1,4 +1,4 @@
-/** Runs a storage node as a process, with the real disk, clock and network, and its three servers. */
+/** Runs a member as a process, with the real disk, clock and network, its interfaces and its HTTP server. */
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
 import { refuse, succeed } from '../base/result.ts';
@@ -9,31 +9,29 @@ import { openNodeDisk } from '../disk/node-disk.ts';
 import { NodeHttpServer } from './http-server.ts';
 import type { MemberNetwork } from '../net/peer/network.ts';
 import { openTcpNetwork } from '../net/peer/tcp-network.ts';
-import { findUser } from '../redis/clients/authentication.ts';
-import { answerOtherMember } from '../redis/server-commands/client-command.ts';
-import { ClientServer } from '../redis/clients/client-server.ts';
 import { NodeHttpBackend } from './http-backend.ts';
-import { interfaceProblem, startInterfaces } from '../member/interfaces.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';
 import { migrateWhileProbed } from './migration.ts';
 import type { NodeConfig } from '../member/node-config.ts';
-import { NodeService } from '../member/calls/node-service.ts';
-import { ObjectActivity } from '../s3/content/object-metrics.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
-import { clientPasswords, readSecret, secretReader } from '../member/secrets.ts';
+import { readSecret, secretReader } from '../member/secrets.ts';
 import { StorageNode } from '../member/storage-node.ts';
 import { systemClock } from '../system/clock.ts';
 import { announcingMemory, guardMemory, residentMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
 import { UsersWatch } from './users-watch.ts';
+import { interfaceProblem } from '../member/node-config.ts';
+import { CATALOG } from '../catalog.ts';
+import { RedisInterface } from '../redis/interface.ts';
+import { S3Interface } from '../s3/interface.ts';
+import type { Interface } from '../member/interface.ts';
+import { EtcdInterface } from '../etcd/interface.ts';
+import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
-
-const CLIENT_ID_PREFIXES = 1_000_000;
-const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
 
 export interface RunningNode {
   readonly node: StorageNode;
@@ -83,8 +81,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
-  const expectWork = (ms: number): void => node.serving?.watchdog.expect(ms);
-  const memory = announcingMemory(expectWork);
+  const memory = announcingMemory((ms) => node.serving?.watchdog.expect(ms));
   const ports: NodePorts = {
     disk,
     clock: systemClock,
@@ -92,68 +89,31 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes, memory) : undefined,
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
-  const node: StorageNode = new StorageNode({ config, ports, dataFolder: opened.value, log, fatal });
-  const service = new NodeService(node, process.pid);
-  const { clientPasswordFile } = config;
-  const passwords = clientPasswordFile ? clientPasswords(clientPasswordFile, systemClock) : () => null;
-  const clients = new ClientServer({
-    ...addresses({ host: config.host, port: config.clientPort }),
-    cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
-    // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
-    idOffset: systemRandom.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
-    connect: (isClusterClient) => service.connect(isClusterClient),
-    limits: config.limits,
-    tlsGate: tls?.gates.clients,
-    expectWork,
-    passwords,
-    clock: systemClock,
-    events: {
-      disconnected: (address, reason) => log.info({ event: 'client-disconnected', address, reason }, 'disconnected a client'),
-      failed: (error) => log.error({ event: 'client-server-failed', error: error.message }, 'the client server failed'),
-    },
-  });
-  const { registry } = clients;
-  node.subscriptions.answerClientsCall = (call) => answerOtherMember(registry, call);
-  registry.hidesPasswordHashes = config.s3Port !== undefined;
-  const objectActivity = new ObjectActivity();
+  const node: StorageNode = new StorageNode({ config, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
   const metrics = new NodeMetrics();
+  const redis = new RedisInterface({ node, log, addresses, tls });
+  const shared = { node, log, addresses, tls, requests: metrics.requests, findUser: (name: string) => redis.findUser(name) };
+  const s3 = new S3Interface(shared);
+  const interfaces: readonly Interface[] = [redis, s3, new EtcdInterface(shared)];
+  const adminToken = secretReader(config.adminTokenFile, log);
+  const chunks = (): ChunkClient | null => s3.chunkClient;
   const http = new NodeHttpServer(
-    new NodeHttpBackend({
-      node,
-      tls,
-      metrics,
-      adminToken: secretReader(config.adminTokenFile, log),
-      clients: () => clients.count,
-      registry: clients.registry,
-      users,
-      objectActivity,
-      commands: () => clients.registry.commands.totals,
-      stop: stopRequested,
-    }),
+    new NodeHttpBackend({ node, tls, metrics, interfaces, users, adminToken, chunks, stop: stopRequested }),
   );
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
   await node.start();
-  await clients.listen();
   tls?.watch();
   const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock, memory) : null;
-  users?.start(systemClock, log, (loaded) => clients.registry.setUsers(loaded));
-  const interfaces = await startInterfaces({
-    node,
-    log,
-    addresses,
-    tls,
-    objectActivity,
-    requests: metrics.requests,
-    findUser: (name) => findUser({ environment: { registry, passwords } }, name),
-  });
-  const clientPort = clients.port;
+  users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
+  for (const each of interfaces) await each.listen();
+  const clientPort = redis.port;
   log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     log.info({ event: 'stopping' }, 'stopping');
     await node.prepareStop();
     if (config.stopDelayMs > 0) await new Promise<void>((resolve) => systemClock.schedule(config.stopDelayMs, resolve));
-    await Promise.all([clients.close(CLIENT_DRAIN_MS_MAX), interfaces.close(CLIENT_DRAIN_MS_MAX)]);
+    await Promise.all(interfaces.map(async (each) => each.close(CLIENT_DRAIN_MS_MAX)));
     users?.stop();
     await node.stop();
     await http.close();

@@ -11,13 +11,13 @@ import type { ByteWriter } from '../base/bytes.ts';
 import { SPACE_NAMES } from '../base/space.ts';
 import type { WaiterId } from './announcement.ts';
 import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
-import { commandByOpcode } from '../redis/command-table.ts';
 import { DATABASES } from './database.ts';
 import { Key } from './key.ts';
 import type { Batch, Operation, Origin, WatchedKey } from './operation.ts';
 import { SORT_KEYS } from './page.ts';
 import { copyBytes, INTEGER_BYTES, readInteger, writeInteger } from './record.ts';
 import type { ShardStep } from './shard/steps.ts';
+import type { Catalog } from './catalog.ts';
 
 export const BATCH_FORMAT_VERSION = 3;
 /** The same format, but with the origins of forwarded operations after the header. */
@@ -254,7 +254,7 @@ export function originsIn(batch: Uint8Array): LoggedOrigin[] {
 }
 
 /** @throws MalformedBytesError if the bytes are not a batch, or have an unknown format version */
-export function decodeBatch(bytes: Uint8Array): Required<Batch> {
+export function decodeBatch(bytes: Uint8Array, catalog: Catalog): Required<Batch> {
   const cursor = new Cursor(asBuffer(bytes));
   const version = cursor.uint8();
   if (version !== BATCH_FORMAT_VERSION && version !== FORMAT_WITH_ORIGINS)
@@ -264,16 +264,16 @@ export function decodeBatch(bytes: Uint8Array): Required<Batch> {
   const count = cursor.count(OPCODE_BYTES);
   if (version === FORMAT_WITH_ORIGINS) cursor.skip(cursor.count(ORIGIN_BYTES) * ORIGIN_BYTES);
   const operations: Operation[] = [];
-  for (let position = 0; position < count; position += 1) operations.push(readOperation(cursor));
+  for (let position = 0; position < count; position += 1) operations.push(readOperation(cursor, catalog));
   cursor.end();
   return { timeMs, dataBytesMax, operations };
 }
 
-function readOperation(cursor: Cursor): Operation {
+function readOperation(cursor: Cursor, catalog: Catalog): Operation {
   const opcode = cursor.uint16();
   switch (opcode) {
     case TRANSACTION:
-      return { type: 'transaction', watches: readWatches(cursor), commands: readCommands(cursor) };
+      return { type: 'transaction', watches: readWatches(cursor), commands: readCommands(cursor, catalog) };
     case TICK:
       return { type: 'tick' };
     case FORGET_HISTORY:
@@ -281,7 +281,7 @@ function readOperation(cursor: Cursor): Operation {
     case RAISE_FEATURE_LEVEL:
       return { type: 'raise-feature-level', level: cursor.uint32() };
     case BLOCKING:
-      return { type: 'blocking', waiter: readWaiter(cursor), command: readCommand(cursor, cursor.uint16()) };
+      return { type: 'blocking', waiter: readWaiter(cursor), command: readCommand(cursor, catalog, cursor.uint16()) };
     case STOP_WAITING:
       return { type: 'stop-waiting', waiter: readWaiter(cursor), reply: STOP_REPLIES[cursor.uint8()] ?? 'none' };
     case FORGET_WAITERS:
@@ -296,7 +296,7 @@ function readOperation(cursor: Cursor): Operation {
       return { type: 'space', space, payload: cursor.bytes() };
     }
     default:
-      return readCommand(cursor, opcode);
+      return readCommand(cursor, catalog, opcode);
   }
 }
 
@@ -304,10 +304,10 @@ function readWaiter(cursor: Cursor): WaiterId {
   return { member: cursor.member(), process: cursor.integer(), request: cursor.integer() };
 }
 
-function readCommand(cursor: Cursor, code: number): Command {
+function readCommand(cursor: Cursor, catalog: Catalog, code: number): Command {
   const opcode = code & ((1 << DATABASE_SHIFT) - 1);
   const database = code >>> DATABASE_SHIFT;
-  const definition = commandByOpcode(opcode);
+  const definition = catalog.commandByOpcode(opcode);
   if (!definition) throw new MalformedBytesError(`unsupported opcode ${opcode}`);
   const length = cursor.count(4) + 1;
   if (!fitsArity(definition.arity, length))
@@ -337,10 +337,10 @@ function readWatches(cursor: Cursor): WatchedKey[] {
   return watches;
 }
 
-function readCommands(cursor: Cursor): Command[] {
+function readCommands(cursor: Cursor, catalog: Catalog): Command[] {
   const count = cursor.count(OPCODE_BYTES + 4);
   const commands: Command[] = [];
-  for (let at = 0; at < count; at += 1) commands.push(readCommand(cursor, cursor.uint16()));
+  for (let at = 0; at < count; at += 1) commands.push(readCommand(cursor, catalog, cursor.uint16()));
   return commands;
 }
 

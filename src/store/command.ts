@@ -10,7 +10,6 @@ import { Key } from './key.ts';
 import type { EventClass } from './notifications.ts';
 import type { Scripts } from './scripts.ts';
 import type { StringValue, Value } from './value.ts';
-import type { ScriptCaller } from '../redis/restricted-scripts.ts';
 import type { Budget } from './budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 
@@ -153,15 +152,8 @@ export type Action = ReadAction | ScanAction | WriteAction | InvalidAction;
  */
 export type KeyFinder = (words: CommandArguments, at: number, length: number) => boolean;
 
-/** What the COMMAND command returns about a command. */
-export interface CommandInformation {
-  /** Lower case. */
-  readonly name: string;
-  /** Number of arguments including the name; negative for a minimum. */
-  readonly arity: number;
-  readonly flags: readonly string[];
-  /** ACL categories in addition to those that the flags imply. */
-  readonly categories: readonly string[];
+/** Where the keys of a command are. */
+export interface KeyPositions {
   /** Position of the first key; 0 if the command has none. */
   readonly firstKey: number;
   /** Position of the last key; negative if counted from the end. */
@@ -169,6 +161,19 @@ export interface CommandInformation {
   readonly step: number;
   /** Replaces the three positions. */
   readonly findKeys?: KeyFinder;
+  /** The option with which the command reads keys that it doesn't name, such as BY of SORT; null if it has none. */
+  readonly patternOptionOf?: (words: CommandArguments) => string | null;
+}
+
+/** What the COMMAND command returns about a command. */
+export interface CommandInformation extends KeyPositions {
+  /** Lower case. */
+  readonly name: string;
+  /** Number of arguments including the name; negative for a minimum. */
+  readonly arity: number;
+  readonly flags: readonly string[];
+  /** ACL categories in addition to those that the flags imply. */
+  readonly categories: readonly string[];
   /** The command exists once the cluster has reached this feature level (rule S16). */
   readonly sinceFeatureLevel: number;
 }
@@ -182,6 +187,8 @@ export interface CommandDefinition extends CommandInformation {
   readonly isScript: boolean;
   /** Whether the command may add an element with this argument as its name: a member of a set, or a field of a hash. */
   readonly isNameAt: (at: number) => boolean;
+  /** The deadline that the command sets, if it names a valid one as a Unix time; otherwise null. */
+  readonly absoluteDeadlineOf: (command: Command) => number | null;
   /** The first argument when the command is decoded from the log. */
   readonly nameBytes: Buffer;
   /** The type that the values of its keys must have; the command fails with WRONGTYPE otherwise. Null: any, or checked by `run`. */
@@ -192,9 +199,8 @@ export interface CommandDefinition extends CommandInformation {
    *
    * @param keys in the order of the arguments
    * @param database the number of the selected database
-   * @param caller restricts what a script may call
    */
-  readonly parse: (command: CommandArguments, keys: readonly Key[], database: number, caller?: ScriptCaller) => Action;
+  readonly parse: (command: CommandArguments, keys: readonly Key[], database: number) => Action;
 }
 
 /** A command with its keys. The member that receives it computes their positions, which are then stored in the log. */
@@ -248,7 +254,7 @@ export function fitsArity(arity: number, length: number): boolean {
  * @param words the command's words, at least those before `at`
  */
 export function isKeyAt(
-  { firstKey, lastKey, step, findKeys }: CommandInformation,
+  { firstKey, lastKey, step, findKeys }: KeyPositions,
   at: number,
   length: number,
   words: CommandArguments,

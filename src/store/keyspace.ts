@@ -33,6 +33,7 @@ import type { EntryToken, ExternalValue, StringValue, Value } from './value.ts';
 import { Waiters } from './waiters.ts';
 import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
+import type { Catalog } from './catalog.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -53,6 +54,7 @@ export interface Savepoint {
 }
 
 export class Keyspace implements KeyspaceWriter {
+  readonly catalog: Catalog;
   #databases = Array.from({ length: DATABASES }, (_, number) => new Database(number));
   #waiters = new Waiters();
   #scripts = new Scripts();
@@ -99,6 +101,10 @@ export class Keyspace implements KeyspaceWriter {
   #mayContainExpired = false;
   /** Null until it is needed. */
   #nextDeadlineMs: number | null = null;
+
+  constructor(catalog: Catalog) {
+    this.catalog = catalog;
+  }
 
   get owner(): object {
     return this.#owner;
@@ -175,7 +181,7 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   clone(): Keyspace {
-    const copy = new Keyspace();
+    const copy = new Keyspace(this.catalog);
     copy.#databases = this.#databases.map((database) => database.clone());
     copy.#waiters = this.#waiters.clone();
     copy.#scripts = this.#scripts.clone();
@@ -685,8 +691,8 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   /** Creates an empty keyspace; `restoreEntry` then adds the keys. */
-  static restore(at: KeyspacePoint): Keyspace {
-    const restored = new Keyspace();
+  static restore(catalog: Catalog, at: KeyspacePoint): Keyspace {
+    const restored = new Keyspace(catalog);
     [restored.#timeMs, restored.index, restored.#revision, restored.hash] = [at.timeMs, at.index, at.revision, at.hash];
     // Snapshots don't store this flag. The next entry corrects it.
     restored.#mayContainExpired = true;

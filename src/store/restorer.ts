@@ -1,11 +1,16 @@
 import { assert } from '../base/assert.ts';
 import { KeyspaceReader } from './snapshot.ts';
 import { StateMachine } from './state-machine.ts';
+import type { Catalog } from './catalog.ts';
 
 /** Restores a state from the bytes of `StateMachine.chunks`, however they are split. */
 export class StateMachineRestorer {
-  readonly #reader = new KeyspaceReader();
+  readonly #reader: KeyspaceReader;
   #finished = false;
+
+  constructor(catalog: Catalog) {
+    this.#reader = new KeyspaceReader(catalog);
+  }
 
   /** @throws MalformedBytesError if the bytes are not a state, or have an unknown format version */
   push(chunk: Uint8Array): void {

@@ -23,7 +23,7 @@ export function encodeSettings(keyspace: Keyspace): Buffer {
 
 export function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
   const reader = new ByteReader(bytes);
-  for (const operation of decodeBatch(reader.bytes()).operations) {
+  for (const operation of decodeBatch(reader.bytes(), keyspace.catalog).operations) {
     if (operation.type === 'notify-events') {
       keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? NotifiedEvents.none;
     } else if (operation.type === 'blocking') {

@@ -25,6 +25,7 @@ import { Tombstones } from './tombstones.ts';
 import type { Tombstone } from './tombstones.ts';
 import { LargeValue, valueBytes, valueOf } from './value.ts';
 import type { ExternalValue } from './value.ts';
+import type { Catalog } from './catalog.ts';
 
 export const STATE_FORMAT_VERSION = 3;
 /** From feature level 2 on. The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
@@ -161,6 +162,7 @@ export class KeyspaceReader {
   /** A copy of the last key, because the next chunk overwrites its bytes. */
   #lastKey: Buffer = Buffer.alloc(0);
   #lastKeyLength = 0;
+  readonly #catalog: Catalog;
   #keyspace: Keyspace | null = null;
   /** Null before the link was read. */
   #partsLeft: number | null = 0;
@@ -169,6 +171,10 @@ export class KeyspaceReader {
   #database: OpenDatabase | null = null;
   #collection: OpenCollection | null = null;
   #tables: TableReader | null = null;
+
+  constructor(catalog: Catalog) {
+    this.#catalog = catalog;
+  }
 
   /** @throws MalformedBytesError */
   push(chunk: Uint8Array): void {
@@ -246,7 +252,7 @@ export class KeyspaceReader {
     const featureLevel = reader.uint32();
     const hash = new StateHash(reader.uint32(), reader.uint32());
     this.#databasesLeft = reader.uint8();
-    this.#keyspace = Keyspace.restore({ timeMs, index, revision, hash });
+    this.#keyspace = Keyspace.restore(this.#catalog, { timeMs, index, revision, hash });
     this.#keyspace.featureLevel = featureLevel;
     decodeSettings(Buffer.from(reader.bytes()), this.#keyspace);
     if (version === FORMAT_WITH_CHANGES) this.#partsLeft = null;

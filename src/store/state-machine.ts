@@ -19,7 +19,6 @@ import type { NotifiedEvents } from './notifications.ts';
 import type { Batch, ForwardedOutcome } from './operation.ts';
 import type { Supervisor } from './pace.ts';
 import { Reader } from './reader.ts';
-import { onlyReads } from '../redis/reading-scripts.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { loadOf } from './shard/load.ts';
 import type { LoadPart } from './shard/load.ts';
@@ -30,6 +29,7 @@ import type { Spaces } from './spaces/spaces.ts';
 import type { StateHash } from './state-hash.ts';
 import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
+import type { Catalog } from './catalog.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -40,6 +40,7 @@ export interface KeyContent {
 }
 
 export class StateMachine {
+  readonly catalog: Catalog;
   readonly drafts: Drafts;
   /** The outcomes of the forwarded operations in the last applied entry, if they were asked for. */
   outcomes: readonly ForwardedOutcome[] = [];
@@ -48,12 +49,17 @@ export class StateMachine {
   readonly #reader: Reader;
   readonly #format2: Format2Executor;
 
-  constructor(keyspace = new Keyspace()) {
+  constructor(keyspace: Keyspace) {
+    this.catalog = keyspace.catalog;
     this.#keyspace = keyspace;
     this.#calls = new ScriptCalls(keyspace);
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
     this.#format2 = new Format2Executor(keyspace, this.#calls);
     this.drafts = new Drafts(keyspace, this.#calls, this.#format2);
+  }
+
+  static empty(catalog: Catalog): StateMachine {
+    return new StateMachine(new Keyspace(catalog));
   }
 
   /** @param dataBytesMax this member's limit for data, which sizes the replies of reads */
@@ -88,7 +94,7 @@ export class StateMachine {
       this.outcomes = outcomes;
       return [];
     }
-    const replies = this.#format2.apply(index, payload, decodeBatch(payload), isAnswered);
+    const replies = this.#format2.apply(index, payload, decodeBatch(payload, this.catalog), isAnswered);
     this.outcomes = (isAnswered ? originsIn(payload) : []).flatMap(({ position, ...origin }) => {
       const reply = replies[position];
       return reply ? [{ ...origin, reply: () => reply }] : [];
@@ -281,7 +287,8 @@ export class StateMachine {
 
   /** Whether EVALSHA can run this script like EVALSHA_RO. */
   onlyReads(sha: string): boolean {
-    return onlyReads(this.#keyspace.scripts, sha);
+    const source = this.#keyspace.scripts.find(sha);
+    return source ? this.catalog.onlyReads(source) : false;
   }
 
   /** The earliest deadline of all keys and blocked commands, which may be in the past. */

@@ -6,8 +6,7 @@ import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { argumentAt, optionAt, textOf } from '../store/arguments.ts';
 import { isKeyAt } from '../store/command.ts';
-import type { CommandArguments, CommandInformation } from '../store/command.ts';
-import { sortPatternOption } from '../redis/commands/sort.ts';
+import type { CommandArguments, KeyPositions } from '../store/command.ts';
 import { Glob } from '../base/glob.ts';
 
 /** If all selectors deny a command, the reason that comes last here is reported. */
@@ -38,7 +37,7 @@ export class Permissions {
    * @param command in lower case, without the subcommand
    * @param positions where its keys are; null if it has none
    */
-  denial(command: string, positions: CommandInformation | null, words: CommandArguments): Denial | null {
+  denial(command: string, positions: KeyPositions | null, words: CommandArguments): Denial | null {
     const subcommand = containers.has(command) ? withFirstArgument(command, words) : command;
     const name = aclCommands.has(subcommand) ? subcommand : command;
     let reported: Denial | null = null;
@@ -75,18 +74,18 @@ class CompiledSelector {
     this.#hasAllChannels = channels.has('*');
   }
 
-  denial(name: string, positions: CommandInformation | null, words: CommandArguments): Denial | null {
+  denial(name: string, positions: KeyPositions | null, words: CommandArguments): Denial | null {
     const isListed = this.#commands.has(name) || this.#commands.has(withFirstArgument(name, words));
     if (!isListed || (!this.#readsAllKeys && REVEALING.has(name))) return { reason: 'command', object: Buffer.from(name) };
     const key = positions && this.#deniedKey(name, positions, words);
     if (key) return { reason: 'key', object: key };
     const channel = this.#deniedChannel(name, words);
     if (channel) return { reason: 'channel', object: channel };
-    const option = !this.#readsAllKeys && (name === 'sort' || name === 'sort_ro') ? sortPatternOption(words) : null;
+    const option = this.#readsAllKeys ? null : (positions?.patternOptionOf?.(words) ?? null);
     return option === null ? null : { reason: 'sort', object: Buffer.from(option) };
   }
 
-  #deniedKey(name: string, positions: CommandInformation, words: CommandArguments): Buffer | undefined {
+  #deniedKey(name: string, positions: KeyPositions, words: CommandArguments): Buffer | undefined {
     const needs = keyAccessOf(name, words);
     if (needs.length === 0) return undefined;
     const keys = words.filter((_word, at) => isKeyAt(positions, at, words.length, words));

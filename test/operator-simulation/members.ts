@@ -125,8 +125,7 @@ export class Members implements MachineWorld {
       node,
       metrics,
       adminToken: () => '',
-      clients: () => 0,
-      commands: () => ({ reads: 0, writes: 0, crossSlot: 0 }),
+      interfaces: [],
       stop: () => undefined,
     });
   }

@@ -2,3 +2,4 @@
 export * from '../simulation/build.ts';
 export { NodeHttpBackend } from '../../src/server/http-backend.ts';
 export { NodeMetrics } from '../../src/server/metrics.ts';
+export { inspectMember, recoverMember } from '../../src/backup/recovery/recover-own.ts';

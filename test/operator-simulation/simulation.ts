@@ -15,7 +15,7 @@ import { ClientConnection } from '../simulation/client-connection.ts';
 import { Network } from '../simulation/network.ts';
 import { Scheduler } from '../simulation/scheduler.ts';
 import { describeError } from '../simulation/world.ts';
-import type { NodeBuilds } from './builds.ts';
+import type { NodeBuilds, NodeBuild } from './builds.ts';
 import { CallChecker } from './bench.ts';
 import { Members } from './members.ts';
 import type { Volume } from './members.ts';
@@ -295,12 +295,15 @@ export class OperatorSimulation {
     await this.until('the survivor has no leader', () => machine.node?.serving?.replica.status.leader === null);
     this.truth.recovers(machine);
     const recover = async (): Promise<string | number> => {
-      const report = await machine.node?.inspect();
-      if (report?.type !== 'member' || report.log.type !== 'whole') return 'its log is damaged';
+      const { node } = machine;
+      if (!node) return 'it does not run';
+      const build = machine.build as NodeBuild;
+      const report = await build.inspectMember(node);
+      if (report.type !== 'member' || report.log.type !== 'whole') return 'its log is damaged';
       const { last, knownIds } = report.log.facts;
       const request = { clusterId: report.clusterId, last, dropped: knownIds, acceptsDamage: false };
-      const result = await machine.node?.recover(request);
-      return result?.ok === true ? result.value.generation.number : (result?.reason ?? 'it does not run');
+      const result = await build.recoverMember(node, request, null);
+      return result.ok ? result.value.generation.number : result.reason;
     };
     const outcomes: (string | number)[] = [];
     void recover().then((outcome) => outcomes.push(outcome));

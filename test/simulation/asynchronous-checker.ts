@@ -17,6 +17,7 @@ import { valueBytes } from '../../src/store/value.ts';
 import type { Value } from '../../src/store/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
+import { CATALOG } from '../../src/catalog.ts';
 
 /** An election timeout of 1 s on a slow clock, plus the interval between two ticks. */
 const STALE_MS = 1500;
@@ -133,7 +134,7 @@ export class AsynchronousChecker {
   }
 
   #replay(log: readonly Entry[]): void {
-    const keyspace = new ObservedKeyspace();
+    const keyspace = new ObservedKeyspace(CATALOG);
     const state = new StateMachine(keyspace);
     for (const entry of log) {
       this.#effects.set(keyOf(entry), (keyspace.effects = []));

@@ -2,6 +2,8 @@
  * The production code that a simulated machine runs. It is bundled once per build, with its own version and feature level, so
  * that machines with different builds can run in one simulation (rule S16). They exchange only bytes.
  */
+export { CATALOG } from '../../src/catalog.ts';
+export { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
 export { StorageNode } from '../../src/member/storage-node.ts';
 export { NodeService } from '../../src/member/calls/node-service.ts';
 export { describeNode } from '../../src/member/describe.ts';

@@ -263,6 +263,7 @@ export class Machine {
       openNetwork: (handler) => this.#openNetwork(process, handler),
     };
     const node = new build.StorageNode({
+      catalog: build.CATALOG,
       config: nodeConfig(this, this.world, random),
       ports,
       dataFolder: opened.value,

@@ -7,6 +7,7 @@ import type { Entry } from '../../src/consensus/core.ts';
 import { holdsChanges, isPart } from '../../src/store/changes/entry.ts';
 import { StateMachine } from '../../src/store/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
+import { CATALOG } from '../../src/catalog.ts';
 
 interface Sample {
   /** That of the last entry in the state. */
@@ -42,7 +43,7 @@ export class ReplayChecker {
 
   /** @param mayLoseEntries if so, a sample may be of entries that a failover has discarded */
   check(termOfCommitted: (index: number) => number | null, mayLoseEntries: boolean): void {
-    const state = new StateMachine();
+    const state = StateMachine.empty(CATALOG);
     for (let index = 1, term = termOfCommitted(1); term !== null; term = termOfCommitted((index += 1))) {
       const entry = this.#entries.get(`${index}@${term}`);
       hold(entry !== undefined, `nobody applied the committed entry ${index}`);

@@ -10,7 +10,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { quorateProgram } from '../../src/cli/commands.ts';
 import type { ProgramName } from '../../src/cli/commands.ts';
 import { runCommandLine } from '../../src/cli/run.ts';
-import type { CommandContext, ExitCode } from '../../src/cli/command.ts';
+import type { CommandContext, ExitCode } from '../../src/system/command.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
 
 export interface Ran {

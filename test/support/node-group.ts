@@ -28,6 +28,8 @@ import { commandOf } from './commands.ts';
 import type { OutgoingFrame } from '../../src/net/peer/peer-network.ts';
 import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/base/build.ts';
 import type { Replica } from '../../src/member/replica.ts';
+import { CATALOG } from '../../src/catalog.ts';
+import { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
 
 const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
@@ -150,6 +152,7 @@ export class NodeGroup {
     assert(opened.ok, 'the folder opens');
     const log = ({ event }: LogFields): void => void member.logged.push(event);
     const node = new StorageNode({
+      catalog: CATALOG,
       config: {
         name: member.name,
         dataFolder: '',
@@ -298,7 +301,7 @@ export class NodeGroup {
 
   /** Opens a client connection. */
   connect(member: GroupMember): CommandService {
-    return new NodeService(present(member.node, 'the node runs'), 1).connect();
+    return new RoutedCalls(new NodeService(present(member.node, 'the node runs'), 1), false);
   }
 
   /**

@@ -25,6 +25,7 @@ import type {
 import { assert } from '../../src/base/assert.ts';
 import { arrayReply, integerReply } from '../../src/base/reply.ts';
 import type { Reply } from '../../src/base/reply.ts';
+import { CATALOG } from '../../src/catalog.ts';
 
 type Call = () => void;
 
@@ -33,7 +34,7 @@ const MEMBER = '0'.repeat(16);
 export class SingleMemberService implements CommandService {
   readonly cluster = null;
   readonly forgetWatches = (): void => undefined;
-  readonly state = new StateMachine();
+  readonly state = StateMachine.empty(CATALOG);
   readonly subscriptions = new Subscriptions();
   /** Tests can replace it to fix the time. */
   nowMs: () => number = () => Date.now();

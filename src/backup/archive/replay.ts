@@ -15,6 +15,7 @@ import { ReadAhead } from './read-ahead.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
+import { CATALOG } from '../../catalog.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
@@ -49,7 +50,7 @@ export class Replay {
       const { origin, header, chunks } = await readSavedSnapshot(fileOf(archive, backup));
       if (folderOf(origin) !== folderOf(backup) || header.base.index !== backup.index)
         throw new MalformedBytesError('it contains another snapshot');
-      const restorer = new StateMachineRestorer();
+      const restorer = new StateMachineRestorer(CATALOG);
       const [saved, restored] = [createHash('sha256'), createHash('sha256')];
       for await (const chunk of chunks) {
         saved.update(chunk);

@@ -1,56 +1,48 @@
 /**
- * Recovers a running member, which must close its log first. `quorate recover --data` does the same with the folder of a stopped
+ * Recovers a running member. `quorate recover --data` does the same with the folder of a stopped
  * member.
  */
 import { allBlocks } from '../../s3/chunks/blocks.ts';
 import type { Block, Chunk } from '../../s3/chunks/blocks.ts';
 import type { ChunkClient, Peer } from '../../s3/chunks/chunk-client.ts';
 import { comparePositions } from '../../consensus/core.ts';
-import type { LogPosition } from '../../consensus/core.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { ClusterId, MemberId } from '../../base/ids.ts';
-import type { Random } from '../../base/random.ts';
 import { refuse } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { Disk } from '../../disk/disk.ts';
 import { inspectFolder } from './inspect-folder.ts';
 import { chooseFolder } from './judge.ts';
 import { recoverFrom } from './recover.ts';
 import type { Recovered } from './recover.ts';
 import type { ChunkSource } from './surviving-chunks.ts';
+import type { StorageNode } from '../../member/storage-node.ts';
+import type { FolderReport } from './folder-report.ts';
+import type { RecoverRequest } from '../../api/admin-calls.ts';
 
-export interface RunningMemberRecovery {
-  readonly clusterId: ClusterId;
-  /** The end of the log when the user confirmed the recovery. If it has changed since, the user has to confirm again. */
-  readonly last: LogPosition;
-  /** Members of the old generation, as the other members know them (rule S5). */
-  readonly dropped: readonly MemberId[];
-  /** If the log is damaged, use its undamaged beginning (rule S11). */
-  readonly acceptsDamage: boolean;
-  /** Other members that are still running. */
-  readonly survivors?: readonly Peer[] | undefined;
+/** Returns what an operator needs to know before recovering from the loss of a quorum. */
+export async function inspectMember(node: StorageNode): Promise<FolderReport> {
+  return node.inspect(async () => (await inspectFolder(node.ports.disk, node.config.name)).report);
 }
 
-export interface RunningMemberFolder {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
-  /** The folder's name in reports. */
-  readonly path: string;
-  /** Null without the S3 API. */
-  readonly chunks: ChunkClient | null;
-}
-
-export const QUORUM_UNKNOWN =
-  'this member is halted, so it cannot tell whether the other members still have a quorum; ' +
-  'use `kubectl quorate recover`, or make sure that none of them has a leader and set "quorumIsLost" to true';
-
-/** If this fails or throws, the member is unchanged, but may have more chunks. @throws DiskError */
-export async function recoverRunningMember(
-  { disk, clock, random, path, chunks }: RunningMemberFolder,
-  order: RunningMemberRecovery,
+/**
+ * If this fails or throws, the member is unchanged, but may have more chunks.
+ *
+ * @param chunks null without the S3 API
+ * @throws DiskError
+ */
+export async function recoverMember(
+  node: StorageNode,
+  order: RecoverRequest,
+  chunks: ChunkClient | null,
 ): Promise<Result<Recovered, string>> {
-  const { report, content } = await inspectFolder(disk, path);
+  return node.recover(order, async () => rewriteFolder(node, order, chunks));
+}
+
+async function rewriteFolder(
+  { ports, config }: StorageNode,
+  order: RecoverRequest,
+  chunks: ChunkClient | null,
+): Promise<Result<Recovered, string>> {
+  const { disk, clock, random } = ports;
+  const { report, content } = await inspectFolder(disk, config.name);
   const judged = chooseFolder([report], order);
   if (!judged.ok) return refuse([...judged.reason.excluded.map(({ reason }) => reason), judged.reason.message].join('; '));
   const verdict = judged.value;

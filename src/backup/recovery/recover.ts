@@ -20,6 +20,7 @@ import type { RecoveryChoice } from './judge.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 import { collectChunks } from './surviving-chunks.ts';
 import type { ChunkSource, RecoveredObjects } from './surviving-chunks.ts';
+import { CATALOG } from '../../catalog.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
@@ -94,11 +95,11 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
 /** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */
 export async function replayState(content: FolderContent): Promise<Result<StateMachine, string>> {
   const { files, snapshot, entries, isFormat1 } = content;
-  let state = new StateMachine();
+  let state = StateMachine.empty(CATALOG);
   try {
     if (isFormat1) return succeed(await folderStateOfFormat1(content));
     if (snapshot) {
-      const restorer = new StateMachineRestorer();
+      const restorer = new StateMachineRestorer(CATALOG);
       for await (const chunk of files.chunks(snapshot)) restorer.push(chunk);
       state = restorer.finish();
     }

@@ -19,6 +19,7 @@ import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import type { Identity, SnapshotHeader } from '../../disk/types.ts';
 import { savedStateOfFormat1 } from './format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
+import { CATALOG } from '../../catalog.ts';
 
 /** An intact saved snapshot, and its state. */
 export interface ReadSnapshot {
@@ -33,7 +34,7 @@ export async function readSaved(file: DiskFile): Promise<Result<ReadSnapshot, st
   try {
     const { origin, header, fileBytes, isFormat1, chunks } = await readSavedSnapshot(file);
     if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(chunks) });
-    const restorer = new StateMachineRestorer();
+    const restorer = new StateMachineRestorer(CATALOG);
     for await (const chunk of chunks) restorer.push(chunk);
     return succeed({ origin, header, fileBytes, state: restorer.finish() });
   } catch (error) {

@@ -7,7 +7,7 @@ import { periodsOf, timeText } from '../../backup/archive/timeline.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
 import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { outputFile } from './snapshot-save-command.ts';
 import { requireNoObjects, WITHOUT_OBJECTS } from './without-objects.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';

@@ -9,8 +9,8 @@ import type { S3Options } from '../../backup/archive/s3-store.ts';
 import { KEY_CHARACTERS_MIN, sealedStore } from '../../backup/archive/sealed-store.ts';
 import { folderStore } from '../../backup/archive/store.ts';
 import { systemClock } from '../../system/clock.ts';
-import { UsageError } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { UsageError } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 
 interface StorageOptions {
   readonly endpoint?: string;

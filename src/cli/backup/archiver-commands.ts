@@ -15,7 +15,7 @@ import { PROTOCOL_NAMES } from '../../base/protocol-name.ts';
 import { systemClock } from '../../system/clock.ts';
 import { systemRandom } from '../../system/random.ts';
 import { addressesFrom } from '../address-book-file.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { openLog, stopOnSignal } from '../process.ts';
 import { parseAddress, readToken } from './snapshot-save-command.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';

@@ -7,8 +7,8 @@ import { exclusionsText, folderText, generationText, verdictText } from '../../b
 import { LOST_OBJECTS_FILE } from '../../backup/recovery/surviving-chunks.ts';
 import type { RecoveredObjects } from '../../backup/recovery/surviving-chunks.ts';
 import type { Result } from '../../base/result.ts';
-import { UsageError } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { UsageError } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from '../plugin/plugin-options.ts';
 import { remainingFolders } from './recover-folders.ts';

@@ -6,7 +6,7 @@ import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../../op
 import type { NodeAnswers } from '../../operator/observe/nodes.ts';
 import type { FolderReport } from '../../backup/recovery/folder-report.ts';
 import { chooseFolder } from '../../backup/recovery/judge.ts';
-import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../command.ts';
+import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../../system/command.ts';
 import type { Access } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';
 import type { RemainingMembers } from './recover-command.ts';

@@ -11,7 +11,7 @@ import { parseClusterId } from '../../base/ids.ts';
 import type { ClusterId } from '../../base/ids.ts';
 import { lockFolder } from '../../disk/folder-lock.ts';
 import { openNodeDisk, openReadOnlyDisk } from '../../disk/node-disk.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { savedText } from './saved-text.ts';
 import { requireNoObjects, WITHOUT_OBJECTS } from './without-objects.ts';
 

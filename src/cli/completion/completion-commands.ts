@@ -1,7 +1,7 @@
 import { Argument } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { systemClock } from '../../system/clock.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
 import type { AccessOptions } from '../../inspect/access.ts';
 import { NAMESPACES } from '../../inspect/resources.ts';

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline/promises';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Option } from '@commander-js/extra-typings';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 
 export interface Question {
   readonly option: Option;

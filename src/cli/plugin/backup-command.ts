@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { CommandError, EXIT_FAILED } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { CommandError, EXIT_FAILED } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
 import { queryMembers } from '../../inspect/look.ts';
 import { forwardPort } from '../../inspect/port-forwarder.ts';

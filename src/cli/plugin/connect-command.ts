@@ -1,21 +1,15 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { parseSpec } from '../../api/storage-cluster.ts';
-import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
-import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, UsageError } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { UsageError, CommandError, EXIT_FAILED } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
-import type { Access } from '../../inspect/access.ts';
-import { MissingPermissionError } from '../../inspect/rights.ts';
-import { forwardPort } from '../../inspect/port-forwarder.ts';
-import type { OpenTarget } from '../../inspect/port-forwarder.ts';
-import { errorMessage } from '../../base/error-message.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import { portNumber } from '../option-values.ts';
 import { runSession, NO_RAW, PASSWORD, RAW, RESP3, sessionOptionsOf, USER } from '../redis/cli-command.ts';
-import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
-import { DEFAULT_USER } from '../../users/users-file.ts';
-import { bindingName } from '../../operator/render/users.ts';
+import { podFor, passwordOf } from '../../inspect/connection-target.ts';
+import type { OpenTarget } from '../../inspect/port-forwarder.ts';
+import { forwardPort } from '../../inspect/port-forwarder.ts';
+import { errorMessage } from '../../base/error-message.ts';
 
 export function addConnectCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -71,50 +65,6 @@ Examples:
         return runSession({ ...session, password, server: { label: stored.metadata.name, open } }, words, context);
       }),
     );
-}
-
-/** Null if clients need no password. */
-export async function passwordOf(
-  access: Access,
-  { metadata, spec }: StoredStorageCluster,
-  user = DEFAULT_USER,
-): Promise<string | null> {
-  const parsed = parseSpec(spec);
-  if (parsed.ok && !parsed.value.auth.enabled) return null;
-  if (parsed.ok && user !== DEFAULT_USER && !parsed.value.users?.some(({ name }) => name === user))
-    throw new CommandError(EXIT_NOT_FOUND, `${metadata.name} has no user ${user}; add it to spec.users`);
-  try {
-    if (user !== DEFAULT_USER) return await access.secretValue(bindingName(metadata.name, user), 'password');
-    return await access.secret(metadata.name, 'client');
-  } catch (error) {
-    if (!(error instanceof MissingPermissionError)) throw error;
-    throw new CommandError(error.exitCode, `${error.message}; or pass the password with -a or REDISCLI_AUTH`, { cause: error });
-  }
-}
-
-/** Called for each connection, because the leader may have changed. */
-export async function podFor(
-  access: Access,
-  { metadata }: StoredStorageCluster,
-  member: string | undefined,
-  { clock }: Pick<CommandContext, 'clock'>,
-): Promise<Pod> {
-  const pods = await access.pods(metadata.name);
-  if (member !== undefined) {
-    const found = pods.find((pod) => pod.metadata.name === member);
-    if (found !== undefined) return found;
-    const names = pods.map((pod) => pod.metadata.name).join(', ');
-    throw new CommandError(EXIT_NOT_FOUND, `${metadata.name} has no member ${member}; its members are ${names || 'missing'}`);
-  }
-  const view = clusterView(await access.cluster(metadata.name), (clock ?? access.clock).wallMs());
-  const ready = pods.filter((pod) => isReady(pod) && pod.metadata.deletionTimestamp === undefined);
-  const chosen = ready.find((pod) => pod.metadata.name === view.leader) ?? ready[0];
-  if (chosen !== undefined) return chosen;
-  throw new CommandError(EXIT_FAILED, `no member of ${metadata.name} is ready; see \`kubectl quorate status ${metadata.name}\``);
-}
-
-function isReady(pod: Pod): boolean {
-  return pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 }
 
 /** Forwards connections until Ctrl-C. If one fails, the others continue. */

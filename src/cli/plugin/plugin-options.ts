@@ -2,7 +2,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { pause } from '../../base/timing.ts';
 import { systemClock } from '../../system/clock.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withEqualSign } from '../option-values.ts';
 import { machineText, OUTPUTS } from '../../inspect/view/machine.ts';
 import type { Output } from '../../inspect/view/machine.ts';

@@ -1,8 +1,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { ConfirmedLeader } from '../../operator/plan/observation.ts';
 import type { NodeFailure } from '../../operator/observe/node-client.ts';
-import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, EXIT_UNREACHABLE, UsageError } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, EXIT_UNREACHABLE, UsageError } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';

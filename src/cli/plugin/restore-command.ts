@@ -1,16 +1,16 @@
 import { basename, resolve } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { systemClock } from '../../system/clock.ts';
-import { CommandError, EXIT_FAILED } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { CommandError, EXIT_FAILED } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/with-access.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
 import { loadKeys } from '../redis/load.ts';
 import { connectAndAuthenticate } from '../../redis/client/server.ts';
 import { readSnapshotFile } from '../backup/snapshot-file-commands.ts';
-import { passwordOf, podFor } from './connect-command.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
+import { passwordOf, podFor } from '../../inspect/connection-target.ts';
 
 export function addRestoreCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program

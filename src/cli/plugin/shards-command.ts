@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { parseSpec } from '../../api/storage-cluster.ts';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
-import type { CommandContext } from '../command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import type { Access } from '../../inspect/access.ts';
 import { queryShards } from '../../inspect/look.ts';
 import { withAccess } from '../../inspect/with-access.ts';

@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { PORTS } from '../../api/constants.ts';
-import { CommandError, EXIT_DONE, UsageError } from '../command.ts';
-import type { CommandContext } from '../command.ts';
+import { CommandError, EXIT_DONE, UsageError } from '../../system/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { certificateFile, portNumber } from '../option-values.ts';
 import { tcpServer } from '../../redis/client/server.ts';
 import { interactive, oneShot } from './session.ts';

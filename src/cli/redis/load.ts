@@ -4,7 +4,7 @@ import { pause } from '../../base/timing.ts';
 import type { ReceivedReply } from '../../redis/client/reply-parser.ts';
 import { recreate } from '../../redis/recreate.ts';
 import type { KeyContent } from '../../store/state-machine.ts';
-import { CommandError, EXIT_FAILED } from '../command.ts';
+import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import { ConnectionLostError } from '../../redis/client/connection.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
 

@@ -1,5 +1,5 @@
 /** Formats errors of the API server like kubectl. */
-import { CommandError, EXIT_FAILED } from '../../cli/command.ts';
+import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { RawResponse } from '../../inspect/api-server.ts';
 
 /** An error whose message is printed exactly as kubectl prints it. */

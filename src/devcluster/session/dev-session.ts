@@ -9,7 +9,7 @@ import type { DevclusterOptions } from '../devcluster.ts';
 import { pause } from '../../base/timing.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import type { Clock } from '../../base/clock.ts';
-import { CommandError, EXIT_FAILED } from '../../cli/command.ts';
+import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import { startLocalConsole } from '../../console/local-console.ts';
 import { ApiTypes } from '../kubectl/api-types.ts';
 import { applied } from '../kubectl/writes.ts';

@@ -1,6 +1,6 @@
 /** Displays scenes, either as a live view on a terminal, or as one line of text or JSON for each change. */
 import { assertNever } from '../../base/assert.ts';
-import type { CommandContext } from '../../cli/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { paintedLine } from '../../inspect/view/layout.ts';
 import { happeningLine, sceneChanges } from '../live-view/happenings.ts';
 import type { SceneChange } from '../live-view/happenings.ts';

@@ -3,7 +3,7 @@
  * without the repository.
  */
 import { API_VERSION, KIND } from '../../api/storage-cluster.ts';
-import { UsageError } from '../../cli/command.ts';
+import { UsageError } from '../../system/command.ts';
 import { objectsIn, objectsOf } from '../kubectl/files.ts';
 import type { ReadObject } from '../kubectl/files.ts';
 

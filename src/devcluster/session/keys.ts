@@ -1,5 +1,5 @@
 /** Reads single key presses for the live view, without Enter. */
-import type { CommandContext } from '../../cli/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 
 const CTRL_C = '\u0003';
 const CTRL_D = '\u0004';

@@ -18,9 +18,9 @@ import { memberRow } from '../../inspect/view/members-table.ts';
 import type { MemberRow } from '../../inspect/view/members-table.ts';
 import type { NodeView } from '../live-view/scene.ts';
 import type { WriteTarget } from './writer.ts';
-import { explain } from '../../cli/plugin/explain-command.ts';
-import { membersOf } from '../../cli/plugin/members-command.ts';
 import { hasShards } from '../../operator/render/shards.ts';
+import { explain } from '../../inspect/explain.ts';
+import { membersOf } from '../../inspect/look.ts';
 
 /** Number of events to keep, which is more than a terminal can show. */
 const EVENTS_KEPT = 50;

@@ -1,8 +1,8 @@
 /** Implements `quorate-dev --once`, which runs the commands from the README and checks the result of each one. */
 import { spawn } from 'node:child_process';
 import { pause } from '../../base/timing.ts';
-import type { CommandContext, ExitCode } from '../../cli/command.ts';
-import { EXIT_DONE, EXIT_FAILED } from '../../cli/command.ts';
+import type { CommandContext, ExitCode } from '../../system/command.ts';
+import { EXIT_DONE, EXIT_FAILED } from '../../system/command.ts';
 import { linesOf } from '../../cli/plugin/lines.ts';
 import type { ClusterView } from '../../inspect/view/cluster-view.ts';
 import { countText, shortTime } from '../../inspect/view/time.ts';

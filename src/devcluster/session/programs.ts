@@ -1,7 +1,7 @@
 /** Locates the two bundles of a build, which are in the same folder: the product and the development cluster. */
 import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { CommandContext } from '../../cli/command.ts';
+import type { CommandContext } from '../../system/command.ts';
 import { programInPath } from '../../system/program-path.ts';
 
 /** These paths are only valid in the bundle, where this module is part of quorate-dev.cjs. */

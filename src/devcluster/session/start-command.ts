@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
 import type { Command } from '@commander-js/extra-typings';
-import { CommandError, EXIT_DONE, EXIT_FAILED } from '../../cli/command.ts';
-import type { CommandContext, ExitCode } from '../../cli/command.ts';
-import { nearest } from '../../cli/nearest.ts';
+import { CommandError, EXIT_DONE, EXIT_FAILED } from '../../system/command.ts';
+import type { CommandContext, ExitCode } from '../../system/command.ts';
+import { nearest } from '../../base/nearest.ts';
 import { pause } from '../../base/timing.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { programInPath } from '../../system/program-path.ts';

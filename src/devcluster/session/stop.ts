@@ -1,7 +1,7 @@
 /** Stops a long-running command on a signal or on request. */
 import { systemClock } from '../../system/clock.ts';
-import type { CommandContext } from '../../cli/command.ts';
-import { EXIT_FAILED } from '../../cli/command.ts';
+import type { CommandContext } from '../../system/command.ts';
+import { EXIT_FAILED } from '../../system/command.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 

@@ -5,7 +5,7 @@
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../../base/clock.ts';
 import { pause } from '../../base/timing.ts';
-import { CommandError } from '../../cli/command.ts';
+import { CommandError } from '../../system/command.ts';
 import { ConnectionLostError } from '../../redis/client/connection.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
 import { connectAndAuthenticate } from '../../redis/client/server.ts';

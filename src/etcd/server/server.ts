@@ -13,7 +13,7 @@ import type { Result } from '../../base/result.ts';
 import { createHttpServer } from '../../system/http-server.ts';
 import { commonNameOf } from '../../net/tls/client-authorities.ts';
 import { UnauthenticatedClients } from '../../net/strangers.ts';
-import type { InterfaceParts, RunningInterface } from '../../member/interfaces.ts';
+import type { InterfaceParts } from '../../member/interface.ts';
 import { TICK_MS } from '../../member/limits.ts';
 import { readSecret } from '../../member/secrets.ts';
 import { Access } from './access.ts';
@@ -22,7 +22,6 @@ import { errorFor, ServerCall } from './call.ts';
 import type { Load } from './call.ts';
 import { clusterMethods, COMPATIBLE_ETCD_VERSION } from './cluster-methods.ts';
 import { keyMethods, leaseMethods } from './data-methods.ts';
-import type { EtcdActivity } from './etcd-metrics.ts';
 import { ANONYMOUS_CALLS_MAX, LEADERLESS_STREAM_MS_MAX, OPEN_ANONYMOUS_CALLS_MAX, STREAMS_PER_CONNECTION_MAX } from './limits.ts';
 import type { Client, Method } from './method.ts';
 import { GrpcTransport, JsonTransport } from './transports.ts';
@@ -74,13 +73,12 @@ interface Exchange {
   readonly grpc: ServerHttp2Stream | null;
 }
 
-export async function startEtcdServer(parts: InterfaceParts): Promise<RunningInterface> {
-  const server = new EtcdServer(parts);
-  await server.listen();
-  return server;
+export interface EtcdActivity {
+  readonly watches: number;
+  readonly slowWatches: number;
 }
 
-class EtcdServer implements RunningInterface {
+export class EtcdServer {
   readonly #parts: InterfaceParts;
   readonly #backend: Backend;
   readonly #access: Access;
@@ -121,8 +119,8 @@ class EtcdServer implements RunningInterface {
     }
   }
 
-  async listen(): Promise<void> {
-    const { node, addresses, port, tls } = this.#parts;
+  async listen(port: number): Promise<void> {
+    const { node, addresses, tls } = this.#parts;
     this.#listener.on('connection', (socket) => this.#accept(socket));
     const gate = tls?.addGate(
       'clients',
@@ -132,14 +130,13 @@ class EtcdServer implements RunningInterface {
     gate?.guard(this.#listener);
     await once(this.#listener.listen(addresses({ host: node.config.host, port })), 'listening');
     this.#listener.on('error', this.#load.onBug);
-    node.etcdActivity = () => this.#activity();
     this.#upkeep.start();
     this.#stops.push(this.#backend.spaces.onChange(() => this.#watch.onChange()));
     this.#stops.push(() => gate?.closeWaiting());
     this.#check();
   }
 
-  #activity(): EtcdActivity {
+  get activity(): EtcdActivity {
     const { watches } = this.#watch;
     return { watches: watches.size, slowWatches: watches.slowCount };
   }

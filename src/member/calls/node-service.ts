@@ -13,17 +13,18 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { CommandFacts, CommandService, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
-import { RoutedCalls } from '../../redis/shards/routed-calls.ts';
+import type { CommandFacts, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
 import type { Command } from '../../store/command.ts';
 import type { Leader } from '../writes/leader.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
   readonly clock: Clock;
+  readonly catalog: Catalog;
   readonly admission: Admission;
   readonly writeGaps: WriteGaps;
   readonly #node: StorageNode;
@@ -33,16 +34,12 @@ export class NodeService implements RequestTarget, LocalNode {
   constructor(node: StorageNode, processId: number) {
     this.shard = node.config.shard;
     this.clock = node.ports.clock;
+    this.catalog = node.catalog;
     this.writeGaps = node.writeGaps;
     this.admission = node.admission;
     this.#node = node;
     this.#processId = processId;
     this.#holding = new HeldCallsTimer(this.clock);
-  }
-
-  /** Creates the service for one connection. */
-  connect(isClusterClient = false): CommandService {
-    return new RoutedCalls(this, isClusterClient);
   }
 
   connectLocally(): ShardService {

@@ -8,12 +8,20 @@ import type { PeerNetwork } from '../ports.ts';
 import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
 import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts } from './requests.ts';
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
+import type { Catalog } from '../../store/catalog.ts';
+
+export interface LinkParts {
+  readonly network: PeerNetwork;
+  readonly clock: Clock;
+  readonly catalog: Catalog;
+}
 
 export class LinkClient implements ShardLinkEvents {
   readonly member: string;
   /** The latest one; null until the connection is open. */
   notice: Notice | null = null;
   isClosed = false;
+  readonly #catalog: Catalog;
   readonly #clock: Clock;
   readonly #link: ShardLink | null;
   readonly #changed: (notice: Notice | null) => void;
@@ -27,7 +35,8 @@ export class LinkClient implements ShardLinkEvents {
   #pingedAtMs = 0;
 
   /** @param changed called with each notice, and with null once the connection is closed */
-  constructor(member: string, network: PeerNetwork, clock: Clock, changed: (notice: Notice | null) => void) {
+  constructor(member: string, { network, clock, catalog }: LinkParts, changed: (notice: Notice | null) => void) {
+    this.#catalog = catalog;
     this.member = member;
     this.#clock = clock;
     this.#changed = changed;
@@ -76,7 +85,7 @@ export class LinkClient implements ShardLinkEvents {
 
   onMessage(bytes: Buffer): void {
     this.#heardAtMs = this.#clock.monotonicMs();
-    const message = decodeMessage(keepReceived(bytes));
+    const message = decodeMessage(keepReceived(bytes), this.#catalog);
     if (message.type === 'answer') this.#finish(message.id, message.outcome);
     else if (message.type === 'notice') this.#changed((this.notice = message.notice));
     else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);

@@ -65,7 +65,7 @@ export class LinkServer implements ShardLinkEvents {
 
   onMessage(bytes: Buffer): void {
     this.#receivedAtMs = this.#node.clock.monotonicMs();
-    const message = decodeMessage(keepReceived(bytes));
+    const message = decodeMessage(keepReceived(bytes), this.#node.catalog);
     switch (message.type) {
       case 'ping':
         this.#send(message);

@@ -2,12 +2,14 @@ import type { Clock } from '../../base/clock.ts';
 import type { ShardService } from '../calls/command-service.ts';
 import type { Admission } from '../writes/admission.ts';
 import type { ShardPart } from './shard-part.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 /** What routing needs from the storage node. */
 export interface LocalNode {
   /** The number of the member's own shard. */
   readonly shard: number;
   readonly clock: Clock;
+  readonly catalog: Catalog;
   readonly admission: Admission;
   /** Null while the member has no open data. */
   shards(): ShardPart | null;

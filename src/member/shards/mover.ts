@@ -101,10 +101,11 @@ class Attempt {
   readonly #term: number;
   readonly #token: string;
   /** The keys as the target has them. */
-  #sent = new Keyspace();
+  #sent: Keyspace;
   #chunks = 0;
 
   constructor(shards: ShardPart, replica: Replica, dispatcher: Dispatcher, outgoing: Outgoing) {
+    this.#sent = new Keyspace(replica.state.catalog);
     this.#shards = shards;
     this.#replica = replica;
     this.#dispatcher = dispatcher;

@@ -6,9 +6,11 @@ import type { PeerNetwork } from '../ports.ts';
 import { IDLE_MS, OUTAGE_MS, REDIAL_MS } from './limits.ts';
 import { LinkClient } from './link-client.ts';
 import type { Notice } from './requests.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 export interface RemoteShardParts {
   readonly clock: Clock;
+  readonly catalog: Catalog;
   readonly network: () => PeerNetwork;
   readonly membersOf: (shard: number) => readonly string[];
   readonly learn: (claims: readonly SlotClaim[]) => void;
@@ -87,7 +89,9 @@ export class RemoteShard {
     const member = leader ?? others[(this.#turn += 1) % others.length];
     if (member === undefined) return;
     if (this.#current || this.isDown) this.#dialAtMs = nowMs + REDIAL_MS;
-    const link: LinkClient = new LinkClient(member, network(), clock, (notice) => this.#onChange(link, notice));
+    const link: LinkClient = new LinkClient(member, { network: network(), clock, catalog: this.#parts.catalog }, (notice) =>
+      this.#onChange(link, notice),
+    );
     if (link.isClosed) this.#failures += 1;
     else this.#candidate = link;
   }

@@ -13,6 +13,7 @@ import { decodeCalls, encodeCalls } from '../channels/channel-call.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { Outcome, ReadAfterWrite, Write } from '../calls/command-service.ts';
 import { readOutcome, writeOutcome } from '../writes/forwarding.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 export type ShardRequest =
   | Write
@@ -139,14 +140,20 @@ export function messageParts(message: Message): BytePart[] {
 }
 
 /** The result refers to the bytes. @throws MalformedBytesError */
-export function decodeMessage(bytes: Buffer): Message {
+export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
   const reader = new ByteReader(bytes);
   const type = MESSAGES[reader.uint8()];
   switch (type) {
     case 'ping':
       return { type };
     case 'request':
-      return { type, id: reader.uint53(), stream: reader.uint53(), round: reader.uint53(), request: readRequest(reader) };
+      return {
+        type,
+        id: reader.uint53(),
+        stream: reader.uint53(),
+        round: reader.uint53(),
+        request: readRequest(reader, catalog),
+      };
     case 'stop-waiting':
       return { type, stream: reader.uint53(), reply: reader.boolean() ? 'error' : 'timeout' };
     case 'close':
@@ -154,7 +161,11 @@ export function decodeMessage(bytes: Buffer): Message {
     case 'answer': {
       const id = reader.uint53();
       if (!reader.boolean()) return { type, id, outcome: readOutcome(reader) };
-      return { type, id, outcome: reader.remaining > 0 ? { type: 'deferred', repeated: readCommand(reader) } : DEFERRED };
+      return {
+        type,
+        id,
+        outcome: reader.remaining > 0 ? { type: 'deferred', repeated: readCommand(reader, catalog) } : DEFERRED,
+      };
     }
     case 'notice':
       return { type, notice: parseJson(reader.bytes()) as Notice };
@@ -196,18 +207,18 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   }
 }
 
-function readRequest(reader: ByteReader): ShardRequest {
+function readRequest(reader: ByteReader, catalog: Catalog): ShardRequest {
   const type = REQUESTS[reader.uint8()];
   switch (type) {
     case 'read': {
       const replyBytesMax = reader.uint53();
-      return { type, command: readCommand(reader), replyBytesMax: () => replyBytesMax };
+      return { type, command: readCommand(reader, catalog), replyBytesMax: () => replyBytesMax };
     }
     case 'read-after-write':
     case 'covering':
-      return { type, command: readCommand(reader) };
+      return { type, command: readCommand(reader, catalog) };
     case 'last-touches':
-      return { type, keys: readOperation(reader, 'transaction').watches.map(({ key }) => key) };
+      return { type, keys: readOperation(reader, catalog, 'transaction').watches.map(({ key }) => key) };
     case 'replicas':
       return { type, count: reader.float64(), timeoutMs: reader.float64() };
     case 'channels': {
@@ -220,22 +231,23 @@ function readRequest(reader: ByteReader): ShardRequest {
     case undefined:
       break;
     default:
-      return readOperation(reader, type);
+      return readOperation(reader, catalog, type);
   }
   throw new MalformedBytesError('a request from another shard is of an unknown kind');
 }
 
 function readOperation<Type extends Operation['type']>(
   reader: ByteReader,
+  catalog: Catalog,
   type: Type,
 ): Extract<Operation, { readonly type: Type }> {
-  const [operation] = decodeBatch(reader.bytes()).operations;
+  const [operation] = decodeBatch(reader.bytes(), catalog).operations;
   if (operation?.type !== type) throw new MalformedBytesError('a request from another shard has the wrong operation');
   return operation as Extract<Operation, { readonly type: Type }>;
 }
 
-function readCommand(reader: ByteReader): Command {
-  return readOperation(reader, 'command');
+function readCommand(reader: ByteReader, catalog: Catalog): Command {
+  return readOperation(reader, catalog, 'command');
 }
 
 export function isBlocking(request: ShardRequest): boolean {

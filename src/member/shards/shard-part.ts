@@ -11,7 +11,6 @@ import type { ShardOperation } from '../../store/operation.ts';
 import { NO_SLOT } from '../../store/shard/refusals.ts';
 import type { ShardState } from '../../store/shard/shard-state.ts';
 import type { ShardStep } from '../../store/shard/steps.ts';
-import { usedShards } from '../../s3/objects/locations.ts';
 import type { Address } from '../../base/address-book.ts';
 import type { Random } from '../../base/random.ts';
 import { joinRanges, rangeAround, SlotMap } from '../../base/slots.ts';
@@ -156,6 +155,7 @@ export class ShardPart implements ReplicaComponent {
     const known = this.#remotes.get(shard);
     if (known) return known;
     const remote = new RemoteShard(shard, {
+      catalog: this.#parts.replica.state.catalog,
       clock: this.#parts.target.clock,
       network: () => this.#parts.replica.network,
       membersOf: (number) => this.membersOf(number),
@@ -213,9 +213,10 @@ export class ShardPart implements ReplicaComponent {
 
   /** The same state decides whether an upload may begin, so a shard that is missing here can't get content from this directory. */
   #objectShards(): Pick<ShardReport, 'objectShards'> {
-    const view = this.#parts.replica.state.spaces.view('objects');
+    const { spaces, catalog } = this.#parts.replica.state;
+    const view = spaces.view('objects');
     if (this.number !== 0 || !this.state || view.bytes === 0) return {};
-    const used = usedShards(view);
+    const used = catalog.spaces.objects.usedShards?.(view) ?? new Map<number, number>();
     const numbers = [...new Set([...used.keys(), ...this.state.openShards])].filter((number) => number !== 0);
     return { objectShards: numbers.map((number) => ({ number, blobs: used.get(number) ?? 0 })) };
   }

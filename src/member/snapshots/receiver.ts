@@ -13,6 +13,7 @@ import type { SnapshotFiles, SnapshotSink } from '../../disk/snapshot-files.ts';
 import type { PeerAddress } from '../ports.ts';
 import { TRANSFER_STALL_MS } from './sender.ts';
 import { restoreState } from './state.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 /** Number of frames that may wait to be processed; the sender keeps fewer in flight. */
 export const CHUNKS_WAITING_MAX = 16;
@@ -30,6 +31,7 @@ export interface ReceivedSnapshot {
 export interface SnapshotReceiverParts {
   readonly files: SnapshotFiles;
   readonly clock: Clock;
+  readonly catalog: Catalog;
   readonly reply: (to: PeerAddress, receipt: SnapshotReceipt) => void;
   readonly received: (snapshot: ReceivedSnapshot) => void;
   readonly failed: (from: PeerAddress, reason: string) => void;
@@ -171,7 +173,7 @@ export class SnapshotReceiver {
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
     const stored = await sink.complete();
     this.#incoming = null;
-    const state = await restoreState(this.#parts.files, stored, this.#parts.clock);
+    const state = await restoreState(this.#parts.files, stored, this.#parts.clock, this.#parts.catalog);
     await this.#parts.files.retainNewest();
     this.#neededAtMs = null;
     this.#parts.received({ from, transfer: offer.transfer, leaderTerm: offer.term, base: stored.header.base, state });

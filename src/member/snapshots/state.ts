@@ -2,14 +2,20 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { StateMachineRestorer } from '../../store/restorer.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 /** Until V8 has compiled the code, one chunk can take 100 ms. So it is decoded in pieces, and other work runs after this time. */
 const TURN_MS_MAX = 10;
 const PIECE_BYTES = 4 * 1024;
 
 /** @throws DiskError if the file cannot be read, or MalformedBytesError if its content is invalid */
-export async function restoreState(files: SnapshotFiles, snapshot: StoredSnapshot, clock: Clock): Promise<StateMachine> {
-  const restorer = new StateMachineRestorer();
+export async function restoreState(
+  files: SnapshotFiles,
+  snapshot: StoredSnapshot,
+  clock: Clock,
+  catalog: Catalog,
+): Promise<StateMachine> {
+  const restorer = new StateMachineRestorer(catalog);
   for await (const chunk of files.chunks(snapshot)) {
     let turnStartMs = clock.monotonicMs();
     for (let start = 0; start < chunk.length; start += PIECE_BYTES) {

@@ -127,7 +127,7 @@ export class CommandHandler implements ReplicaComponent {
 
   /** @throws MalformedBytesError */
   onForwardRequest(from: PeerAddress, bytes: Uint8Array): void {
-    const { term, requests } = receiveForwardRequests(bytes);
+    const { term, requests } = receiveForwardRequests(bytes, this.#replica.state.catalog);
     const status = this.#replica.status;
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
     for (const { request, operation } of requests) {
@@ -215,7 +215,7 @@ export class CommandHandler implements ReplicaComponent {
       // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
       const reply = ahead && earlyDeadlineError(operation, ahead);
       if (reply) done({ type: 'replied', reply });
-      else if (this.#diskFull && addsData(operation))
+      else if (this.#diskFull && addsData(operation, this.#replica.state.catalog))
         done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
       else leader.execute(write);
     }

@@ -2,7 +2,6 @@
  * While log time is ahead of the clocks (rule S13), a key with an absolute expiry time would expire early, or at once. The leader
  * rejects such writes.
  */
-import { absoluteDeadlineOf } from '../../redis/commands/deadline.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { OrderedOperation } from './operations.ts';
@@ -11,7 +10,7 @@ import type { TimeAhead } from './log-time.ts';
 /** Returns null if the operation may be proposed. */
 export function earlyDeadlineError(operation: OrderedOperation, { clockMs, aheadMs, caughtUpMs }: TimeAhead): Reply | null {
   const commands = operation.type === 'transaction' ? operation.commands : operation.type === 'command' ? [operation] : [];
-  const deadlines = commands.map(absoluteDeadlineOf);
+  const deadlines = commands.map((command) => command.definition.absoluteDeadlineOf(command));
   if (!deadlines.some((deadlineMs) => deadlineMs !== null && deadlineMs > clockMs && deadlineMs < caughtUpMs)) return null;
   return errorReply(
     `${operation.type === 'transaction' ? 'EXECABORT' : 'ERR'} the key would expire early, because clocks were set back and the ` +

@@ -12,9 +12,10 @@ import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
 import { readReply, writeReply } from '../../base/reply-codec.ts';
 import { keepReceived } from '../../net/peer/length-prefix.ts';
 import type { OutgoingFrame } from '../../net/peer/peer-network.ts';
-import { replyBytes } from '../../redis/resp/encoder.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { Outcome } from '../calls/command-service.ts';
+import { replyBytes } from '../../base/reply-size.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 export interface ForwardedRequest {
   /** Unique since the sender started. */
@@ -52,12 +53,15 @@ function requestParts(term: number, requests: readonly ForwardedRequest[]): Byte
 }
 
 /** Decodes the bytes of a frame that has just arrived. The requests stay valid. @throws MalformedBytesError */
-export function receiveForwardRequests(bytes: Uint8Array): ReturnType<typeof decodeForwardRequests> {
-  return decodeForwardRequests(keepReceived(bytes));
+export function receiveForwardRequests(bytes: Uint8Array, catalog: Catalog): ReturnType<typeof decodeForwardRequests> {
+  return decodeForwardRequests(keepReceived(bytes), catalog);
 }
 
 /** @throws MalformedBytesError */
-export function decodeForwardRequests(bytes: Uint8Array): {
+export function decodeForwardRequests(
+  bytes: Uint8Array,
+  catalog: Catalog,
+): {
   readonly term: number;
   readonly requests: readonly ForwardedRequest[];
 } {
@@ -68,7 +72,7 @@ export function decodeForwardRequests(bytes: Uint8Array): {
   for (let position = 0; position < count; position += 1) {
     const request = reader.uint53();
     const isRead = reader.uint8() === 1;
-    const [operation] = decodeBatch(reader.bytes()).operations;
+    const [operation] = decodeBatch(reader.bytes(), catalog).operations;
     if (operation && !isRead) requests.push({ request, operation });
     else if (operation?.type === 'command') {
       requests.push({ request, operation: { type: 'read-after-write', command: operation } });

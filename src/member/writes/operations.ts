@@ -2,8 +2,8 @@
 import type { Key } from '../../store/key.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
-import { SPACE_MACHINES } from '../../store/spaces/machines.ts';
 import type { OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
+import type { Catalog } from '../../store/catalog.ts';
 
 /** Everything that the leader executes in order of arrival. */
 export type OrderedOperation = Operation | ReadAfterWrite;
@@ -52,7 +52,7 @@ export function keptBytes(operation: Operation): number {
 }
 
 /** Whether the operation may need more space for its data. */
-export function addsData(operation: OrderedOperation): boolean {
+export function addsData(operation: OrderedOperation, catalog: Catalog): boolean {
   switch (operation.type) {
     case 'command':
       // What a script will write is unknown.
@@ -62,11 +62,11 @@ export function addsData(operation: OrderedOperation): boolean {
     case 'shard':
       return operation.step.type === 'chunk';
     case 'space':
-      return SPACE_MACHINES[operation.space].addsData(operation.payload);
+      return catalog.spaces[operation.space].addsData(operation.payload);
     case 'blocking':
-      return addsData(operation.command);
+      return addsData(operation.command, catalog);
     case 'transaction':
-      return operation.commands.some(addsData);
+      return operation.commands.some((command) => addsData(command, catalog));
     default:
       return false;
   }

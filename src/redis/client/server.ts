@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { ReceivedReply } from './reply-parser.ts';
-import { CommandError, EXIT_FAILED, EXIT_UNREACHABLE } from '../../cli/command.ts';
+import { CommandError, EXIT_FAILED, EXIT_UNREACHABLE } from '../../system/command.ts';
 import { RespConnection } from './connection.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { expectingHost, startTls } from '../../net/tls/connect.ts';

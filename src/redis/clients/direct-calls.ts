@@ -6,13 +6,13 @@ import type { Command } from '../../store/command.ts';
 import { REPLY_TOO_LONG } from '../../store/errors.ts';
 import { isNotServed } from '../../store/shard/refusals.ts';
 import type { Reply } from '../../base/reply.ts';
-import { replyBytes } from '../resp/encoder.ts';
 import type { Leader } from '../../member/writes/leader.ts';
 import type { Failure, Round } from '../../member/writes/rounds.ts';
 import type { SessionLimits } from '../server-commands/local-command.ts';
 import type { CommandService, Outcome } from '../../member/calls/command-service.ts';
 import type { ReplySlot } from './reply-queue.ts';
 import { countedBytes } from './unread-replies.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 /** Reads with longer replies go through session-reads.ts, which first reserves memory for them. */
 const READ_REPLY_BYTES_MAX = 256 * 1024;

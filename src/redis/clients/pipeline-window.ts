@@ -6,10 +6,10 @@
  */
 import type { Command } from '../../store/command.ts';
 import type { Reply } from '../../base/reply.ts';
-import { replyBytes } from '../resp/encoder.ts';
 import { concernsAllShards } from '../shards/all-shards.ts';
 import type { Outcome } from '../../member/calls/command-service.ts';
 import type { SessionLimits } from '../server-commands/local-command.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 /** `alone`: no other command may be open. `message`: subscribers get it after the effects of earlier writes. */
 export type Phase = 'read' | 'write' | 'message' | 'alone';

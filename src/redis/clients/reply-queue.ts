@@ -4,9 +4,10 @@
  */
 import { freeMemory } from '../../base/free-memory.ts';
 import type { Reply } from '../../base/reply.ts';
-import { replyBytes, ReplyEncoder } from '../resp/encoder.ts';
+import { ReplyEncoder } from '../resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { UnreadValues } from './unread-replies.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 type Protocol = RespVersion | null;

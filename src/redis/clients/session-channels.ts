@@ -8,7 +8,6 @@ import { assert, present } from '../../base/assert.ts';
 import { PATTERN_BYTES_MAX } from '../../store/limits.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { replyBytes } from '../resp/encoder.ts';
 import { callBytes } from '../../member/channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../../member/channels/channel-call.ts';
 import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
@@ -19,6 +18,7 @@ import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { OrderedCalls } from './session-transactions.ts';
 import { unknownSubcommand, wrongArity } from '../server-commands/local-command.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 interface SubscriptionCommand {
   readonly kind: SubscriptionKind;

@@ -9,7 +9,6 @@ import { KILL_SCRIPTS } from '../commands/scripts.ts';
 import { assert, assertNever } from '../../base/assert.ts';
 import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { replyBytes } from '../resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
@@ -41,6 +40,7 @@ import { copiedBytesMax, countedBytes, readKeyCount, LONG_REPLY_BYTES } from './
 import { DirectCalls } from './direct-calls.ts';
 import type { ReplyPlace } from './direct-calls.ts';
 import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 type Words = Buffer[];
 type Held = { readonly phase: Phase; readonly bytes: number; readonly copiedBytes: number; readonly begin: () => void };

@@ -8,9 +8,9 @@ import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
-import { LAZY_PIECE_BYTES } from '../resp/encoder.ts';
 import type { OutputSink } from '../resp/encoder.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
+import { LAZY_PIECE_BYTES } from '../../base/reply-size.ts';
 
 const PART_BYTES = STALLED_CLIENT_BYTES;
 

@@ -9,9 +9,9 @@ import type { Reply } from '../../base/reply.ts';
 import { parseDatabase } from './authentication.ts';
 import { packCommand } from './packed-command.ts';
 import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
-import { replyBytes } from '../resp/encoder.ts';
 import { sentArguments } from '../restricted-scripts.ts';
 import { commandBytes } from '../../store/command.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 /** At feature level 1, further commands are rejected, and EXEC then aborts. */
 export const QUEUED_COMMANDS_MAX = 65_536;

@@ -8,9 +8,9 @@ import type { Result } from '../../base/result.ts';
 import type { Library, RunLimits } from '../../lua/engine.ts';
 import { argumentAt, optionAt, textOf } from '../../store/arguments.ts';
 import { countedKeys, NO_KEYS } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import type { Row, Parse } from '../command-row.ts';
 import { growingWrite, invalid, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../../store/errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../../store/limits.ts';
 import { libraryBytes, scriptEngine } from '../../store/scripts.ts';
@@ -33,7 +33,7 @@ const TOO_MANY_LIBRARIES = errorReply(
 const WRITES = errorReply('ERR Can not execute a script with write flag using *_ro command.');
 
 /** FCALL and FCALL_RO. */
-function parseFcall(isReadOnly: boolean): CommandDefinition['parse'] {
+function parseFcall(isReadOnly: boolean): Parse {
   return (command, _keys, database, caller): Action => {
     const given = parseScriptArguments(command);
     if ('type' in given) return invalid(given === NOT_AN_INTEGER ? WRONG_KEY_COUNT : given);

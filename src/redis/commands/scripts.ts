@@ -7,9 +7,9 @@ import { readScript } from '../../lua/shebang.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.ts';
 import { commandNameOf } from '../command-name.ts';
 import { countedKeys, NO_KEYS } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import type { Row, Parse } from '../command-row.ts';
 import { fitsArity, invalid, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { DATABASES } from '../../store/database.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, wrongNumberOfArguments } from '../../store/errors.ts';
 import { scriptEngine, sha1 } from '../../store/scripts.ts';
@@ -131,7 +131,7 @@ export function runScript(
 }
 
 /** EVAL, EVALSHA and their read-only variants. */
-function parseEval(isSha: boolean, isReadOnly: boolean): CommandDefinition['parse'] {
+function parseEval(isSha: boolean, isReadOnly: boolean): Parse {
   return (command, _keys, database, caller): Action => {
     const given = parseScriptArguments(command);
     if ('type' in given) return invalid(given);

@@ -8,11 +8,9 @@ import type { BytePart } from '../../base/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
 import { decimalText, doubleText, isPaired, itemsOf } from '../../base/reply.ts';
 import type { LazyReply, Reply } from '../../base/reply.ts';
+import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
 
 export type RespVersion = 2 | 3;
-
-/** A lazy reply is encoded in pieces of about this size, and counts as one of them. */
-export const LAZY_PIECE_BYTES = 64 * 1024;
 
 /** Receives the output that doesn't lie in the encoder's last buffer, in order. */
 export interface OutputSink {
@@ -38,43 +36,6 @@ export function encodeReply(reply: Reply, protocol: RespVersion): Buffer {
   const encoder = new ReplyEncoder();
   encoder.write(reply, protocol);
   return encoder.take();
-}
-
-/** A lower bound for the encoded size, computed without encoding: the strings, plus a few bytes for each part. */
-export function replyBytes(reply: Reply): number {
-  return bytesOf(reply, true);
-}
-
-/** @param isAll false to count only what the encoder copies into its buffer */
-function bytesOf(reply: Reply, isAll: boolean): number {
-  switch (reply.type) {
-    case 'bulk':
-      return isAll || reply.bytes.length < SHARED_BYTES_MIN ? reply.bytes.length + 16 : 16;
-    case 'lazy':
-      return isAll ? LAZY_PIECE_BYTES : 16;
-    case 'array':
-    case 'push':
-    case 'set': {
-      let bytes = 16;
-      for (const item of reply.items) bytes += bytesOf(item, isAll);
-      return bytes;
-    }
-    case 'map':
-    case 'pairs':
-    case 'keyed': {
-      let bytes = 16;
-      for (const [key, value] of reply.entries) bytes += bytesOf(key, isAll) + bytesOf(value, isAll);
-      return bytes;
-    }
-    case 'verbatim':
-    case 'big-number':
-    case 'simple':
-      return reply.text.length + 16;
-    case 'error':
-      return reply.message.length + 16;
-    default:
-      return 16;
-  }
 }
 
 /**
@@ -164,7 +125,7 @@ export class ReplyEncoder {
 
   write(reply: Reply, protocol: RespVersion): void {
     // Growing in steps would leave behind garbage of the same size.
-    if (reply.type === 'array') this.#makeRoom(bytesOf(reply, false) + NUMBER_BYTES_MAX);
+    if (reply.type === 'array') this.#makeRoom(copiedBytes(reply) + NUMBER_BYTES_MAX);
     this.#write(reply, protocol);
   }
 

@@ -3,9 +3,7 @@
  * SHA-256 of its password. A request needs the permission to run GET, SET or DEL on the key `s3://<bucket>/<key>`.
  */
 import { DEFAULT_USER } from '../../users/users-file.ts';
-import { commandTable } from '../../redis/command-table.ts';
 import type { ObjectName } from '../objects/records.ts';
-import { present } from '../../base/assert.ts';
 import { S3Error } from '../http/errors.ts';
 import { ANY_SIZE, checkPolicy, signatureOfForm } from '../http/form-policy.ts';
 import type { SizeRange } from '../http/form-policy.ts';
@@ -14,10 +12,13 @@ import { claimOf, verify } from '../http/signature.ts';
 import type { SignatureChain } from '../http/signature.ts';
 import { claimV2Of, verifyV2 } from '../http/signature-v2.ts';
 import type { User } from '../../users/user.ts';
+import type { KeyPositions } from '../../store/command.ts';
 
 export type Access = 'get' | 'set' | 'del';
 
 type FindUser = (name: string) => User | undefined;
+
+const FIRST_ARGUMENT: KeyPositions = { firstKey: 1, lastKey: 1, step: 1 };
 
 /** Stands for the rest of any key. In practice, only `*` matches it. */
 const ANY_KEY = '\0'.repeat(64);
@@ -69,7 +70,7 @@ function userOf(accessKey: string, findUser: FindUser): User {
 
 export function isAllowed({ permissions }: User, access: Access, { bucket, key }: ObjectName): boolean {
   const words = [access, `s3://${bucket}/${key}`, ...(access === 'set' ? [''] : [])].map((word) => Buffer.from(word));
-  return permissions.denial(access, present(commandTable.get(access), 'these commands exist'), words) === null;
+  return permissions.denial(access, FIRST_ARGUMENT, words) === null;
 }
 
 /** @throws S3Error */

@@ -17,9 +17,8 @@ import { readForm } from '../http/form.ts';
 import { parseRequest, withQueryHeaders } from '../http/request.ts';
 import type { S3Request } from '../http/request.ts';
 import { xmlDocument } from '../http/xml.ts';
-import type { InterfaceParts, RunningInterface } from '../../member/interfaces.ts';
+import type { InterfaceParts } from '../../member/interface.ts';
 import type { ChunkCopies } from '../content/chunk-copies.ts';
-import { startContent } from '../content/content-service.ts';
 import { ObjectsError } from '../content/object-space.ts';
 import type { User } from '../../users/user.ts';
 import { authenticate, authenticateForm } from './access.ts';
@@ -41,20 +40,14 @@ const UNPACED_BYTES_MAX = 16 * 1024;
 const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this server requires TLS; connect with https://' });
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
 
-export async function startS3(parts: InterfaceParts): Promise<RunningInterface> {
-  const content = await startContent(parts);
-  const { copies } = content;
+/** Resolves once the server listens. */
+export async function startS3Server(parts: InterfaceParts, port: number, copies: ChunkCopies): Promise<StreamingServer> {
   const api = new S3Api(parts, copies);
   const onError = (error: unknown): void => copies.reportFailure(error);
   const gate = parts.tls?.addGate('clients', { refusal: TLS_REFUSAL });
   const server = new StreamingServer((request, response) => api.respond(request, response), onError, gate);
-  await server.listen(parts.addresses({ host: parts.node.config.host, port: parts.port }), onError);
-  return {
-    close: async (drainMsMax) => {
-      await server.close(drainMsMax);
-      await content.close(0);
-    },
-  };
+  await server.listen(parts.addresses({ host: parts.node.config.host, port }), onError);
+  return server;
 }
 
 interface Exchange {

@@ -18,7 +18,7 @@ import type { Address } from '../../base/address-book.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { StreamingServer } from '../../system/streaming-server.ts';
-import type { InterfaceParts } from '../../member/interfaces.ts';
+import type { InterfaceParts } from '../../member/interface.ts';
 import type { Log } from '../../member/log.ts';
 import { secretReader } from '../../member/secrets.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
@@ -41,17 +41,17 @@ export class ChunkCopies {
   /** Blobs that the state lists on this member, but whose files are damaged. */
   readonly damaged = new Set<string>();
   readonly activity: ObjectActivity;
-  readonly #parts: Omit<InterfaceParts, 'port'>;
+  readonly #parts: InterfaceParts;
   readonly #secret: () => string | null;
   #server: StreamingServer | null = null;
   readonly #suspectUntilMs = new Map<string, number>();
   #opened: { readonly memberId: string; readonly store: Promise<ChunkStore> } | null = null;
 
-  constructor(parts: Omit<InterfaceParts, 'port'>) {
+  constructor(parts: InterfaceParts, activity: ObjectActivity) {
     const { node, log, tls } = parts;
     const { clock, random } = node.ports;
     [this.#parts, this.node, this.log, this.clock] = [parts, node, log, clock];
-    this.activity = parts.objectActivity;
+    this.activity = activity;
     this.space = new ObjectSpace(node);
     this.#secret = secretReader(node.config.peerSecretFile, log);
     const dial = (name: string) => {

@@ -1,5 +1,6 @@
 /** The Prometheus metrics of objects; docs/reference/metrics.md lists them. */
 import type { NodeObjects } from '../../api/node-status.ts';
+import type { Metrics } from '../../member/metric.ts';
 
 /** Counters since the start of this process. */
 export class ObjectActivity {
@@ -18,12 +19,7 @@ export class ObjectActivity {
   searchedAs: string | null = null;
 }
 
-interface Reading {
-  readonly help: string;
-  readonly read: (objects: NodeObjects, activity: ObjectActivity) => number;
-}
-
-export const objectReadings: Readonly<Record<string, Reading>> = {
+export const S3_METRICS: Metrics<NodeObjects & { readonly activity: ObjectActivity }> = {
   quorate_buckets: { help: 'Buckets of the S3 API.', read: ({ buckets }) => buckets },
   quorate_multipart_uploads: { help: 'Multipart uploads in progress.', read: ({ uploads }) => uploads },
   quorate_object_memory_bytes: {
@@ -43,11 +39,17 @@ export const objectReadings: Readonly<Record<string, Reading>> = {
   quorate_garbage_blobs: { help: 'Blobs that not all members have deleted yet.', read: ({ garbageBlobs }) => garbageBlobs },
   quorate_chunks_copied_total: {
     help: 'Chunks copied from other members in the background.',
-    read: (_, all) => all.copiedChunks,
+    read: ({ activity }) => activity.copiedChunks,
   },
-  quorate_chunks_deleted_total: { help: 'Chunks deleted as garbage.', read: (_, all) => all.deletedChunks },
-  quorate_chunk_damages_total: { help: 'Blobs with a damaged or lost file on this member.', read: (_, all) => all.damagedBlobs },
-  quorate_chunk_scrub_passes_total: { help: 'Completed checks of all chunks of this member.', read: (_, all) => all.scrubPasses },
-  quorate_s3_received_bytes_total: { help: 'Bytes of the bodies of requests.', read: (_, all) => all.receivedBytes },
-  quorate_s3_sent_bytes_total: { help: 'Bytes of objects sent to clients.', read: (_, all) => all.sentBytes },
+  quorate_chunks_deleted_total: { help: 'Chunks deleted as garbage.', read: ({ activity }) => activity.deletedChunks },
+  quorate_chunk_damages_total: {
+    help: 'Blobs with a damaged or lost file on this member.',
+    read: ({ activity }) => activity.damagedBlobs,
+  },
+  quorate_chunk_scrub_passes_total: {
+    help: 'Completed checks of all chunks of this member.',
+    read: ({ activity }) => activity.scrubPasses,
+  },
+  quorate_s3_received_bytes_total: { help: 'Bytes of the bodies of requests.', read: ({ activity }) => activity.receivedBytes },
+  quorate_s3_sent_bytes_total: { help: 'Bytes of objects sent to clients.', read: ({ activity }) => activity.sentBytes },
 };

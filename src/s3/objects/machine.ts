@@ -18,7 +18,7 @@ import {
   storable,
   store,
 } from './blobs.ts';
-import { confirmDrops } from './locations.ts';
+import { confirmDrops, usedShards } from './locations.ts';
 import { objectOperation } from './operations.ts';
 import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
 import {
@@ -63,6 +63,7 @@ export const objectsMachine: SpaceMachine = {
     const rejection = operation === null ? 'malformed' : (refusalOf(space, operation, payload.length) ?? apply(space, operation));
     return Buffer.from(JSON.stringify({ rejection, timeMs: space.timeMs } satisfies OperationReply));
   },
+  usedShards,
   addsData(payload) {
     const operation = parseOperation(payload);
     return operation === null || ADDS_DATA.has(operation.type);

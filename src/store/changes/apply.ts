@@ -134,7 +134,7 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
       return;
     case CHANGE.putWaiter: {
       const deadline = reader.number();
-      const [operation] = decodeBatch(reader.bytes()).operations;
+      const [operation] = decodeBatch(reader.bytes(), keyspace.catalog).operations;
       const { waiter, command } = known(operation?.type === 'blocking' ? operation : undefined);
       keyspace.waiters.add({ id: waiter, command: command.kept(), deadlineMs: deadline === 0 ? null : deadline - 1 });
       return;

@@ -2,7 +2,6 @@
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Command } from '../command.ts';
-import { sortPatternOption } from '../../redis/commands/sort.ts';
 import { slotAt } from '../key.ts';
 import type { Key } from '../key.ts';
 import type { Operation } from '../operation.ts';
@@ -54,10 +53,10 @@ export function slotRefusal(shard: ShardState, slot: number): Reply | null {
 }
 
 /** Null unless the command uses keys of other slots without naming them. */
-export function commandRefusal({ definition: { name }, arguments: words }: Command): Reply | null {
+export function commandRefusal({ definition: { name, patternOptionOf }, arguments: words }: Command): Reply | null {
   if (name === 'swapdb') return NO_SWAP;
-  const option = name === 'sort' || name === 'sort_ro' ? sortPatternOption(words) : null;
-  return option && errorReply(`ERR ${option} option of SORT denied in Cluster mode.`);
+  const option = patternOptionOf?.(words) ?? null;
+  return option === null ? null : errorReply(`ERR ${option} option of SORT denied in Cluster mode.`);
 }
 
 /** Unlike in Redis, a script can't use other slots of the same shard, so that it doesn't begin to fail when they move. */

@@ -10,15 +10,16 @@ import { ElementTree } from '../element-tree.ts';
 import type { SpaceOperation } from '../operation.ts';
 import type { ShardState } from '../shard/shard-state.ts';
 import type { StateHash } from '../state-hash.ts';
-import { SPACE_MACHINES } from './machines.ts';
 import type { Budget } from '../budget.ts';
 import type { ChangeRecorder } from '../changes/recorder.ts';
+import type { Catalog } from '../catalog.ts';
 
 /** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
 
 /** What an operation needs from the rest of the state. */
 interface ApplyContext {
+  readonly catalog: Catalog;
   readonly nowMs: number;
   readonly hash: StateHash;
   readonly shard: ShardState | null;
@@ -103,7 +104,7 @@ export class Spaces {
     };
     this.#hash = state.hashesChanges ? state.hash : null;
     const changesBefore = this.#changes;
-    const reply = bulkReply(SPACE_MACHINES[space].apply(writer, payload));
+    const reply = bulkReply(state.catalog.spaces[space].apply(writer, payload));
     this.#hash = null;
     if (this.#changes > changesBefore) state.announce({ type: 'space', space });
     return reply;

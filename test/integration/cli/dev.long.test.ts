@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { EXIT_NOT_FOUND } from '../../../src/cli/command.ts';
+import { EXIT_NOT_FOUND } from '../../../src/system/command.ts';
 import type { StorageCluster } from '../../../src/api/storage-cluster.ts';
 import { isAlive, runningDevcluster } from '../../../src/devcluster/session/record.ts';
 import type { DevclusterRecord } from '../../../src/devcluster/session/record.ts';

@@ -9,6 +9,7 @@ import { snapshotOf } from '../../unit/store/driver.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
 import { RespConnection } from './resp-connection.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 let local: LocalClientServer;
 let connection: RespConnection;
@@ -70,7 +71,7 @@ test('new rules apply to open connections and abort their transactions, but a ne
 });
 
 test('S15: a member without any users denies the same commands of a script', async () => {
-  const follower = new StateMachine();
+  const follower = StateMachine.empty(CATALOG);
   local.service.onApplied = (index, payload) => follower.apply(index, payload);
   declare('app on >p ~ä* +@all');
   expect(await ask("EVAL redis.call('set','ä',1);redis.call('set','b',1) 0")).toMatch(/^-ERR The user/);

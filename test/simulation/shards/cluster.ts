@@ -150,8 +150,7 @@ export class ShardedCluster implements MachineWorld {
   async call<Value>(machine: Machine | null, act: (backend: NodeHttpBackend) => Promise<Value>): Promise<Value | null> {
     const node = machine?.node;
     if (!node) return null;
-    const { totals } = new build.ClientRegistry(node.ports.clock).commands;
-    const parts = { node, metrics, adminToken: () => null, clients: () => 0, commands: () => totals, stop: () => undefined };
+    const parts = { node, metrics, adminToken: () => null, interfaces: [], stop: () => undefined };
     return Promise.race([act(new NodeHttpBackend(parts)), this.scheduler.sleep(CALL_TIMEOUT_MS).then(() => null)]);
   }
 

@@ -13,6 +13,7 @@ import type { Random } from '../../../src/base/random.ts';
 import { answerOf, HistoryRecorder } from './history.ts';
 import type { OpenOperation, RecordedAnswer, RecordedCall, RecordedHistory, RecordedOperation, Words } from './history.ts';
 import { commandOf } from '../commands.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 export interface RandomHistoryOptions {
   readonly operations: number;
@@ -57,7 +58,7 @@ class Clients {
   readonly #random: Random;
   readonly #options: RandomHistoryOptions;
   readonly #recorder: HistoryRecorder;
-  readonly #machine = new StateMachine();
+  readonly #machine = StateMachine.empty(CATALOG);
   readonly #open = new Map<number, Open>();
   readonly #watching = new Map<number, Watching>();
   /** Calls that lost their answer but will still take effect. */

@@ -1,8 +1,8 @@
 /** How `quorate` parses its command line. commander does the parsing; these tests cover our configuration of it and our additions. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { describe, expect, test } from '@jest/globals';
-import { CommandError, EXIT_NOT_FOUND, UsageError } from '../../../src/cli/command.ts';
-import type { CommandContext } from '../../../src/cli/command.ts';
+import { CommandError, EXIT_NOT_FOUND, UsageError } from '../../../src/system/command.ts';
+import type { CommandContext } from '../../../src/system/command.ts';
 import { quorateProgram } from '../../../src/cli/commands.ts';
 import { createProgram } from '../../../src/cli/run.ts';
 import { Collected, runProgram, runQuorate } from '../../support/command-line.ts';

@@ -11,7 +11,7 @@ import {
   EXIT_NOT_FOUND,
   EXIT_UNREACHABLE,
   EXIT_USAGE,
-} from '../../../src/cli/command.ts';
+} from '../../../src/system/command.ts';
 import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
 import { announcementOf } from '../../../src/operator/execute/announcement.ts';

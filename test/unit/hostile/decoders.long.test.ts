@@ -46,6 +46,7 @@ import { assertForHostile, readHostile } from '../../support/hostile-bytes.ts';
 import { configurationOf, idOf } from '../../support/raft-member.ts';
 import { Driver, restore, snapshotOf } from '../store/driver.ts';
 import { CLUSTER } from '../disk/member.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 const number = fc.maxSafeNat();
 const bytes = fc.uint8Array({ maxLength: 30 }).map((each) => Buffer.from(each));
@@ -208,7 +209,7 @@ const CODECS: readonly Codec[] = [
     (message) => replicationCodec.encode(message),
   ),
   codec('a configuration', configurations.map(encodeConfiguration), decodeConfiguration, encodeConfiguration),
-  codec('a batch of commands', batches.map(encodeBatch), decodeBatch, encodeBatch),
+  codec('a batch of commands', batches.map(encodeBatch), (bytes) => decodeBatch(bytes, CATALOG), encodeBatch),
   codec(
     'a peer frame',
     frames.map((frame) => encodeFrame(frame, 1, 1_700_000_000_000).subarray(4)),
@@ -247,7 +248,7 @@ const CODECS: readonly Codec[] = [
         fc.array(fc.record({ request: number, operation: fc.oneof(operations, readsAfterWrites) }), { maxLength: 4 }),
       )
       .map(([term, requests]) => encodeForwardRequests(term, requests)),
-    decodeForwardRequests,
+    (bytes) => decodeForwardRequests(bytes, CATALOG),
     ({ term, requests }) => encodeForwardRequests(term, requests),
   ),
   codec('forwarded answers', answers.map(encodeForwardAnswers), decodeForwardAnswers, encodeForwardAnswers),

@@ -11,6 +11,7 @@ import type { RecoverRequest } from '../../../src/api/admin-calls.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
 import { commandOf } from '../../support/commands.ts';
+import { inspectMember, recoverMember } from '../../../src/backup/recovery/recover-own.ts';
 
 const NEXT: Generation = { number: 2, id: 'a'.repeat(16) };
 
@@ -43,7 +44,7 @@ describe('S5: a join request with a higher generation', () => {
     expect(node.readiness()).toMatchObject({ ready: false, reason: expect.stringMatching(/^halted: /) });
     const service = new NodeService(node, 1);
     const heard: Outcome[] = [];
-    service.connect().read(commandOf('GET', 'k'), (outcome) => heard.push(outcome));
+    service.connectLocally().read(commandOf('GET', 'k'), (outcome) => heard.push(outcome));
     await group.until('it answers', () => heard.length > 0);
     expect(heard[0]).toMatchObject({ type: 'refused', code: 'LOADING', message: expect.stringMatching(/HigherGeneration/) });
     expect(service.facts()).toBeNull();
@@ -68,7 +69,7 @@ describe('S5: a user recovers the remaining member', () => {
   }
 
   async function orderFor({ node }: GroupMember): Promise<RecoverRequest> {
-    const report = await present(node, 'it runs').inspect();
+    const report = await inspectMember(present(node, 'it runs'));
     if (report.type !== 'member') throw new Error(report.message);
     const facts = present(
       report.log.type === 'whole' ? report.log.facts : report.log.salvaged,
@@ -80,7 +81,7 @@ describe('S5: a user recovers the remaining member', () => {
   /** Advances time until the call returns. */
   async function recover(group: NodeGroup, { node }: GroupMember, order: RecoverRequest): Promise<Result<Recovered, string>> {
     const ended: Result<Recovered, string>[] = [];
-    void node?.recover(order).then((result) => ended.push(result));
+    void recoverMember(present(node, 'it runs'), order, null).then((result) => ended.push(result));
     await group.until('the call returns', () => ended.length > 0);
     return present(ended[0], 'it returned');
   }

@@ -13,7 +13,7 @@ const MIB = 1024 * 1024;
 async function modRevision(group: NodeGroup, member: GroupMember, key: string): Promise<Outcome> {
   const service = new NodeService(present(member.node, 'the node runs'), 1);
   const outcomes: Outcome[] = [];
-  service.connect().lastTouches([new Key(Buffer.from(key))], (outcome) => outcomes.push(outcome));
+  service.connectLocally().lastTouches([new Key(Buffer.from(key))], (outcome) => outcomes.push(outcome));
   await group.until('the touch is known', () => outcomes.length > 0);
   return present(outcomes[0], 'there is an outcome');
 }

@@ -12,6 +12,7 @@ import type { Clock } from '../../../src/base/clock.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import type { WriteAheadLog } from '../../../src/disk/types.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 const ENTRY_BYTES = 1000;
 const ignore = (): void => undefined;
@@ -31,7 +32,7 @@ function slowFollower(entriesOnDisk = 0) {
   const core = MULTI_PAXOS.createCore({ ...OPTIONS, id: idOf(1), name: 'm-1' }, durable, new SeededRandom(1));
   const replica = new Replica({
     inForce: { protocol: MULTI_PAXOS, since: 0, core },
-    state: new StateMachine(),
+    state: StateMachine.empty(CATALOG),
     appliedIndex: 0,
     clock: clock as unknown as Clock,
     limits: { ...defaultLimits(null), logMemoryBytesMax: 100 * ENTRY_BYTES },

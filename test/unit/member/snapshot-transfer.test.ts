@@ -13,12 +13,13 @@ import type { Operation } from '../../support/simulated-disk.ts';
 import { idOf } from '../../support/raft-member.ts';
 import { settle, VirtualTime } from '../../support/virtual-time.ts';
 import { commandOf } from '../../support/commands.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
 
 function stateOf(...values: string[]): StateMachine {
-  const state = new StateMachine();
+  const state = StateMachine.empty(CATALOG);
   values.forEach((value, position) => {
     const operations = [commandOf('SET', `k${position}`, value)];
     state.apply(position + 1, encodeBatch({ timeMs: 1, operations }));
@@ -61,6 +62,7 @@ class Stream {
       finished: (_to, index, delivered) => void this.outcomes.push({ index, delivered }),
     });
     this.receiver = new SnapshotReceiver({
+      catalog: CATALOG,
       files: receiving,
       clock: this.time,
       reply: (_to, receipt) => {

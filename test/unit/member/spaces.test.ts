@@ -1,15 +1,17 @@
 /** What the log, snapshots and members do for any space, tested with a state machine that only sets and deletes rows. */
 import { describe, expect, test } from '@jest/globals';
-import { SPACE_MACHINES } from '../../../src/store/spaces/machines.ts';
 import { SpaceService } from '../../../src/member/spaces/space-service.ts';
 import { MalformedBytesError } from '../../../src/base/bytes.ts';
-import type { SpaceView } from '../../../src/base/space.ts';
+import type { SpaceView, SpaceName, SpaceMachine } from '../../../src/base/space.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
 import { Driver, restore, snapshotOf } from '../store/driver.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+
+const machines: Record<SpaceName, SpaceMachine> = CATALOG.spaces;
 
 /** `table key value` sets a row, and `table key` deletes it. */
-SPACE_MACHINES.objects = {
+machines.objects = {
   apply(space, payload) {
     const [table = '', key = '', value] = payload.toString().split(' ');
     if (value === undefined) return Buffer.from(String(space.table(table).delete(Buffer.from(key))));
@@ -78,11 +80,11 @@ describe('the state', () => {
     const [first, second] = [new Driver(), new Driver()];
     for (const each of [first, second]) each.apply(change('t a 1'));
     expect(second.state.stateHash).toBe(first.state.stateHash);
-    const machine = SPACE_MACHINES.objects;
+    const machine = machines.objects;
     first.apply(change('t a 2'));
-    SPACE_MACHINES.objects = { ...machine, apply: (space) => machine.apply(space, Buffer.from('t a 3')) };
+    machines.objects = { ...machine, apply: (space) => machine.apply(space, Buffer.from('t a 3')) };
     second.apply(change('t a 2'));
-    SPACE_MACHINES.objects = machine;
+    machines.objects = machine;
     expect(second.state.stateHash).not.toBe(first.state.stateHash);
   });
 });

@@ -12,6 +12,7 @@ import { prepareCommand } from '../../../src/redis/command-table.ts';
 import { ByteWriter, joinParts, MalformedBytesError, PartsWriter, SHARED_BYTES_MIN } from '../../../src/base/bytes.ts';
 import { batches } from '../../support/arbitrary.ts';
 import { commandOf } from '../../support/commands.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 describe('encoding batches', () => {
   test('a decoded batch equals the original, and its length was computed correctly', () => {
@@ -19,7 +20,7 @@ describe('encoding batches', () => {
       fc.property(batches, (value) => {
         const bytes = encodeBatch(value);
         expect(bytes.length).toBe(encodedBatchBytes(value));
-        expect(decodeBatch(bytes)).toEqual(value);
+        expect(decodeBatch(bytes, CATALOG)).toEqual(value);
       }),
     );
   });
@@ -42,7 +43,7 @@ describe('encoding batches', () => {
       { member, request: 7, position: 2 },
     ];
     const bytes = encodeBatch(batch, origins);
-    expect(decodeBatch(bytes)).toEqual(batch);
+    expect(decodeBatch(bytes, CATALOG)).toEqual(batch);
     expect(originsIn(bytes)).toEqual(origins);
     expect(originsIn(encodeBatch(batch))).toEqual([]);
   });
@@ -51,18 +52,18 @@ describe('encoding batches', () => {
     const bytes = encodeBatch({ timeMs: 1, operations: [] });
     expect(bytes[0]).toBe(BATCH_FORMAT_VERSION);
     bytes[0] = 77;
-    expect(() => decodeBatch(bytes)).toThrow('batch format 77');
+    expect(() => decodeBatch(bytes, CATALOG)).toThrow('batch format 77');
   });
 
   test('bytes that are truncated, too long or random throw only the typed error', () => {
     fc.assert(
       fc.property(batches, fc.nat(), fc.nat(255), (value, at, replacement) => {
         const bytes = encodeBatch(value);
-        expect(() => decodeBatch(bytes.subarray(0, at % bytes.length))).toThrow(MalformedBytesError);
-        expect(() => decodeBatch(Buffer.concat([bytes, Buffer.of(0)]))).toThrow(MalformedBytesError);
+        expect(() => decodeBatch(bytes.subarray(0, at % bytes.length), CATALOG)).toThrow(MalformedBytesError);
+        expect(() => decodeBatch(Buffer.concat([bytes, Buffer.of(0)]), CATALOG)).toThrow(MalformedBytesError);
         bytes[at % bytes.length] = replacement;
         try {
-          decodeBatch(bytes);
+          decodeBatch(bytes, CATALOG);
         } catch (error) {
           expect(error).toBeInstanceOf(MalformedBytesError);
         }
@@ -72,7 +73,7 @@ describe('encoding batches', () => {
 
   test('an impossible count allocates no memory', () => {
     const bytes = Buffer.concat([encodeBatch({ timeMs: 0, operations: [] }).subarray(0, 15), Buffer.of(255, 255, 255, 255)]);
-    expect(() => decodeBatch(bytes)).toThrow('a batch is too short for 4294967295 items');
+    expect(() => decodeBatch(bytes, CATALOG)).toThrow('a batch is too short for 4294967295 items');
   });
 });
 

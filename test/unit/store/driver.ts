@@ -9,6 +9,7 @@ import { StateMachine } from '../../../src/store/state-machine.ts';
 import type { Reply } from '../../../src/base/reply.ts';
 import { commandOf, wordsOf } from '../../support/commands.ts';
 import { Keyspace } from '../../../src/store/keyspace.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 export type Words = readonly (string | Uint8Array)[];
 
@@ -53,7 +54,7 @@ export function keyOf(text: string): Key {
 
 /** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
 export function stateAt(featureLevel: number): StateMachine {
-  const keyspace = new Keyspace();
+  const keyspace = new Keyspace(CATALOG);
   keyspace.featureLevel = featureLevel;
   return new StateMachine(keyspace);
 }
@@ -127,7 +128,7 @@ export function snapshotOf(state: StateMachine): Buffer {
 
 /** @param pieceBytes size of the pieces in which the snapshot arrives */
 export function restore(bytes: Uint8Array, pieceBytes = 1000): StateMachine {
-  const restorer = new StateMachineRestorer();
+  const restorer = new StateMachineRestorer(CATALOG);
   for (let start = 0; start < bytes.length; start += pieceBytes) restorer.push(bytes.subarray(start, start + pieceBytes));
   return restorer.finish();
 }

@@ -10,6 +10,7 @@ import type { SlotClaim } from '../../../src/base/slots.ts';
 import { commandOf } from '../../support/commands.ts';
 import { cut, Driver, restore, snapshotOf } from './driver.ts';
 import type { Shown } from './driver.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 const SLOT = slotOf(Buffer.from('moving'));
 const slots = [{ first: SLOT, last: SLOT }];
@@ -28,7 +29,7 @@ class Move {
   target = new Driver();
   #token = '';
   #chunks = 0;
-  #sent = new Keyspace();
+  #sent = new Keyspace(CATALOG);
 
   constructor() {
     for (const [number, driver] of [this.source, this.target].entries())
@@ -37,7 +38,7 @@ class Move {
   }
 
   begin(token = 'first'): Shown {
-    [this.#token, this.#chunks, this.#sent] = [token, 0, new Keyspace()];
+    [this.#token, this.#chunks, this.#sent] = [token, 0, new Keyspace(CATALOG)];
     return step(this.target, { type: 'begin', source: 0, slots, epoch: 1, token });
   }
 

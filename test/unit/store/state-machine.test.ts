@@ -20,6 +20,7 @@ import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
 import { cut, Driver, keyOf, restore, show, snapshotOf, stateAt } from './driver.ts';
 import type { Shown } from './driver.ts';
 import { GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX, WALK_STEPS_PER_ENTRY_MAX } from '../../../src/store/format-2/limits.ts';
+import { CATALOG } from '../../../src/catalog.ts';
 
 describe('S13: only log time decides which keys have expired', () => {
   test("S13: a key exists until an entry's time reaches its deadline, whatever the time of a read", () => {
@@ -455,7 +456,7 @@ describe('S15: applying never fails and has the same result on every member', ()
     const anyOperation = fc.oneof(operation, commands);
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 12 }), (operations) => {
-        const state = new StateMachine();
+        const state = StateMachine.empty(CATALOG);
         expect(state.apply(1, encodeBatch({ timeMs: 5, operations }))).toHaveLength(operations.length);
       }),
     );
@@ -464,9 +465,9 @@ describe('S15: applying never fails and has the same result on every member', ()
   test('S15: equal batches give equal replies, hashes and snapshots, even after a restore in between', () => {
     fc.assert(
       fc.property(batches, fc.nat(25), (log, cutAt) => {
-        const whole = new StateMachine();
+        const whole = StateMachine.empty(CATALOG);
         const replies = applyAll(whole, log, 1);
-        const first = new StateMachine();
+        const first = StateMachine.empty(CATALOG);
         const before = applyAll(first, log.slice(0, cutAt), 1);
         const second = restore(snapshotOf(first), 777);
         expect(second).toMatchObject({
@@ -481,7 +482,7 @@ describe('S15: applying never fails and has the same result on every member', ()
         expect([...before, ...after]).toEqual(replies);
         expect(second.stateHash).toBe(whole.stateHash);
         expect(snapshotOf(second).equals(snapshotOf(whole))).toBe(true);
-        const unanswered = new StateMachine();
+        const unanswered = StateMachine.empty(CATALOG);
         log.forEach((batch, at) => unanswered.apply(at + 1, encodeBatch(batch)));
         expect(snapshotOf(unanswered).equals(snapshotOf(whole))).toBe(true);
       }),
@@ -514,12 +515,12 @@ describe('S15: applying never fails and has the same result on every member', ()
   test("S15: clones don't affect each other, even if large values change in place", () => {
     fc.assert(
       fc.property(batches, batches, batches, (shared, left, right) => {
-        const original = new StateMachine();
+        const original = StateMachine.empty(CATALOG);
         applyAll(original, shared, 1);
         const clone = original.clone();
         const leftReplies = applyAll(original, left, shared.length + 1);
         const rightReplies = applyAll(clone, right, shared.length + 1);
-        const [alone, other] = [new StateMachine(), new StateMachine()];
+        const [alone, other] = [StateMachine.empty(CATALOG), StateMachine.empty(CATALOG)];
         applyAll(alone, shared, 1);
         applyAll(other, shared, 1);
         expect(applyAll(alone, left, shared.length + 1)).toEqual(leftReplies);
@@ -538,7 +539,7 @@ describe('S15: applying never fails and has the same result on every member', ()
       [2, 'SET k v'],
       [1, 'SET l v'],
     ].map(([index, line]) => {
-      const driver = new Driver(new StateMachine(), 5, Number(index) - 1);
+      const driver = new Driver(StateMachine.empty(CATALOG), 5, Number(index) - 1);
       driver.line(String(line));
       return driver.state.stateHash;
     });
@@ -558,7 +559,7 @@ describe('S15: applying never fails and has the same result on every member', ()
   });
 
   test("the state doesn't keep the payload in memory", () => {
-    const state = new StateMachine();
+    const state = StateMachine.empty(CATALOG);
     const payload = encodeBatch({
       timeMs: 1,
       operations: [commandOf('MSET', 'k', 'v', 'l', 'v'.repeat(3000))],

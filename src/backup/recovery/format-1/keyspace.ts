@@ -13,6 +13,7 @@ import type { Value } from '../../../store/value.ts';
 import { MalformedBytesError } from '../../../base/bytes.ts';
 import type { Entry } from '../../../store/entry.ts';
 import { Format2Budget } from '../../../store/format-2/budget.ts';
+import { CATALOG } from '../../../catalog.ts';
 
 const EXPIRIES_PER_ENTRY = 200;
 const EXPIRIES_PER_TICK = 10_000;
@@ -47,7 +48,7 @@ export class Format1Keyspace extends Keyspace {
 
   /** @param watched all keys that are watched in the entries that will be replayed */
   constructor(watched: readonly Key[], deleted = new Tombstones()) {
-    super();
+    super(CATALOG);
     this.#touches = new Map(watched.map((key) => [nameOf(key), null]));
     this.#deleted = deleted;
   }

@@ -32,6 +32,7 @@ import { writeFirstLog } from '../new-member.ts';
 import type { Format1Keyspace } from './keyspace.ts';
 import { readBatch } from './read.ts';
 import { FEATURE_LEVEL, keyspaceBeforeLog } from './replay.ts';
+import { CATALOG } from '../../../catalog.ts';
 
 const FORGET_HISTORY: Operation = { type: 'forget-history' };
 
@@ -125,9 +126,9 @@ async function digestOfFolders(
 ): Promise<string> {
   const files = await openSnapshotFiles({ disk, folder: folders.snapshots });
   const snapshot = await files.newest();
-  const reader = new KeyspaceReader();
+  const reader = new KeyspaceReader(CATALOG);
   if (snapshot) for await (const chunk of files.chunks(snapshot)) reader.push(chunk);
-  const keyspace = snapshot ? reader.finish() : new Keyspace();
+  const keyspace = snapshot ? reader.finish() : new Keyspace(CATALOG);
   const base = snapshot?.header.base ?? initialBase(membership);
   const levels = { min: FEATURE_LEVEL, max: FEATURE_LEVEL };
   const log = await recoverLog({ disk, folder: folders.wal, owner: { ...membership, memberId }, base, levels });

@@ -24,6 +24,7 @@ import type { MemberNetwork } from '../../../../src/net/peer/network.ts';
 import type { PeerAddress, PeerHandler } from '../../../../src/net/peer/peer-network.ts';
 import { openTcpNetwork } from '../../../../src/net/peer/tcp-network.ts';
 import { eventually } from '../../../support/system.ts';
+import { CATALOG } from '../../../../src/catalog.ts';
 
 const CLUSTER = present(parseClusterId('orders'), 'a cluster id');
 
@@ -350,7 +351,8 @@ describe('the network between members', () => {
     };
     const operation = { type: 'shard', step: { type: 'any' } as never, payload: value } as const;
     const [request] = await exchange([forwardRequestFrame(3, [{ request: 1, operation }])]);
-    const arrived = request?.type === 'forward-request' ? decodeForwardRequests(request.bytes).requests[0]?.operation : null;
+    const arrived =
+      request?.type === 'forward-request' ? decodeForwardRequests(request.bytes, CATALOG).requests[0]?.operation : null;
     expect(arrived?.type === 'shard' && arrived.payload.equals(value)).toBe(true);
 
     const frames = await exchange([...answerFrames([{ request: 1, outcome: { type: 'replied', reply: bulkReply(value) } }])]);

@@ -20,8 +20,8 @@ import type {
 } from '../../../../src/member/calls/command-service.ts';
 import { OK, arrayReply, integerReply } from '../../../../src/base/reply.ts';
 import type { Reply } from '../../../../src/base/reply.ts';
-import { replyBytes } from '../../../../src/redis/resp/encoder.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
+import { replyBytes } from '../../../../src/base/reply-size.ts';
 
 export interface ScriptedCall {
   /**

@@ -4,7 +4,8 @@ import { ByteReader, ByteWriter, MalformedBytesError } from '../../../../src/bas
 import { NULL, NULL_ARRAY, OK, arrayReply, bulkReply, errorReply, integerReply } from '../../../../src/base/reply.ts';
 import type { Reply } from '../../../../src/base/reply.ts';
 import { REPLY_DEPTH_MAX, readReply, writeReply } from '../../../../src/base/reply-codec.ts';
-import { ReplyEncoder, encodeReply, replyBytes } from '../../../../src/redis/resp/encoder.ts';
+import { ReplyEncoder, encodeReply } from '../../../../src/redis/resp/encoder.ts';
+import { replyBytes } from '../../../../src/base/reply-size.ts';
 
 const map: Reply = { type: 'map', entries: [[bulkReply('a'), integerReply(1)]] };
 

@@ -1,0 +1,66 @@
+/** The etcd API. Its metrics are NaN on members that don't serve it. */
+import type { Metrics, Measurements } from '../member/metric.ts';
+import type { EtcdActivity } from './server/server.ts';
+import { StoreView } from './store/store.ts';
+import { leaseCount } from './store/leases.ts';
+import type { Interface, InterfaceParts } from '../member/interface.ts';
+import { EtcdServer } from './server/server.ts';
+import type { NodeStatus } from '../api/node-status.ts';
+import { measure } from '../member/metric.ts';
+
+export const ETCD_METRICS: Metrics<EtcdActivity & { readonly store: StoreView }> = {
+  quorate_etcd_revision: { help: 'Current revision of the etcd API.', read: ({ store }) => store.revision },
+  quorate_etcd_compact_revision: {
+    help: 'Oldest revision that can be read or watched.',
+    read: ({ store }) => store.compactRevision,
+  },
+  quorate_etcd_keys: { help: 'Keys of the etcd API.', read: ({ store }) => store.keyCount },
+  quorate_etcd_history_changes: { help: 'Changes in the history of the etcd API.', read: ({ store }) => store.changeCount },
+  quorate_etcd_leases: { help: 'Leases of the etcd API.', read: ({ store }) => leaseCount(store) },
+  quorate_etcd_bytes: {
+    help: 'Part of quorate_data_bytes that belongs to the etcd API.',
+    read: ({ store }) => store.space.bytes,
+  },
+  quorate_etcd_watches: { help: 'Watches on this member.', read: ({ watches }) => watches },
+  quorate_etcd_slow_watches: { help: 'Watches that are catching up.', read: ({ slowWatches }) => slowWatches },
+};
+
+export class EtcdInterface implements Interface {
+  readonly #parts: InterfaceParts;
+  #server: EtcdServer | null = null;
+
+  constructor(parts: InterfaceParts) {
+    this.#parts = parts;
+  }
+
+  async listen(): Promise<void> {
+    const { etcdPort } = this.#parts.node.config;
+    if (etcdPort === undefined) return;
+    const server = new EtcdServer(this.#parts);
+    await server.listen(etcdPort);
+    this.#server = server;
+  }
+
+  async close(drainMsMax: number): Promise<void> {
+    await this.#server?.close(drainMsMax);
+  }
+
+  /** Also describes keys that no client can reach, as after a restore without the API. */
+  describe(): Partial<NodeStatus> {
+    const store = this.#store();
+    if (!store || (!this.#server && store.keyCount === 0)) return {};
+    const { keyCount: keys, revision, compactRevision: compactedRevision, space } = store;
+    const watches = this.#server?.activity.watches ?? 0;
+    return { etcd: { keys, revision, compactedRevision, leases: leaseCount(store), memoryBytes: space.bytes, watches } };
+  }
+
+  measure(): Measurements {
+    const store = this.#store();
+    return measure(ETCD_METRICS, store && this.#server && { ...this.#server.activity, store });
+  }
+
+  #store(): StoreView | null {
+    const { serving } = this.#parts.node;
+    return serving && new StoreView(serving.replica.state.spaces.view('etcd'));
+  }
+}

@@ -1,0 +1,96 @@
+/** The Redis protocol, which every member serves. */
+import type { Metrics, Measurements } from '../member/metric.ts';
+import type { ClientRegistry } from './clients/client-state.ts';
+import { isSubscribed, answerOtherMember } from './server-commands/client-command.ts';
+import type { Interface, InterfaceParts } from '../member/interface.ts';
+import type { StorageNode } from '../member/storage-node.ts';
+import { ClientServer } from './clients/client-server.ts';
+import { clientPasswords } from '../member/secrets.ts';
+import { NodeService } from '../member/calls/node-service.ts';
+import { RoutedCalls } from './shards/routed-calls.ts';
+import type { NodeStatus } from '../api/node-status.ts';
+import type { User } from '../users/user.ts';
+import { findUser } from './clients/authentication.ts';
+import { measure } from '../member/metric.ts';
+
+const CLIENT_ID_PREFIXES = 1_000_000;
+const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
+
+export const REDIS_METRICS: Metrics<ClientRegistry> = {
+  quorate_clients: { help: 'Connected clients.', read: ({ count }) => count },
+  quorate_blocked_clients: {
+    help: 'Clients that wait in a blocking command.',
+    read: (clients) => clients.all().filter(({ isBlocked }) => isBlocked).length,
+  },
+  quorate_subscribed_clients: {
+    help: 'Clients with at least one subscription.',
+    read: (clients) => clients.all().filter(isSubscribed).length,
+  },
+  quorate_reads_total: { help: 'Commands of clients that read data.', read: ({ commands }) => commands.totals.reads },
+  quorate_writes_total: { help: 'Commands of clients that can change data.', read: ({ commands }) => commands.totals.writes },
+  quorate_cross_slot_commands_total: {
+    help: 'Commands and transactions that would fail with several shards.',
+    read: ({ commands }) => commands.totals.crossSlot,
+  },
+};
+
+export class RedisInterface implements Interface {
+  readonly registry: ClientRegistry;
+  readonly #node: StorageNode;
+  readonly #server: ClientServer;
+  readonly #passwords: ReturnType<typeof clientPasswords> | (() => null);
+
+  constructor({ node, log, addresses, tls }: Omit<InterfaceParts, 'requests' | 'findUser'>) {
+    const { config } = node;
+    const { clock, random } = node.ports;
+    const service = new NodeService(node, process.pid);
+    this.#node = node;
+    this.#passwords = config.clientPasswordFile ? clientPasswords(config.clientPasswordFile, clock) : () => null;
+    this.#server = new ClientServer({
+      ...addresses({ host: config.host, port: config.clientPort }),
+      cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
+      // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
+      idOffset: random.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
+      connect: (isClusterClient) => new RoutedCalls(service, isClusterClient),
+      limits: config.limits,
+      tlsGate: tls?.gates.clients,
+      expectWork: (ms) => node.serving?.watchdog.expect(ms),
+      passwords: this.#passwords,
+      clock,
+      events: {
+        disconnected: (address, reason) => log.info({ event: 'client-disconnected', address, reason }, 'disconnected a client'),
+        failed: (error) => log.error({ event: 'client-server-failed', error: error.message }, 'the client server failed'),
+      },
+    });
+    this.registry = this.#server.registry;
+    this.registry.hidesPasswordHashes = config.s3Port !== undefined;
+    node.subscriptions.answerClientsCall = (call) => answerOtherMember(this.registry, call);
+  }
+
+  /** It differs from the configuration if that is 0. */
+  get port(): number {
+    return this.#server.port;
+  }
+
+  /** See `InterfaceParts.findUser`. */
+  findUser(name: string): User | undefined {
+    return findUser({ environment: { registry: this.registry, passwords: this.#passwords } }, name);
+  }
+
+  async listen(): Promise<void> {
+    await this.#server.listen();
+  }
+
+  async close(drainMsMax: number): Promise<void> {
+    await this.#server.close(drainMsMax);
+  }
+
+  describe(): Partial<NodeStatus> {
+    const fromScripts = this.#node.serving?.replica.state.crossSlotCalls ?? 0;
+    return { clients: this.registry.count, crossSlotCommands: this.registry.commands.totals.crossSlot + fromScripts };
+  }
+
+  measure(): Measurements {
+    return measure(REDIS_METRICS, this.registry);
+  }
+}

@@ -1,0 +1,13 @@
+/** What the store needs to know about the interfaces. It holds their data and runs their operations, but imports none of them. */
+import type { CommandDefinition, CommandArguments, Command } from './command.ts';
+import type { Reply } from '../base/reply.ts';
+import type { SpaceName, SpaceMachine } from '../base/space.ts';
+export interface Catalog {
+  /** Logs and other members name a command by its opcode. */
+  commandByOpcode(opcode: number): CommandDefinition | undefined;
+  /** Returns the command that a script calls, or the error for the script. */
+  prepareForScript(words: CommandArguments, database: number, isReadOnly: boolean, featureLevel: number): Command | Reply;
+  /** False unless the script certainly writes nothing. */
+  onlyReads(script: Buffer): boolean;
+  readonly spaces: Readonly<Record<SpaceName, SpaceMachine>>;
+}
