@@ -79,7 +79,7 @@ export class CommandHandler implements ReplicaComponent {
     return definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
   }
 
-  /** The next turn may end the wait of a blocked command, and no write may give it an element before. */
+  /** No later write may run before the next turn: it could serve a blocked command that has ended, or abort an earlier EXEC. */
   keepOrder(): void {
     this.#mayOvertake = false;
     this.#replica.wake();
@@ -102,7 +102,7 @@ export class CommandHandler implements ReplicaComponent {
 
   write(operation: OrderedOperation, done: OutcomeCallback): void {
     this.#arrived.push({ operation, done });
-    if (operation.type === 'stop-waiting') this.keepOrder();
+    if (operation.type === 'stop-waiting' || (operation.type === 'transaction' && operation.watches.length > 0)) this.keepOrder();
     this.#replica.wake();
   }
 

@@ -104,6 +104,16 @@ describe.each([
 ] as const)('%s at feature level %i', (protocol, level) => {
   const create = (): Promise<NodeGroup> => NodeGroup.create(3, {}, undefined, protocol, level);
 
+  test('a write that arrives after EXEC does not abort the transaction', async () => {
+    const group = await create();
+    const [watcher, writer] = [new Client(group, leaderOf(group)), new Client(group, leaderOf(group))];
+    for (const line of ['WATCH n', 'MULTI', 'INCR n']) await watcher.send(line);
+    watcher.write('EXEC');
+    await writer.send('INCR n');
+    await group.time.advance(100);
+    expect([watcher.take(), writer.take()]).toEqual([['+OK', '+OK', '+QUEUED', ':1'], [':2']]);
+  });
+
   test('nobody sees the uncommitted writes of a leader, and its successor runs each of them once', async () => {
     const group = await create();
     const leader = leaderOf(group);
