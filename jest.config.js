@@ -30,7 +30,7 @@ export default {
     { ...common, displayName: 'scenarios', testMatch: ['<rootDir>/test/scenarios/devcluster/**/*.test.ts'] },
     { ...common, displayName: 'pages', testMatch: ['<rootDir>/test/pages/**/*.test.ts'] },
     { ...common, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.test.ts'] },
-    { ...common, displayName: 'e2e-features', testMatch: ['<rootDir>/test/e2e-features/**/*.test.ts'] },
-    { ...common, displayName: 'endurance', testMatch: ['<rootDir>/test/endurance/**/*.test.ts'] },
+    { ...common, displayName: 'e2e-features', testMatch: ['<rootDir>/test/suites/features/**/*.test.ts'] },
+    { ...common, displayName: 'endurance', testMatch: ['<rootDir>/test/suites/endurance/**/*.test.ts'] },
   ],
 };

@@ -1,5 +1,5 @@
 // Renders the chart with its default values into src/devcluster/session/chart-manifests.json, which `quorate-dev` installs
-// without Helm. Needs helm in the PATH (make manifests). Hooks are left out, and so is the CRD, which comes from src/api. The
+// without Helm. Helm is compiled only if the chart has changed. Hooks are left out, and so is the CRD, which comes from src/api. The
 // file contains a hash of the chart, so that a test can detect an outdated file. The e2e tests compare the objects with those of
 // Helm.
 import { execFileSync } from 'node:child_process';
@@ -43,8 +43,12 @@ export function objectsOf(yaml) {
   return loadAll(yaml).filter((object) => object !== null && object !== undefined && object.kind !== 'CustomResourceDefinition');
 }
 
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  const objects = objectsOf(execFileSync('helm', HELM_ARGUMENTS, { cwd: root, encoding: 'utf8' }));
+const isOutdated = () => JSON.parse(readFileSync(new URL(MANIFESTS_FILE, root), 'utf8')).chart !== chartHash();
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href && isOutdated()) {
+  const options = { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] };
+  const tools = execFileSync('scripts/release-tools.sh', options).trim();
+  const objects = objectsOf(execFileSync(`${tools}/helm`, HELM_ARGUMENTS, options));
   writeFileSync(new URL(MANIFESTS_FILE, root), `${JSON.stringify({ chart: chartHash(), objects }, null, 2)}\n`);
   console.log(`${MANIFESTS_FILE}: ${objects.length} objects`);
 }

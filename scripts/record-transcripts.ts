@@ -1,9 +1,4 @@
-/**
- * Plays every transcript, records what happens now, and updates the pages that show some of them. `git diff` shows what changed.
- *
- *   npx esbuild scripts/record-transcripts.ts --bundle --platform=node --format=esm --packages=external
- * node --input-type=module
- */
+/** Plays every transcript, records what happens now, and updates the page that shows some of them. `git diff` shows what changed. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readTranscripts, writeTranscript } from '../test/transcripts/files.ts';
 import { PAGES, redraw } from '../test/transcripts/page.ts';

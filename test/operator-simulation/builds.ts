@@ -10,7 +10,7 @@ export interface NodeBuilds {
   readonly second: NodeBuild;
 }
 
-/** @param folder where `scripts/bundle-operator-simulation.mjs` put the bundles */
+/** @param folder where `test/operator-simulation/bundle.ts` put the bundles */
 export async function loadNodeBuilds(folder: string): Promise<NodeBuilds> {
   const load = async (name: string): Promise<NodeBuild> => (await import(`${folder}/${name}.mjs`)) as NodeBuild;
   return { first: await load('first'), second: await load('second') };

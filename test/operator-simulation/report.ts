@@ -1,4 +1,4 @@
-/** The report of a whole run, for docs/maintainers/reports. */
+/** The report of a whole run of `make sim NAME=operator`. */
 import type { TrialReport } from './run.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -13,14 +13,7 @@ export function reportText(scenarios: readonly Scenario[], passed: readonly Tria
   const crashes = passed.filter(({ crash }) => crash !== null).length;
   const faulty = passed.filter(({ faults }) => faults).length;
   const hours = passed.reduce((sum, { virtualMs }) => sum + virtualMs, 0) / 3_600_000;
-  return `# The operator, killed at every write
-
-Written by \`make operator-crashes\`: the production operator with a model of Kubernetes, and production nodes in its pods. Each scenario first runs
-without faults, to count the writes to the API server and to the members' admin ports. Then it runs twice for each of these writes: the operator
-is killed before the write is sent, or right after it was executed. Finally, it runs with random faults from fixed seeds. All runs are checked after
-every call of the operator and every step of a member ([testing](../testing.md)).
-
-**${runs} runs, ${failures.length} failed**: ${scenarios.length} without faults, ${crashes} with a crash, ${faulty} with random faults; ${hours.toFixed(1)} simulated hours.
+  return `**${runs} runs, ${failures.length} failed**: ${scenarios.length} without faults, ${crashes} with a crash, ${faulty} with random faults; ${hours.toFixed(1)} simulated hours.
 
 | scenario | writes | crash points | runs | slowest, simulated seconds | calls without faults | most calls | limit |
 |---|---|---|---|---|---|---|---|

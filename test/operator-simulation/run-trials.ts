@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleOperatorSimulation } from '../../scripts/bundle-operator-simulation.mjs';
+import { bundleOperatorSimulation } from './bundle.ts';
 import { replayOf } from './trials.ts';
 import type { Trial, TrialReport } from './run.ts';
 import { runTrials } from './workers.ts';

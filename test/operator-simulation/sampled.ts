@@ -1,6 +1,6 @@
 /**
  * The part of the operator's simulation that `make check` runs. Each scenario runs once without faults, with one random crash point
- * (before or after a write, from a fixed seed), and with one seed of faults. `make operator-crashes` runs everything.
+ * (before or after a write, from a fixed seed), and with one seed of faults. `make sim NAME=operator` runs everything.
  */
 import { crashTrials, faultTrials, sampled } from './trials.ts';
 import type { Trial } from './run.ts';

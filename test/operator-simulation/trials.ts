@@ -53,5 +53,5 @@ export function keyOf({ scenario, seed, crash, faults }: Trial): string {
 export function replayOf(trial: Trial): string {
   const { scenario, seed, crash, faults } = trial;
   const where = crash === null ? '' : ` CRASH='${crash.side} ${crash.write}'`;
-  return `make operator-crashes SCENARIO='${scenario}' FIRST=${seed}${where}${faults ? ' FAULTS=1' : ''} TRACE=yes`;
+  return `make sim NAME=operator SCENARIO='${scenario}' FIRST=${seed}${where}${faults ? ' FAULTS=1' : ''} TRACE=yes`;
 }

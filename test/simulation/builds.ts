@@ -10,7 +10,7 @@ export interface Builds {
   readonly second: Build;
 }
 
-/** @param folder the folder with the bundles of `scripts/simulate.mjs` */
+/** @param folder result of `bundleSimulation` */
 export async function loadBuilds(folder: string): Promise<Builds> {
   const load = async (name: string): Promise<Build> => (await import(`${folder}/${name}.mjs`)) as Build;
   return { first: await load('first'), second: await load('second') };

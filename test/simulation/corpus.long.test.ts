@@ -1,10 +1,10 @@
-/** Plans of past failures, each reduced to what the failure needs. `make corpus` checks that each still fails without its fix. */
+/** Plans of past failures, each reduced to what the failure needs. `make sim NAME=corpus` checks that each still fails without its fix. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
-import { planReport } from '../../scripts/seed-reports.mjs';
+import { bundleSimulation } from './bundle.ts';
+import { planReport } from './seed-reports.ts';
 import { readCorpus } from './saved-plan.ts';
 
 let bundles = '';

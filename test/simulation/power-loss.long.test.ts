@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
+import { bundleSimulation } from './bundle.ts';
 import { loadBuilds } from './builds.ts';
 import type { Builds } from './builds.ts';
 import { drawPlan } from './plan.ts';

@@ -48,7 +48,7 @@ describe('requirements for a block of twenty seeds', () => {
 });
 
 describe('the report', () => {
-  const provenance = { command: 'make sim SEEDS=40', commit: 'abc', key: '0123456789abcdef' };
+  const provenance = { commit: 'abc', key: '0123456789abcdef' };
   const passed = [...blockFrom(1, all), ...blockFrom(21, (seed) => (seed === 30 ? all(seed) : reportOf(seed, ['elections'])))];
 
   test('says what ran, for how long, and how often each event occurred, in total and in the worst block', () => {

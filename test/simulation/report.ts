@@ -1,14 +1,12 @@
-/** Summarizes many seeds, for the terminal and for docs/maintainers/reports. */
+/** Summarizes many seeds. */
 import { fewestInBlock, MUST_BE_SEEN, shareOf, shortfallsOfBlocks, totalsOf, wholeBlocksOf } from './requirements.ts';
 import type { SeedReport } from './run.ts';
 
 /** Where the numbers come from. */
 export interface Provenance {
-  /** The command to repeat the run. */
-  readonly command: string;
-  /** As returned by `git rev-parse`, with a note if there were uncommitted changes. */
+  /** With a note if there were uncommitted changes. */
   readonly commit: string;
-  /** Key of the simulated code (scripts/simulation-key.mjs). */
+  /** Key of the simulated code (test/simulation/simulation-key.ts). */
   readonly key: string;
 }
 
@@ -48,20 +46,7 @@ export function summaryOf(passed: readonly SeedReport[], failed: readonly SeedRe
   );
 }
 
-export function tableOf(reports: readonly SeedReport[]): string {
-  const rows = linesOf(reports).map(
-    ({ name, total, seeds, fewest }) =>
-      `${name.padEnd(36)} ${String(total).padStart(9)} in ${String(seeds).padStart(5)} seeds` +
-      (fewest === null ? '' : `, at least ${fewest} of every twenty`),
-  );
-  return rows.join('\n');
-}
-
-export function pageOf(
-  { command, commit, key }: Provenance,
-  passed: readonly SeedReport[],
-  failed: readonly SeedReport[],
-): string {
+export function pageOf({ commit, key }: Provenance, passed: readonly SeedReport[], failed: readonly SeedReport[]): string {
   const seeds = passed.map(({ seed }) => seed);
   const shortfalls = shortfallsOfBlocks(passed);
   const numbers = new Intl.NumberFormat('en');
@@ -69,15 +54,11 @@ export function pageOf(
     ({ name, total, seeds: met, fewest }) =>
       `| ${name} | ${numbers.format(total)} | ${numbers.format(met)} | ${fewest === null ? '' : fewest} |`,
   );
-  return `# Simulated seeds
-
-Written by \`${command}\`. [Testing](../testing.md) describes the simulator and the requirements for its seeds.
-
-| | |
+  return `| | |
 |---|---|
 | commit | ${commit} |
 | key of the simulated code | ${key} |
-| seeds | ${numbers.format(passed.length)} passed (${Math.min(...seeds)} to ${Math.max(...seeds)}), ${failed.length} failed |
+| seeds | ${numbers.format(passed.length)} passed${seeds.length === 0 ? '' : ` (${Math.min(...seeds)} to ${Math.max(...seeds)})`}, ${failed.length} failed |
 | blocks of twenty | ${wholeBlocksOf(passed).length}, ${shortfalls.length === 0 ? 'all of which met the requirements' : `with ${shortfalls.length} shortfalls`} |
 | simulated hours | ${numbers.format(Math.round(passed.reduce((sum, { virtualMs }) => sum + virtualMs, 0) / 360_000) / 10)} |
 | client operations | ${numbers.format(passed.reduce((sum, { counters }) => sum + counters.operations, 0))} |
@@ -86,6 +67,5 @@ Written by \`${command}\`. [Testing](../testing.md) describes the simulator and 
 ${[...failed.map(({ seed, failure }) => `\nSeed ${seed} FAILED: ${(failure ?? '').split('\n')[0] ?? ''}`), ...shortfalls.map((each) => `\n${each}`)].join('\n')}
 | event | count | seeds with it | minimum in a block of twenty |
 |---|---|---|---|
-${rows.join('\n')}
-`;
+${rows.join('\n')}`;
 }

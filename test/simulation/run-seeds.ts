@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
-import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
-import { seedReports } from '../../scripts/seed-reports.mjs';
+import { bundleSimulation } from './bundle.ts';
+import { seedReports } from './seed-reports.ts';
 import type { Plan } from './plan.ts';
 import type { SeedReport } from './run.ts';
 

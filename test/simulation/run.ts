@@ -1,5 +1,5 @@
 /**
- * Runs seeds in this process, one after the other, and prints the result of each as a line of JSON, for `scripts/simulate.mjs`.
+ * Runs seeds in this process, one after the other, and prints the result of each as a line of JSON.
  *
  * Arguments: the folder of the bundles, first seed, number of seeds, `trace` or `quiet`, and an optional restriction: the numbers
  * of the faults to use (separated by commas), a JSON file with another plan, or `focus:` and the types of faults to use

@@ -11,7 +11,7 @@ export interface SavedPlan {
   readonly found: string;
   /** The fix and its commit; missing if there is no fix yet. */
   readonly fix?: string;
-  /** Changes that undo the fix. With them, the plan fails again (`make corpus`). */
+  /** Changes that undo the fix. With them, the plan fails again (`make sim NAME=corpus`). */
   readonly revert?: readonly Edit[];
   readonly plan: Plan;
 }

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { planReport, seedReports, SimulationEnded } from '../../scripts/seed-reports.mjs';
+import { planReport, seedReports, SimulationEnded } from './seed-reports.ts';
 
 let folder = '';
 beforeEach(async () => {

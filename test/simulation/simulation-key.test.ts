@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { bundleSimulation } from '../../scripts/bundle-simulation.mjs';
-import { simulationKey } from '../../scripts/simulation-key.mjs';
+import { bundleSimulation } from './bundle.ts';
+import { simulationKey } from './simulation-key.ts';
 
 let root = '';
 
@@ -71,12 +71,7 @@ describe('the key of stored results', () => {
 test('the bundles list their source files: the core and the simulator, but not the operator', async () => {
   await bundleSimulation(root);
   const inputs = JSON.parse(await readFile(join(root, 'inputs.json'), 'utf8')) as string[];
-  for (const path of [
-    'src/consensus/core.ts',
-    'src/disk/recovery.ts',
-    'test/simulation/plan.ts',
-    'scripts/bundle-simulation.mjs',
-  ])
+  for (const path of ['src/consensus/core.ts', 'src/disk/recovery.ts', 'test/simulation/plan.ts', 'test/simulation/bundle.ts'])
     expect([path, inputs.includes(path)]).toEqual([path, true]);
   expect(inputs.filter((path) => path.startsWith('src/operator/') || path.startsWith('src/cli/'))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** A minimal etcd client. `make etcd-suite` uses the real ones. */
+/** A minimal etcd client. `make suite NAME=etcd` uses the real ones. */
 import { connect } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
 import type { ConnectionOptions } from 'node:tls';

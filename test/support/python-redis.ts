@@ -12,7 +12,7 @@ const SCRIPT = 'test/integration/redis/client.py';
 
 /** Returns the path of a Python that has the package. Installs the package if necessary. */
 export async function pythonWithRedis(): Promise<string> {
-  return (await run('scripts/python-redis.sh')).stdout.trim();
+  return (await run('test/support/python-redis.sh')).stdout.trim();
 }
 
 export interface PythonTarget extends RespAddress {

@@ -23,7 +23,7 @@ export interface S3Server {
 
 export async function startS3Server(name: (typeof S3_SERVERS)[number], volumeMib = 64): Promise<S3Server> {
   const host = '127.0.0.1';
-  const programs = execFileSync('scripts/s3-servers.sh', { encoding: 'utf8' }).trim();
+  const programs = execFileSync('test/support/s3-servers.sh', { encoding: 'utf8' }).trim();
   const folder = mkdtempSync(join(tmpdir(), 'quorate-s3-'));
   const ports = await freePorts(8);
   const portFlags = ['s3', 'master', 'volume', 'filer'].flatMap((part, at) => [

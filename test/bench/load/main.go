@@ -1,4 +1,4 @@
-// Generates the load for `make bench` (scripts/bench.ts). It can also back up etcd and slow down links.
+// Generates the load for `make bench`. It can also back up etcd and slow down links.
 package main
 
 import (

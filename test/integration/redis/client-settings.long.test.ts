@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { ServiceAddress } from '../../clients/service-address.ts';
+import { ServiceAddress } from '../../support/service-address.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { pythonWithRedis } from '../../support/python-redis.ts';
 import { startClientServer } from './local-client-server.ts';

@@ -1,22 +1,22 @@
 /**
- * What applications see when the leader changes, with default client settings (`make clients` measures all six clients of
+ * What applications see when the leader changes, with default client settings (`make suite NAME=clients` measures all six clients of
  * docs/guides/connect.md).
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { pythonWithRedis } from '../../support/python-redis.ts';
-import { measure } from '../../clients/measure.ts';
-import type { ClientProgram } from '../../clients/measure.ts';
+import { measure } from '../../suites/clients/measure.ts';
+import type { ClientProgram } from '../../suites/clients/measure.ts';
 
 let cluster: LocalCluster;
 let programs: readonly ClientProgram[];
 
 beforeAll(async () => {
   programs = [
-    { name: 'redis-py', command: [await pythonWithRedis(), 'test/clients/redis-py.py'] },
-    { name: 'ioredis', command: [process.execPath, 'test/clients/ioredis.mjs'] },
-    { name: 'node-redis', command: [process.execPath, 'test/clients/node-redis.mjs'] },
+    { name: 'redis-py', command: [await pythonWithRedis(), 'test/suites/clients/redis-py.py'] },
+    { name: 'ioredis', command: [process.execPath, 'test/suites/clients/ioredis.mjs'] },
+    { name: 'node-redis', command: [process.execPath, 'test/suites/clients/node-redis.mjs'] },
   ];
   cluster = await LocalCluster.create({ program: buildProgram() });
 });

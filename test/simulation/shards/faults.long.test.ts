@@ -1,4 +1,4 @@
-/** A sample of the cases with faults. `make sim-shards` runs all of them. */
+/** A sample of the cases with faults. `make sim NAME=shards` runs all of them. */
 import { expect, test } from '@jest/globals';
 import { failuresOf, missingIn, runCases } from './run-cases.ts';
 

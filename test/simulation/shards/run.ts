@@ -1,5 +1,5 @@
 /**
- * Runs simulations of several shards for `make sim-shards` and for the tests. Variables: ONLY (a regular expression for the names of the
+ * Runs simulations of several shards for `make sim NAME=shards` and for the tests. Variables: ONLY (a regular expression for the names of the
  * cases), EVERY (runs every nth of them), SEEDS, FIRST, TRACE=yes, and JSON=yes for one line of JSON per run.
  */
 import { crc32 } from 'node:zlib';
@@ -27,7 +27,7 @@ async function runCase({ name, protocol, script }: Case, seed: number): Promise<
   try {
     await cluster.run(() => script(cluster));
   } catch (error) {
-    const replay = `make sim-shards ONLY=${name} FIRST=${seed} TRACE=yes`;
+    const replay = `make sim NAME=shards ONLY=${name} FIRST=${seed} TRACE=yes`;
     failure = `${name} at ${cluster.nowMs.toFixed(1)} ms: ${describeError(error)}\n  ${replay}`;
   }
   process.off('unhandledRejection', onRejection);

@@ -1,10 +1,9 @@
 /** The calculations of `make bench`. */
 import { describe, expect, test } from '@jest/globals';
-import { latencyChart, throughputChart } from '../../bench/charts.ts';
-import { CASES, choose, keysOf } from '../../bench/cases.ts';
-import { digits, latencyTable, percentile, rate, throughputTable } from '../../bench/report.ts';
-import type { Measurement } from '../../bench/report.ts';
-import { turns } from '../../bench/run.ts';
+import { CASES, choose, keysOf } from '../../bench/load/cases.ts';
+import { digits, latencyTable, percentile, rate, throughputTable } from '../../bench/load/report.ts';
+import type { Measurement } from '../../bench/load/report.ts';
+import { turns } from '../../bench/load/rounds.ts';
 
 /** @param latencies number of operations per bucket; bucket 349 ends at 1.02^350 µs, which is 1.02 ms */
 const measured = (operations: number, latencies: Readonly<Record<number, number>> = {}, rejected = 0): Measurement => ({
@@ -64,7 +63,7 @@ test('tables compare the first system with the others, and state what each one g
   ];
   expect(throughputTable(results).split('\n')).toEqual([
     '| Operations per second | Quorate | Redis | etcd | Quorate / Redis | Quorate / etcd |',
-    '| --- | ---: | ---: | ---: | ---: | ---: |',
+    '| --- | --- | --- | --- | --- | --- |',
     '| *Acknowledged writes survive a failover* | yes | **no** | yes |  |  |',
     '| *Reads are always up to date* | yes | **no** | yes |  |  |',
     '| SET | 1,000 | 4,000, 5 rejected | failed | 0.25 | – |',
@@ -91,21 +90,6 @@ test.each([0, 1, 2, 3])('system %d does not follow the same one in every round',
   const orders = [0, 1, 2].map((round) => turns(round, 4));
   // The first system of a case follows the last one of the case before.
   expect(new Set(orders.map((order) => order.at(order.indexOf(system) - 1))).size).toBeGreaterThan(1);
-});
-
-test('a chart has a bar for each system that was measured', () => {
-  const outcomes = [
-    { system: 'Quorate', guarantee: strong, rounds: [measured(2_000, { 349: 1 })] },
-    { system: 'Redis', guarantee: weak, rounds: [measured(8_000, { 349: 1 })] },
-    { system: 'etcd', guarantee: strong, rounds: [] },
-  ];
-  for (const chart of [throughputChart, latencyChart]) {
-    const svg = chart([{ case: { name: 'SET at 500 per second' }, outcomes }]);
-    const bars = svg.match(/height="8" fill="#(2563eb|dc2626|16a34a)"/g) ?? [];
-    expect(new Set(bars).size).toBe(2);
-    expect(svg).toContain('Redis (can lose writes)');
-    expect(svg).not.toContain('NaN');
-  }
 });
 
 describe('ONLY', () => {

@@ -4,7 +4,7 @@ import { operatorManifests } from '../../../src/devcluster/session/manifests.ts'
 import chart from '../../../src/devcluster/session/chart-manifests.json' with { type: 'json' };
 import { chartHash } from '../../../scripts/chart-manifests.mjs';
 
-test('the manifests match the chart; `make manifests` updates them', () => {
+test('the manifests match the chart; `make generate` updates them', () => {
   expect(chart.chart).toBe(chartHash());
 });
 

@@ -1,4 +1,4 @@
-/** Random histories: the store, its snapshots and its watches behave like the model. `make etcd-suite` compares the same requests with etcd. */
+/** Random histories: the store, its snapshots and its watches behave like the model. `make suite NAME=etcd` compares the same requests with etcd. */
 import { expect, test } from '@jest/globals';
 import { toJson } from '../../../../src/etcd/messages/json.ts';
 import * as api from '../../../../src/etcd/messages/messages.ts';

@@ -1,1 +1,0 @@
-export function bundleOperatorSimulation(folder?: string): Promise<string>;

@@ -1,0 +1,287 @@
+/** The systems that `make bench` compares, each on free ports of loopback with its data in the folder for temporary files. */
+import { execFile, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
+import { DEFAULT_MEMORY_LIMIT } from '../../../src/api/pod-template.ts';
+import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { present } from '../../../src/base/assert.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
+import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
+import { freePorts } from '../../support/ports.ts';
+import type { LocalMember } from '../../support/local-cluster.ts';
+import { eventually } from '../../support/system.ts';
+import { newTlsFiles } from '../../support/tls.ts';
+import type { Guarantee } from './report.ts';
+
+const run = promisify(execFile);
+const CONSENSUS: Guarantee = { keepsWritesInFailover: true, hasLinearizableReads: true };
+const ASYNCHRONOUS: Guarantee = { keepsWritesInFailover: false, hasLinearizableReads: false };
+
+export interface Programs {
+  /** test/bench/load */
+  readonly load: string;
+  readonly etcd: string;
+  readonly quorate: string;
+}
+
+export interface Member {
+  readonly address: string;
+  readonly processId: number;
+}
+
+export interface System {
+  readonly name: string;
+  readonly protocol: 'resp' | 'etcd';
+  readonly guarantee: Guarantee;
+  readonly password?: string;
+  /** @param linkMs round-trip time between members */
+  start(linkMs: number): Promise<void>;
+  stop(): Promise<void>;
+  /** The leader or primary comes first. */
+  members(): Promise<readonly Member[]>;
+  backup(): Promise<void>;
+  /** How much of the log each of these members has applied, in the system's own unit; NaN if it doesn't answer. */
+  progress(members: readonly Member[]): Promise<readonly number[]>;
+  /** How often each of these members has synced its log to disk; empty if the system doesn't say. */
+  syncs(members: readonly Member[]): Promise<readonly number[]>;
+}
+
+/** What all systems share: they run programs as child processes, and `stop` kills them. */
+abstract class LocalSystem {
+  protected readonly programs: Programs;
+  readonly #running = new Set<ChildProcess>();
+
+  constructor(programs: Programs) {
+    this.programs = programs;
+  }
+
+  /** Returns the process id. */
+  protected run(program: string, args: readonly string[]): number {
+    const child = spawn(program, args, { stdio: 'ignore' });
+    this.#running.add(child);
+    child.once('error', () => this.#running.delete(child));
+    child.once('exit', () => this.#running.delete(child));
+    return present(child.pid, `${program} starts`);
+  }
+
+  async syncs(_members: readonly Member[]): Promise<readonly number[]> {
+    return [];
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(
+      [...this.#running].map(async (child) => {
+        const gone = new Promise((resolve) => child.once('exit', resolve));
+        child.kill('SIGKILL');
+        await gone;
+      }),
+    );
+  }
+
+  /** Returns ports that forward to `ports` with this round-trip time. */
+  protected async link(ports: readonly number[], linkMs: number): Promise<readonly number[]> {
+    if (linkMs === 0) return ports;
+    const proxyPorts = await freePorts(ports.length);
+    const links = ports.map((port, index) => `127.0.0.1:${proxyPorts[index]}=127.0.0.1:${port}`);
+    this.run(this.programs.load, ['delay', '-delay', `${linkMs / 2}ms`, '-links', links.join(',')]);
+    return proxyPorts;
+  }
+}
+
+export class Quorate extends LocalSystem implements System {
+  readonly name: string;
+  readonly protocol = 'resp';
+  readonly guarantee: Guarantee;
+  readonly password = PASSWORD;
+  readonly #replication: ProtocolName;
+  readonly #hasTls: boolean;
+  #cluster: LocalCluster | null = null;
+
+  /**
+   * @param replication the replication protocol, which is also the name if it is given
+   * @param hasTls whether members use TLS among themselves, as they do by default on Kubernetes
+   */
+  constructor(programs: Programs, replication?: ProtocolName, hasTls = true) {
+    super(programs);
+    this.name = replication ?? (hasTls ? 'Quorate' : 'Quorate without TLS');
+    this.guarantee = PROTOCOLS[replication ?? 'Raft'].isAsynchronous ? ASYNCHRONOUS : CONSENSUS;
+    this.#hasTls = hasTls;
+    this.#replication = replication ?? 'Raft';
+  }
+
+  async start(linkMs: number): Promise<void> {
+    this.#cluster = await LocalCluster.prepare({
+      program: this.programs.quorate,
+      protocol: this.#replication,
+      tls: this.#hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
+      memoryLimit: DEFAULT_MEMORY_LIMIT,
+      limits: { segmentBytes: 16 * 1024 * 1024 },
+      link: (ports) => this.link(ports, linkMs),
+    });
+    await this.#cluster.startAll();
+    await this.#cluster.createCluster();
+    await this.#cluster.leader();
+  }
+
+  override async stop(): Promise<void> {
+    await this.#cluster?.stop();
+    await super.stop();
+  }
+
+  async members(): Promise<readonly Member[]> {
+    const cluster = present(this.#cluster, 'started');
+    const leader = await cluster.leader();
+    return [leader, ...cluster.members.filter((member) => member !== leader)].map((member) => ({
+      address: `127.0.0.1:${member.clientPort}`,
+      processId: cluster.processId(member),
+    }));
+  }
+
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    const cluster = present(this.#cluster, 'started');
+    const statuses = await Promise.all(members.map((member) => cluster.status(this.#local(member))));
+    return statuses.map((status) => status?.replication?.appliedIndex ?? NaN);
+  }
+
+  override async syncs(members: readonly Member[]): Promise<readonly number[]> {
+    const cluster = present(this.#cluster, 'started');
+    return Promise.all(members.map((member) => cluster.metric(this.#local(member), 'quorate_wal_batches')));
+  }
+
+  #local({ processId }: Member): LocalMember {
+    const cluster = present(this.#cluster, 'started');
+    return present(
+      cluster.members.find((member) => cluster.processId(member) === processId),
+      'a member',
+    );
+  }
+
+  async backup(): Promise<void> {
+    const { httpPort } = await present(this.#cluster, 'started').leader();
+    const answer = await fetch(`http://127.0.0.1:${httpPort}${ADMIN_PATHS.snapshot}`, {
+      headers: { authorization: `Bearer ${TOKEN}` },
+    });
+    if (!answer.ok) throw new Error(`the backup failed with status ${answer.status}`);
+    await answer.arrayBuffer();
+  }
+}
+
+export class Redis extends LocalSystem implements System {
+  readonly name = 'Redis';
+  readonly protocol = 'resp';
+  readonly guarantee = ASYNCHRONOUS;
+  #members: readonly Member[] = [];
+
+  async start(linkMs: number): Promise<void> {
+    const [port = 0, replicaPort = 0] = await freePorts(2);
+    const [linkPort = 0] = await this.link([port], linkMs);
+    const start = (ownPort: number, more: readonly string[] = []): Member => {
+      const folder = mkdtempSync(join(tmpdir(), 'redis-'));
+      const durable = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
+      const args = ['--port', String(ownPort), '--bind', '127.0.0.1', '--dir', folder, ...durable, ...more];
+      return { address: `127.0.0.1:${ownPort}`, processId: this.run('redis-server', args) };
+    };
+    this.#members = [start(port), start(replicaPort, ['--replicaof', '127.0.0.1', String(linkPort)])];
+    await eventually('the replica is connected', async () =>
+      (await this.#call(replicaPort, 'INFO', 'replication')).includes('master_link_status:up'),
+    );
+  }
+
+  async members(): Promise<readonly Member[]> {
+    return this.#members;
+  }
+
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    const answers = await Promise.all(members.map((member) => this.#call(portOf(member), 'INFO', 'replication')));
+    return answers.map((answer) => Number(/^master_repl_offset:(\d+)/m.exec(answer)?.[1]));
+  }
+
+  async backup(): Promise<void> {
+    // SCHEDULE: Redis would otherwise reject it while it rewrites its log.
+    const reply = await this.#call(portOf(present(this.#members[0], 'started')), 'BGSAVE', 'SCHEDULE');
+    if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
+  }
+
+  async #call(port: number, ...command: readonly string[]): Promise<string> {
+    const { stdout } = await run('redis-cli', ['-p', String(port), ...command]).catch(() => ({ stdout: '' }));
+    return stdout;
+  }
+}
+
+export class Etcd extends LocalSystem implements System {
+  readonly name = 'etcd';
+  readonly protocol = 'etcd';
+  readonly guarantee = CONSENSUS;
+  #members: readonly Member[] = [];
+
+  async start(linkMs: number): Promise<void> {
+    const ports = await freePorts(6);
+    const peerPorts = ports.slice(3);
+    const url = (port: number | undefined): string => `http://127.0.0.1:${port}`;
+    const peers = (await this.link(peerPorts, linkMs)).map(url);
+    this.#members = peers.map((peer, index) => {
+      const args = {
+        name: `member-${index}`,
+        'data-dir': mkdtempSync(join(tmpdir(), 'etcd-')),
+        'listen-client-urls': url(ports[index]),
+        'advertise-client-urls': url(ports[index]),
+        'listen-peer-urls': url(peerPorts[index]),
+        'initial-advertise-peer-urls': peer,
+        'initial-cluster': peers.map((each, number) => `member-${number}=${each}`).join(','),
+        // The history of all keys stays in the file until it is compacted: more than the default 2 GiB with large values.
+        'quota-backend-bytes': String(8 * 1024 ** 3),
+        'log-level': 'error',
+      };
+      const processId = this.run(
+        this.programs.etcd,
+        Object.entries(args).map(([name, value]) => `--${name}=${value}`),
+      );
+      return { address: `127.0.0.1:${ports[index]}`, processId };
+    });
+    await this.members();
+  }
+
+  async members(): Promise<readonly Member[]> {
+    let leader: Member | undefined;
+    await eventually('etcd has a leader', async () => {
+      const statuses = await Promise.all(this.#members.map(etcdStatus));
+      const leads = statuses.map((status) => status.leader !== undefined && status.leader === status.header?.member_id);
+      leader = this.#members.find((_, index) => leads[index]);
+      return leader !== undefined;
+    });
+    return [present(leader, 'just found'), ...this.#members.filter((member) => member !== leader)];
+  }
+
+  async progress(members: readonly Member[]): Promise<readonly number[]> {
+    return (await Promise.all(members.map(etcdStatus))).map(({ raftAppliedIndex }) => Number(raftAppliedIndex));
+  }
+
+  async backup(): Promise<void> {
+    const [leader] = await this.members();
+    await run(this.programs.load, ['backup', '-addresses', present(leader, 'has members').address]);
+  }
+}
+
+function portOf({ address }: Member): number {
+  return Number(address.split(':')[1]);
+}
+
+interface EtcdStatus {
+  readonly leader?: string;
+  readonly raftAppliedIndex?: string;
+  readonly header?: { readonly member_id?: string };
+}
+
+/** Empty if the member doesn't answer. */
+async function etcdStatus({ address }: Member): Promise<EtcdStatus> {
+  try {
+    const answer = await fetch(`http://${address}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+    return (await answer.json()) as EtcdStatus;
+  } catch {
+    return {};
+  }
+}

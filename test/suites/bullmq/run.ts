@@ -1,0 +1,132 @@
+/**
+ * Runs BullMQ's own tests while the leader is killed again and again. The tests don't expect an outage, so those that
+ * fail run again without kills. With SERVER=redis, a single Redis is killed instead, for comparison.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, readFileSync, rmSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startServer } from '../servers.ts';
+import { ServiceAddress } from '../../support/service-address.ts';
+import type { Server } from '../servers.ts';
+import { countOf } from '../../support/runner.ts';
+import type { Run } from '../../support/runner.ts';
+
+interface Result {
+  readonly id: string;
+  readonly file: string;
+  readonly name: string;
+  readonly state: 'passed' | 'failed' | 'skipped' | 'pending';
+  readonly error: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** From a kill until the process is ready again. */
+interface Outage {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** prepare.sh copies the tests here. */
+const suite = resolve('node_modules/.cache/bullmq-suite/bullmq');
+const killSeconds = countOf('KILL_SECONDS', 15, 0);
+const only = process.env['ONLY'] ? process.env['ONLY'].split(',') : [];
+const VITEST = '../node_modules/vitest/vitest.mjs';
+/** Some tests connect to this port, whatever REDIS_PORT says. */
+const PORT = 6379;
+/** Many tests have time limits that a busy machine can exceed. */
+const REPEATS = 2;
+
+const outages: Outage[] = [];
+
+export async function main(run: Run): Promise<void> {
+  await run.prepare('test/suites/bullmq/prepare.sh');
+  copyFileSync('test/suites/bullmq/reporter.mjs', join(suite, 'reporter.mjs'));
+  const listed = await run.prepare(process.execPath, [VITEST, 'list', '--filesOnly', ...only], suite);
+  const server = await startServer(run, false);
+  const service = await ServiceAddress.open(server.ports, PORT);
+  run.defer(() => service.close());
+  const results = await withKills(server, runFiles(listed.map((path) => basename(path)).sort()));
+  const count = (state: Result['state']): number => results.filter((each) => each.state === state).length;
+  let failed = results.filter(({ state }) => state !== 'passed' && state !== 'skipped');
+  run.report(`${outages.length} kills: ${count('passed')} tests passed, ${failed.length} failed, ${count('skipped')} skipped`);
+  run.report(
+    `${results.filter(ranDuringOutage).length} tests ran during a kill, and ${failed.filter(ranDuringOutage).length} of them failed`,
+  );
+  show(run, failed);
+  for (let repeat = 0; repeat < REPEATS && failed.length > 0; repeat += 1) {
+    const results: Result[] = [];
+    for (const file of new Set(failed.map((test) => test.file)))
+      results.push(
+        ...(await runTests(
+          file,
+          failed.filter((test) => test.file === file),
+        )),
+      );
+    failed = results.filter(({ state }) => state !== 'passed');
+    run.report(`again without kills: ${results.length - failed.length} passed, ${failed.length} failed`);
+    show(run, failed);
+  }
+  if (failed.length > 0) run.fail(`${failed.length} tests`);
+}
+
+function ranDuringOutage({ startMs, endMs }: Result): boolean {
+  return outages.some((outage) => startMs < outage.endMs && outage.startMs < endMs);
+}
+
+function show(run: Run, failed: readonly Result[]): void {
+  for (const each of failed)
+    run.report(`- ${each.file}: ${each.name}${ranDuringOutage(each) ? ' (during a kill)' : ''}: ${each.error}`);
+}
+
+async function withKills<Value>(server: Server, work: Promise<Value>): Promise<Value> {
+  const ended = work.then(() => true);
+  while (killSeconds > 0 && !(await Promise.race([ended, sleep(killSeconds * 1000, false, { ref: false })]))) {
+    const startMs = Date.now();
+    await server.kill();
+    outages.push({ startMs, endMs: Date.now() });
+  }
+  return work;
+}
+
+async function runFiles(files: readonly string[]): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  for (const file of files) {
+    const ofFile = await runTests(file, null);
+    console.log(`${file}: ${ofFile.filter(({ state }) => state === 'passed').length} of ${ofFile.length} passed`);
+    results.push(...ofFile);
+  }
+  return results;
+}
+
+/**
+ * After a failure, the remaining tests run in a new process. The tests of a file share a connection, and while a test fakes the timers,
+ * the client can't reconnect. All later tests would then time out, with Redis too.
+ *
+ * @param wanted null for all tests of the file
+ */
+async function runTests(file: string, wanted: readonly Result[] | null): Promise<readonly Result[]> {
+  const names = wanted?.map(({ name }) => name.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  const all = await runVitest([`tests/${file}`, ...(names ? ['--testNamePattern', `^(${names.join('|')})$`] : [])]);
+  if (all.length === 0) throw new Error(`failed to load ${file}; run Vitest in ${suite} to see why`);
+  const results = all.filter(({ id }) => wanted?.some((test) => test.id === id) ?? true);
+  const pending = results.filter(({ state }) => state === 'pending');
+  if (pending.length === 0 || pending.length === results.length) return results;
+  return [...results.filter(({ state }) => state !== 'pending'), ...(await runTests(file, pending))];
+}
+
+async function runVitest(words: readonly string[]): Promise<readonly Result[]> {
+  const file = join(suite, `results-${process.pid}.json`);
+  const env = { ...process.env, RESULTS: file, REDIS_PORT: String(PORT) };
+  const child = spawn(process.execPath, [VITEST, 'run', '--bail=1', '--reporter=./reporter.mjs', ...words], {
+    cwd: suite,
+    env,
+    stdio: 'ignore',
+  });
+  await once(child, 'exit');
+  const results = JSON.parse(readFileSync(file, 'utf8')) as readonly Result[];
+  rmSync(file);
+  return results;
+}

@@ -1,0 +1,45 @@
+/** `make suite`: other projects' tests and clients, and the long runs on kind. */
+import { runNamed } from '../support/runner.ts';
+
+await runNamed('suite', {
+  redis: {
+    about: "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 ONLY=scan,type/list TEST='title of a test'",
+    load: () => import('./redis/run.ts'),
+  },
+  bullmq: {
+    about: "BullMQ's own tests while leaders are killed; needs BULLMQ_SOURCE=FOLDER: KILL_SECONDS=15 ONLY=flow SERVER=redis",
+    load: () => import('./bullmq/run.ts'),
+  },
+  apps: {
+    about: 'BullMQ, Celery, Sidekiq and others while leaders are killed; needs Maven: ONLY=celery TIMES=5 SERVER=redis',
+    load: () => import('./apps/run.ts'),
+  },
+  clients: {
+    about: 'six Redis clients while the leader changes; needs Maven: ONLY=Jedis TIMES=10',
+    load: () => import('./clients/run.ts'),
+  },
+  'shard-clients': {
+    about: 'eight Redis clients while slots move; needs Maven: ONLY=Jedis MODE=cluster',
+    load: () => import('./shard-clients/run.ts'),
+  },
+  juicefs: {
+    about: 'JuiceFS: POSIX tests, speed and leader kills; needs root, FUSE and PJDFSTEST_SOURCE=FOLDER: ONLY=rename,open',
+    load: () => import('./juicefs/run.ts'),
+  },
+  etcd: {
+    about: 'Patroni, etcdctl and Kubernetes on the etcd API; needs root: ONLY=patroni,apiserver',
+    load: () => import('./etcd/run.ts'),
+  },
+  s3: {
+    about: 'S3 clients and suites, memory and throughput: ONLY=clients,suites GIB=10 TEST=^PutObject',
+    load: () => import('./s3/run.ts'),
+  },
+  features: {
+    about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
+    load: () => import('./features/run.ts'),
+  },
+  endurance: {
+    about: 'an hour of restarts, kills and scaling under load on kind: ENDURANCE_ROUNDS=1',
+    load: () => import('./endurance/run.ts'),
+  },
+});
