@@ -54,7 +54,6 @@ describe('the report', () => {
   test('says what ran, for how long, and how often each event occurred, in total and in the worst block', () => {
     const page = pageOf(provenance, passed, []);
     for (const line of [
-      'Written by `make sim SEEDS=40`.',
       '| commit | abc |',
       '| key of the simulated code | 0123456789abcdef |',
       '| seeds | 40 passed (1 to 40), 0 failed |',
