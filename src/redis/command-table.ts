@@ -1,9 +1,10 @@
 /**
  * Every command that reads or writes the keyspace. `prepareCommand` validates commands before they are proposed; applying a valid
- * command never throws (rule S15). Commands about the connection or the member (PING, MULTI, INFO …) are in src/redis/clients.
+ * command never throws (rule S15). Commands about the connection or the member (PING, MULTI, INFO …) are in `server-commands`.
  */
 import type { Reply } from '../base/reply.ts';
-import type { Row, Parse } from './command-row.ts';
+import { describeCommand } from './command-row.ts';
+import type { CommandDescription, Parse } from './command-row.ts';
 import { commandNameOf } from './command-name.ts';
 import { bitFieldCommands } from './commands/bit-fields.ts';
 import { bitRangeCommands } from './commands/bit-ranges.ts';
@@ -27,7 +28,7 @@ import { setCommands } from './commands/sets.ts';
 import { sortedSetCombinationCommands } from './commands/sorted-set-combinations.ts';
 import { sortedSetRangeCommands } from './commands/sorted-set-ranges.ts';
 import { sortedSetCommands } from './commands/sorted-sets.ts';
-import { sortCommands, sortPatternOption } from './commands/sort.ts';
+import { sortCommands } from './commands/sort.ts';
 import { streamCommands } from './commands/streams.ts';
 import { streamClaimCommands } from './commands/stream-claims.ts';
 import { streamGroupCommands } from './commands/stream-groups.ts';
@@ -46,7 +47,7 @@ import { absoluteDeadlineOf } from './commands/deadline.ts';
 import { errorReply } from '../base/reply.ts';
 
 /** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
-const rows: readonly Row[] = [
+const rows = [
   ...stringCommands,
   ...numberCommands,
   ...bitCommands,
@@ -78,35 +79,23 @@ const rows: readonly Row[] = [
   ...streamInfoCommands,
 ];
 
-const definitions = rows.map(
-  ([opcode, name, arity, flags, categories, keys, valueType, parse, sinceFeatureLevel = 1]): CommandDefinition & {
-    readonly parse: Parse;
-  } => {
-    const movable = 'fixed' in keys ? keys : null;
-    const [firstKey, lastKey, step] = 'fixed' in keys ? keys.fixed : keys;
-    return {
-      opcode,
-      name,
-      nameBytes: Buffer.from(name, 'latin1'),
-      isFast: flags.includes('fast') || name === 'set',
-      isScript: categories.includes('scripting'),
-      isNameAt: (at) =>
-        flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0)),
-      arity,
-      flags: movable ? [...flags, 'movablekeys'] : flags,
-      categories,
-      firstKey,
-      lastKey,
-      step,
-      ...(movable ? { findKeys: movable.find } : {}),
-      ...(name === 'sort' || name === 'sort_ro' ? { patternOptionOf: sortPatternOption } : {}),
-      absoluteDeadlineOf,
-      valueType,
-      parse,
-      sinceFeatureLevel,
-    };
-  },
-);
+const definitions = rows.map((row): CommandDefinition & CommandDescription & { readonly parse: Parse } => {
+  const description = describeCommand(row.group, row);
+  const { name, flags, categories } = description;
+  const { opcode, valueType = null, isFast = flags.includes('fast'), parse } = row;
+  return {
+    opcode,
+    nameBytes: Buffer.from(name, 'latin1'),
+    isFast,
+    isScript: categories.includes('scripting'),
+    isNameAt: (at) =>
+      flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0)),
+    absoluteDeadlineOf,
+    valueType,
+    parse,
+    ...description,
+  };
+});
 
 /** Indexed by opcode; unused opcodes are undefined. */
 const byOpcode: (CommandDefinition | undefined)[] = [];
@@ -114,7 +103,7 @@ for (const definition of [...definitions, ...restrictedDefinitions(definitions, 
   byOpcode[definition.opcode] = definition;
 
 /** By lower-case name. */
-export const commandTable: ReadonlyMap<string, CommandDefinition> = new Map(
+export const commandTable: ReadonlyMap<string, CommandDefinition & CommandDescription> = new Map(
   definitions.map((definition) => [definition.name, definition]),
 );
 
@@ -184,7 +173,7 @@ export function prepareForScript(
   if (prepared.definition.flags.includes('noscript')) return NOT_IN_SCRIPT;
   if (isReadOnly && prepared.action.type === 'write') return WRITE_IN_READ_ONLY_SCRIPT;
   // Other blocking commands reply as if they had timed out.
-  if (mayWait(prepared) && prepared.definition.name.startsWith('xread'))
+  if (mayWait(prepared) && prepared.definition.categories.includes('stream'))
     return errorReply(`ERR ${words[0]?.toString('latin1')} command is not allowed with BLOCK option from scripts`);
   return prepared;
 }

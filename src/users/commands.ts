@@ -1,6 +1,6 @@
 /**
- * The commands that rules can name (scripts/acl-commands.mjs). They include those that Quorate lacks, so that rules written for
- * Redis stay valid. Scripts in the log are checked against this table: never change an existing row (rule S15).
+ * The commands that rules can name. `make generate` writes commands.json from their definitions (src/redis/acl-table.ts). Scripts in
+ * the log are checked against this table, so the categories and access of a released command must never change (rule S15).
  */
 import table from './commands.json' with { type: 'json' };
 
@@ -19,18 +19,38 @@ export function accessOf(letters: string): number {
   return (/r/i.test(letters) ? READ_ACCESS : 0) | (/w/i.test(letters) ? WRITE_ACCESS : 0);
 }
 
-export interface AclCommand {
+/** What a user needs for a command, besides the permission to run it. */
+export interface Access {
+  /** `R`, `W`, `RW` or `-` (either) for each key, such as `W R`. The last one applies to all further keys. */
+  readonly keys?: string;
+  /** With one of these options at or after this position, it needs full access to its keys. */
+  readonly fullWith?: { readonly options: readonly string[]; readonly from: number };
+  /** Which arguments are channels: the first, all, or all as patterns. */
+  readonly channels?: 'first' | 'all' | 'patterns';
+  /** It shows the keys and values of other clients, so unlike in Redis, it needs read access to all keys. */
+  readonly revealsData?: boolean;
+}
+
+/** Names and categories are separated by spaces. */
+export interface AclRow extends Access {
+  readonly names: string;
+  readonly categories: string;
+}
+
+export interface AclCommand extends Omit<Access, 'keys'> {
   readonly categories: readonly string[];
-  /** What it needs for each of its keys. The last item applies to all further keys. */
+  /** `Access.keys` as bits. */
   readonly keyAccess: readonly number[];
 }
 
-/** By lower-case name; subcommands as `config|get`. */
+/** By lower-case name, sorted; subcommands as `config|get`. */
 export const aclCommands: ReadonlyMap<string, AclCommand> = new Map(
-  Object.entries(table).map(([name, [categories = '', keys = '']]) => [
-    name,
-    { categories: categories.split(' '), keyAccess: keys === '' ? [] : keys.split(' ').map(accessOf) },
-  ]),
+  (table as readonly AclRow[])
+    .flatMap(({ names, categories, keys, ...access }) => {
+      const command = { categories: categories.split(' '), keyAccess: keys?.split(' ').map(accessOf) ?? [], ...access };
+      return names.split(' ').map((name) => [name, command] as const);
+    })
+    .sort(([left], [right]) => (left < right ? -1 : 1)),
 );
 
 /** Commands with subcommands. */

@@ -1,5 +1,6 @@
 /** Decides whether the rules of a user allow a command. Sessions use it for commands of clients, and members for those of scripts. */
-import { aclCommands, containers, FULL_ACCESS, READ_ACCESS, WRITE_ACCESS } from './commands.ts';
+import { aclCommands, containers, FULL_ACCESS, READ_ACCESS } from './commands.ts';
+import type { AclCommand } from './commands.ts';
 import { RULES_BYTES_MAX } from './rules.ts';
 import type { Rules, Selector } from './rules.ts';
 import { errorReply } from '../base/reply.ts';
@@ -17,9 +18,6 @@ export interface Denial {
   /** The command, key or channel, or the option of SORT. */
   readonly object: Buffer;
 }
-
-/** They show the keys and values of other clients, so unlike in Redis, they need read access to all keys. */
-const REVEALING = new Set(['monitor', 'slowlog|get']);
 
 export class Permissions {
   /** The text of the rules. */
@@ -75,18 +73,20 @@ class CompiledSelector {
   }
 
   denial(name: string, positions: KeyPositions | null, words: CommandArguments): Denial | null {
+    const command = aclCommands.get(name);
     const isListed = this.#commands.has(name) || this.#commands.has(withFirstArgument(name, words));
-    if (!isListed || (!this.#readsAllKeys && REVEALING.has(name))) return { reason: 'command', object: Buffer.from(name) };
-    const key = positions && this.#deniedKey(name, positions, words);
+    if (!command || !isListed || (command.revealsData && !this.#readsAllKeys))
+      return { reason: 'command', object: Buffer.from(name) };
+    const key = positions && this.#deniedKey(command, positions, words);
     if (key) return { reason: 'key', object: key };
-    const channel = this.#deniedChannel(name, words);
+    const channel = this.#deniedChannel(command, words);
     if (channel) return { reason: 'channel', object: channel };
     const option = this.#readsAllKeys ? null : (positions?.patternOptionOf?.(words) ?? null);
     return option === null ? null : { reason: 'sort', object: Buffer.from(option) };
   }
 
-  #deniedKey(name: string, positions: KeyPositions, words: CommandArguments): Buffer | undefined {
-    const needs = keyAccessOf(name, words);
+  #deniedKey(command: AclCommand, positions: KeyPositions, words: CommandArguments): Buffer | undefined {
+    const needs = keyAccessOf(command, words);
     if (needs.length === 0) return undefined;
     const keys = words.filter((_word, at) => isKeyAt(positions, at, words.length, words));
     return keys.find((key, at) => {
@@ -95,20 +95,17 @@ class CompiledSelector {
     });
   }
 
-  #deniedChannel(name: string, words: CommandArguments): Buffer | undefined {
-    if (this.#hasAllChannels) return undefined;
+  #deniedChannel({ channels }: AclCommand, words: CommandArguments): Buffer | undefined {
+    if (channels === undefined || this.#hasAllChannels) return undefined;
     const isDenied = (channel: Buffer): boolean => !this.#channels.some(({ glob }) => glob.matches(channel));
-    if (name === 'publish' || name === 'spublish') return words.slice(1, 2).find(isDenied);
-    if (name === 'subscribe' || name === 'ssubscribe') return words.slice(1).find(isDenied);
-    if (name !== 'psubscribe') return undefined;
+    if (channels === 'first') return words.slice(1, 2).find(isDenied);
+    if (channels === 'all') return words.slice(1).find(isDenied);
     // As in Redis, patterns must be equal: `a?` matches the text `a*`, but fewer channels than that pattern.
     return words.slice(1).find((word) => !this.#channels.some(({ pattern }) => pattern.equals(word)));
   }
 }
 
-function keyAccessOf(name: string, words: CommandArguments): readonly number[] {
-  const has = (option: string, from: number): boolean => words.some((_word, at) => at >= from && optionAt(words, at) === option);
-  if (name === 'set') return [has('GET', 3) ? FULL_ACCESS : WRITE_ACCESS];
-  if (name === 'bitfield') return [has('SET', 2) || has('INCRBY', 2) ? FULL_ACCESS : READ_ACCESS];
-  return aclCommands.get(name)?.keyAccess ?? [FULL_ACCESS];
+function keyAccessOf({ keyAccess, fullWith }: AclCommand, words: CommandArguments): readonly number[] {
+  const needsFull = fullWith && words.some((_word, at) => at >= fullWith.from && fullWith.options.includes(optionAt(words, at)));
+  return needsFull ? [FULL_ACCESS] : keyAccess;
 }

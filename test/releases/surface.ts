@@ -12,6 +12,8 @@ import { devProgram } from '../../src/devcluster/commands.ts';
 import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
 import { OPERATOR_SETTINGS } from '../../src/operator/settings.ts';
 import { filesUnder } from '../tidy/source-files.ts';
+import { commandByOpcode } from '../../src/redis/command-table.ts';
+import { aclCommands } from '../../src/users/commands.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -34,6 +36,18 @@ export function currentSurface(): ReadonlySet<string> {
       ...[...FORMER_CHAOS_FLAGS.keys()].map((flag) => `quorate dev chaos ${flag}`),
     ],
     redis: [...catalogue].flatMap(([name, { subcommands }]) => [name, ...subcommands.map((each) => each.name)]),
+    // Logs contain opcodes, and the rules that scripts are checked against (rules S15 and S16).
+    opcode: Array.from({ length: 4096 }, (_, opcode) => commandByOpcode(opcode) ?? [])
+      .flat()
+      .map(({ opcode, name }) => `${opcode} ${name}`),
+    permission: [...aclCommands].map(([name, { categories, keyAccess, ...access }]) =>
+      [
+        name,
+        ...categories.toSorted().map((category) => `@${category}`),
+        ...keyAccess,
+        ...Object.entries(access).map(([key, value]) => `${key}=${JSON.stringify(value)}`),
+      ].join(' '),
+    ),
     route: [
       ...Object.values(ADMIN_PATHS).map((path) => `member ${path}`),
       ...Object.entries({ member: 'src/server', operator: 'src/operator', archiver: 'src/backup/archive' }).flatMap(

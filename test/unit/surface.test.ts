@@ -5,7 +5,7 @@ import { currentSurface } from '../releases/surface.ts';
 
 const FILE = 'test/releases/surface.txt';
 
-test('every command, flag, route, field, setting, chart value and metric of a release still exists', () => {
+test('every released command, opcode, permission, flag, route, field, setting and metric still exists', () => {
   const recorded = readFileSync(FILE, 'utf8').trimEnd().split('\n');
   const current = currentSurface();
   if (process.env['RECORD'] === 'yes') writeFileSync(FILE, `${[...new Set([...recorded, ...current])].toSorted().join('\n')}\n`);

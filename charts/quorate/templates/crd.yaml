@@ -1,5 +1,5 @@
 {{- if .Values.crds.install }}
-# Generated from src/api by scripts/generate-crd.ts (make crd); changes belong there.
+# Generated from src/api by `make generate`; changes belong there.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

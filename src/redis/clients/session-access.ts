@@ -40,7 +40,7 @@ export class SessionAccess {
 
   /** The error for a command that the user may not run, worded as in Redis 7.0; otherwise null. */
   refusal(user: User, name: string, words: CommandArguments): Reply | null {
-    const command = catalogue.get(name)?.command;
+    const command = catalogue.get(name);
     if (!command) return null;
     const denial = denialOf(user, command, words);
     if (denial === null) {

@@ -2,7 +2,7 @@
  * The commands about channels: SUBSCRIBE and its relatives, PUBLISH outside of transactions, and PUBSUB. MONITOR is a subscription, too,
  * and SCRIPT KILL reaches all members as a message does.
  */
-import { helpReply } from '../command-docs.ts';
+import { helpReply } from '../command-row.ts';
 import { NOT_BUSY } from '../commands/scripts.ts';
 import { assert, present } from '../../base/assert.ts';
 import { PATTERN_BYTES_MAX } from '../../store/limits.ts';
@@ -19,6 +19,7 @@ import type { OrderedCalls } from './session-transactions.ts';
 import { unknownSubcommand, wrongArity } from '../server-commands/local-command.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { replyBytes } from '../../base/reply-size.ts';
+import { PUBSUB_SUBCOMMANDS } from '../server-commands/control-commands.ts';
 
 interface SubscriptionCommand {
   readonly kind: SubscriptionKind;
@@ -215,7 +216,7 @@ function parsePubsub(words: readonly Buffer[]): Reply | readonly [ChannelCall, (
       if (rest.length > 0) return wrongArity('pubsub|numpat');
       return [{ type: 'patterns' }, ({ names }) => integerReply(names.length)];
     case 'help':
-      return helpReply('pubsub');
+      return helpReply('PUBSUB', PUBSUB_SUBCOMMANDS);
     default:
       return unknownSubcommand('pubsub', subcommand);
   }

@@ -21,7 +21,7 @@ import { CommandReporter } from './command-reporter.ts';
 import { wrongArity } from '../server-commands/local-command.ts';
 import type { AskOthers, LocalContext, SessionEnvironment } from '../server-commands/local-command.ts';
 import { catalogue, sessionCommand } from '../server-commands/local-commands.ts';
-import type { Control, SessionCommand } from '../server-commands/local-commands.ts';
+import type { SessionCommand } from '../server-commands/local-commands.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { keepCommand } from './packed-command.ts';
 import { HELD_BYTES_MAX, PipelineWindow, phaseOf } from './pipeline-window.ts';
@@ -41,6 +41,7 @@ import { DirectCalls } from './direct-calls.ts';
 import type { ReplyPlace } from './direct-calls.ts';
 import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
+import type { Control } from '../server-commands/control-commands.ts';
 
 type Words = Buffer[];
 type Held = { readonly phase: Phase; readonly bytes: number; readonly copiedBytes: number; readonly begin: () => void };

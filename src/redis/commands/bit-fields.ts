@@ -3,7 +3,7 @@ import { arrayReply, errorReply, integerReply, NULL } from '../../base/reply.ts'
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt, narrow, textOf } from '../../store/arguments.ts';
 import { FAST_READ, GROW, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { BIT_OFFSET_OUT_OF_RANGE, NOT_AN_INTEGER, STRING_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
@@ -141,9 +141,15 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
   return arrayReply(replies);
 }
 
-const BITMAP = ['bitmap'];
-
-export const bitFieldCommands: readonly Row[] = [
-  [283, 'bitfield', -2, GROW, BITMAP, ONE_KEY, 'string', parseBitfield(false)],
-  [284, 'bitfield_ro', -2, FAST_READ, BITMAP, ONE_KEY, 'string', parseBitfield(true)],
-];
+// prettier-ignore
+export const bitFieldCommands = dataCommands('bitmap', [
+  { name: 'bitfield',
+    syntax: 'key [GET:(encoding offset:int) | ([OVERFLOW:(WRAP | SAT | FAIL)] (SET:(encoding offset:int value:int) | INCRBY:(encoding offset:int increment:int)))]...',
+    since: '3.2.0', summary: 'Reads, writes and increments integers of any width inside a string',
+    opcode: 283, arity: -2, flags: GROW, keys: ONE_KEY,
+    access: { keys: 'R', fullWith: { options: ['SET', 'INCRBY'], from: 2 } }, valueType: 'string',
+    parse: parseBitfield(false) },
+  { name: 'bitfield_ro', syntax: 'key [GET:(encoding offset:int)]+', since: '6.0.0',
+    summary: 'Reads integers of any width inside a string',
+    opcode: 284, arity: -2, flags: FAST_READ, keys: ONE_KEY, valueType: 'string', parse: parseBitfield(true) },
+]);

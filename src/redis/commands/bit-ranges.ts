@@ -3,7 +3,7 @@ import { errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 
 import { GROW, ONE_KEY, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -140,10 +140,15 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
   });
 }
 
-const BITMAP = ['bitmap'];
-
-export const bitRangeCommands: readonly Row[] = [
-  [280, 'bitcount', -2, READ, BITMAP, ONE_KEY, 'string', parseBitcount],
-  [281, 'bitpos', -3, READ, BITMAP, ONE_KEY, 'string', parseBitpos],
-  [282, 'bitop', -4, GROW, BITMAP, [2, -1, 1], null, parseBitop],
-];
+// prettier-ignore
+export const bitRangeCommands = dataCommands('bitmap', [
+  { name: 'bitcount', syntax: 'key [start:int end:int [BYTE | BIT]]', since: '2.6.0',
+    summary: 'Counts the 1 bits in a string or in a part of it',
+    opcode: 280, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseBitcount },
+  { name: 'bitpos', syntax: 'key bit:int [start:int [end:int [BYTE | BIT]]]', since: '2.8.7',
+    summary: 'Finds where a string has its first 0 or 1 bit',
+    opcode: 281, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseBitpos },
+  { name: 'bitop', syntax: 'operation destkey:key key...', since: '2.6.0',
+    summary: 'Combines strings bit by bit, and stores the result',
+    opcode: 282, arity: -4, flags: GROW, keys: [2, -1, 1], access: 'W R', parse: parseBitop },
+]);

@@ -3,7 +3,7 @@ import { integerReply } from '../../base/reply.ts';
 import { integerAt } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import { FAST_READ, GROW, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import type { Key } from '../../store/key.ts';
 import { BIT_OFFSET_OUT_OF_RANGE, NOT_A_BIT } from '../../store/errors.ts';
@@ -57,9 +57,11 @@ function parseSetbit(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-const BITMAP = ['bitmap'];
-
-export const bitCommands: readonly Row[] = [
-  [29, 'getbit', 3, FAST_READ, BITMAP, ONE_KEY, 'string', parseGetbit],
-  [52, 'setbit', 4, GROW, BITMAP, ONE_KEY, 'string', parseSetbit],
-];
+// prettier-ignore
+export const bitCommands = dataCommands('bitmap', [
+  { name: 'getbit', syntax: 'key offset:int', since: '2.2.0', summary: 'Reads one bit of a string',
+    opcode: 29, arity: 3, flags: FAST_READ, keys: ONE_KEY, valueType: 'string', parse: parseGetbit },
+  { name: 'setbit', syntax: 'key offset:int value:int', since: '2.2.0',
+    summary: 'Writes one bit of a string, and replies with its old value',
+    opcode: 52, arity: 4, flags: GROW, keys: ONE_KEY, valueType: 'string', parse: parseSetbit },
+]);

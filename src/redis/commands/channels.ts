@@ -4,8 +4,8 @@
  */
 import { integerReply } from '../../base/reply.ts';
 import { argumentAt } from '../../store/arguments.ts';
-import { NO_KEYS, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { ONE_KEY } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { invalid, write } from '../../store/command.ts';
 import type { CommandDefinition } from '../../store/command.ts';
 import { CHANNEL_TOO_LONG } from '../../store/errors.ts';
@@ -25,7 +25,12 @@ function parsePublish(isSharded: boolean): CommandDefinition['parse'] {
 
 const FLAGS = ['pubsub', 'loading', 'stale', 'fast'];
 
-export const channelCommands: readonly Row[] = [
-  [300, 'publish', 3, FLAGS, ['pubsub'], NO_KEYS, null, parsePublish(false)],
-  [301, 'spublish', 3, FLAGS, ['pubsub'], ONE_KEY, null, parsePublish(true)],
-];
+// prettier-ignore
+export const channelCommands = dataCommands('pubsub', [
+  { name: 'publish', syntax: 'channel message', since: '2.0.0',
+    summary: 'Sends a message to the subscribers of a channel on all members',
+    opcode: 300, arity: 3, flags: FLAGS, access: { channels: 'first' }, parse: parsePublish(false) },
+  { name: 'spublish', syntax: 'shardchannel message', since: '7.0.0',
+    summary: 'Sends a message to the subscribers of a shard channel',
+    opcode: 301, arity: 3, flags: FLAGS, keys: ONE_KEY, access: { channels: 'first' }, parse: parsePublish(true) },
+]);

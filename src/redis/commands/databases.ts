@@ -1,10 +1,10 @@
 /** Commands that move keys between databases, and OBJECT. */
-import { helpReply } from '../command-docs.ts';
+import { helpReply, READ, helpSubcommand } from '../command-row.ts';
 import { bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
 import { argumentAt, integerAt, optionAt } from '../../store/arguments.ts';
 import { Collection } from '../../store/collection.ts';
-import { AFTER_SUBCOMMAND, FAST_WRITE, NO_KEYS, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { DATABASES } from '../../store/database.ts';
@@ -12,6 +12,7 @@ import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArgume
 import type { Entry } from '../../store/entry.ts';
 import { Key } from '../../store/key.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import type { CommandRow } from '../command-row.ts';
 
 function parseMove(command: CommandArguments, keys: readonly Key[], selected: number): Action {
   const from = keyAt(keys, 0);
@@ -47,8 +48,8 @@ const NO_FREQUENCIES = errorReply(
 
 function parseObject(command: CommandArguments, keys: readonly Key[]): Action {
   const subcommand = optionAt(command, 1);
-  if (subcommand === 'HELP') return read(() => helpReply('object'));
-  const isKnown = ['ENCODING', 'FREQ', 'IDLETIME', 'REFCOUNT'].includes(subcommand);
+  if (subcommand === 'HELP') return read(() => helpReply('OBJECT', OBJECT_SUBCOMMANDS));
+  const isKnown = OBJECT_SUBCOMMANDS.some(({ name }) => name.toUpperCase() === subcommand);
   if (!isKnown) {
     const given = argumentAt(command, 1).toString('latin1', 0, 128);
     return invalid(errorReply(`ERR unknown subcommand '${given}'. Try OBJECT HELP.`));
@@ -76,8 +77,26 @@ function encodingOf({ type, value }: Entry): string {
 
 /** The key follows the subcommand. */
 
-export const databaseCommands: readonly Row[] = [
-  [320, 'move', 3, FAST_WRITE, ['keyspace'], ONE_KEY, null, parseMove],
-  [321, 'swapdb', 3, FAST_WRITE, ['keyspace', 'dangerous'], NO_KEYS, null, parseSwapdb],
-  [322, 'object', -2, [], [], AFTER_SUBCOMMAND, null, parseObject],
+// prettier-ignore
+const OBJECT_SUBCOMMANDS: readonly CommandRow[] = [
+  { name: 'encoding', syntax: 'key', since: '2.2.3', summary: 'Names the encoding that a value is reported with',
+    arity: 3, flags: READ, keys: AFTER_SUBCOMMAND, access: '-' },
+  { name: 'freq', syntax: 'key', since: '4.0.0', summary: 'Reports the access frequency of a key',
+    arity: 3, flags: READ, keys: AFTER_SUBCOMMAND, access: '-' },
+  helpSubcommand('OBJECT', '6.2.0'),
+  { name: 'idletime', syntax: 'key', since: '2.2.3', summary: 'Reports the idle time of a key',
+    arity: 3, flags: READ, keys: AFTER_SUBCOMMAND, access: '-' },
+  { name: 'refcount', syntax: 'key', since: '2.2.3', summary: 'Reports the number of references to a value',
+    arity: 3, flags: READ, keys: AFTER_SUBCOMMAND, access: '-' },
 ];
+
+// prettier-ignore
+export const databaseCommands = dataCommands('generic', [
+  { name: 'move', syntax: 'key db:int', since: '1.0.0', summary: 'Transfers a key to another database',
+    opcode: 320, arity: 3, flags: FAST_WRITE, keys: ONE_KEY, parse: parseMove },
+  { name: 'swapdb', syntax: 'index1:int index2:int', since: '4.0.0', group: 'server',
+    summary: 'Exchanges the contents of two databases',
+    opcode: 321, arity: 3, flags: FAST_WRITE, categories: ['keyspace', 'dangerous'], parse: parseSwapdb },
+  { name: 'object', since: '2.2.3', summary: 'Subcommands that inspect a stored value',
+    opcode: 322, arity: -2, keys: AFTER_SUBCOMMAND, subcommands: OBJECT_SUBCOMMANDS, parse: parseObject },
+]);

@@ -4,7 +4,7 @@ import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.ts';
 import { hasRoomForDeadline, invalid, keyAt, read, write } from '../../store/command.ts';
 import { FAST_READ, FAST_WRITE, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../../store/command.ts';
 import {
   EXPIRE_OPTIONS_CLASH,
@@ -142,18 +142,32 @@ function parseGetex(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-const KEYSPACE = ['keyspace'];
-const STRING = ['string'];
-
-export const expiryCommands: readonly Row[] = [
-  [23, 'expire', -3, FAST_WRITE, KEYSPACE, ONE_KEY, null, parseExpire('expire')],
-  [24, 'expireat', -3, FAST_WRITE, KEYSPACE, ONE_KEY, null, parseExpire('expireat')],
-  [25, 'expiretime', 2, FAST_READ, KEYSPACE, ONE_KEY, null, parseTimeToLive('expiretime')],
-  [31, 'getex', -2, FAST_WRITE, STRING, ONE_KEY, 'string', parseGetex],
-  [41, 'persist', 2, FAST_WRITE, KEYSPACE, ONE_KEY, null, parsePersist],
-  [42, 'pexpire', -3, FAST_WRITE, KEYSPACE, ONE_KEY, null, parseExpire('pexpire')],
-  [43, 'pexpireat', -3, FAST_WRITE, KEYSPACE, ONE_KEY, null, parseExpire('pexpireat')],
-  [44, 'pexpiretime', 2, FAST_READ, KEYSPACE, ONE_KEY, null, parseTimeToLive('pexpiretime')],
-  [46, 'pttl', 2, FAST_READ, KEYSPACE, ONE_KEY, null, parseTimeToLive('pttl')],
-  [59, 'ttl', 2, FAST_READ, KEYSPACE, ONE_KEY, null, parseTimeToLive('ttl')],
-];
+// prettier-ignore
+export const expiryCommands = dataCommands('generic', [
+  { name: 'expire', syntax: 'key seconds:int [NX | XX | GT | LT]', since: '1.0.0',
+    summary: 'Makes a key expire after some seconds',
+    opcode: 23, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', parse: parseExpire('expire') },
+  { name: 'expireat', syntax: 'key unix-time-seconds:time [NX | XX | GT | LT]', since: '1.2.0',
+    summary: 'Makes a key expire at a Unix time in seconds',
+    opcode: 24, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', parse: parseExpire('expireat') },
+  { name: 'expiretime', syntax: 'key', since: '7.0.0', summary: 'Tells when a key expires, as a Unix time in seconds',
+    opcode: 25, arity: 2, flags: FAST_READ, keys: ONE_KEY, parse: parseTimeToLive('expiretime') },
+  { name: 'getex',
+    syntax: 'key [EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time | PERSIST]',
+    since: '6.2.0', group: 'string', summary: 'Reads a string, and sets or removes its expiry',
+    opcode: 31, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'string', parse: parseGetex },
+  { name: 'persist', syntax: 'key', since: '2.2.0', summary: 'Removes the expiry of a key',
+    opcode: 41, arity: 2, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', parse: parsePersist },
+  { name: 'pexpire', syntax: 'key milliseconds:int [NX | XX | GT | LT]', since: '2.6.0',
+    summary: 'Makes a key expire after some milliseconds',
+    opcode: 42, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', parse: parseExpire('pexpire') },
+  { name: 'pexpireat', syntax: 'key unix-time-milliseconds:time [NX | XX | GT | LT]', since: '2.6.0',
+    summary: 'Makes a key expire at a Unix time in milliseconds',
+    opcode: 43, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', parse: parseExpire('pexpireat') },
+  { name: 'pexpiretime', syntax: 'key', since: '7.0.0', summary: 'Tells when a key expires, as a Unix time in milliseconds',
+    opcode: 44, arity: 2, flags: FAST_READ, keys: ONE_KEY, parse: parseTimeToLive('pexpiretime') },
+  { name: 'pttl', syntax: 'key', since: '2.6.0', summary: 'Tells in how many milliseconds a key expires',
+    opcode: 46, arity: 2, flags: FAST_READ, keys: ONE_KEY, parse: parseTimeToLive('pttl') },
+  { name: 'ttl', syntax: 'key', since: '1.0.0', summary: 'Tells in how many seconds a key expires',
+    opcode: 59, arity: 2, flags: FAST_READ, keys: ONE_KEY, parse: parseTimeToLive('ttl') },
+]);

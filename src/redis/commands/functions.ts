@@ -1,5 +1,5 @@
 /** FUNCTION and FCALL: libraries of functions that are stored in the cluster. */
-import { helpReply } from '../command-docs.ts';
+import { helpReply, helpSubcommand, dataCommands } from '../command-row.ts';
 import { dumpLibraries, librariesOfDump } from '../rdb/functions.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -7,18 +7,19 @@ import { refuse } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { Library, RunLimits } from '../../lua/engine.ts';
 import { argumentAt, optionAt, textOf } from '../../store/arguments.ts';
-import { countedKeys, NO_KEYS } from '../command-row.ts';
-import type { Row, Parse } from '../command-row.ts';
+import { countedKeys } from '../command-row.ts';
+import type { Parse, CommandRow } from '../command-row.ts';
 import { growingWrite, invalid, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
-import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG, wrongNumberOfArguments } from '../../store/errors.ts';
+import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../../store/errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../../store/limits.ts';
 import { libraryBytes, scriptEngine } from '../../store/scripts.ts';
 import type { Scripts } from '../../store/scripts.ts';
 import { globOf } from './scan-options.ts';
-import { KILL_SCRIPTS, parseScriptArguments, runScript, unknownSubcommand } from './scripts.ts';
+import { KILL_SCRIPTS, parseScriptArguments, runScript } from './scripts.ts';
 import { SCRIPT_LIMITS } from '../../store/format-2/limits.ts';
 import { LIBRARY_ELEMENTS } from '../../store/pace.ts';
+import { subcommandOf } from './subcommands.ts';
 
 const NO_FUNCTION = errorReply('ERR Function not found');
 const NO_NAME = errorReply('ERR library name argument was not given');
@@ -53,24 +54,9 @@ function parseFcall(isReadOnly: boolean): Parse {
   };
 }
 
-const subcommands: Readonly<Record<string, readonly [min: number, max: number]>> = {
-  LOAD: [3, Infinity],
-  DELETE: [3, 3],
-  LIST: [2, Infinity],
-  STATS: [2, 2],
-  KILL: [2, 2],
-  FLUSH: [2, Infinity],
-  DUMP: [2, 2],
-  RESTORE: [3, Infinity],
-  HELP: [2, 2],
-};
-
 function parseFunction(command: CommandArguments): Action {
-  const subcommand = optionAt(command, 1);
-  const arity = subcommands[subcommand];
-  if (!arity) return invalid(unknownSubcommand('FUNCTION', command));
-  if (command.length < arity[0] || command.length > arity[1])
-    return invalid(wrongNumberOfArguments(`function|${subcommand.toLowerCase()}`));
+  const subcommand = subcommandOf(command, 'FUNCTION', FUNCTION_SUBCOMMANDS);
+  if (typeof subcommand !== 'string') return invalid(subcommand);
   switch (subcommand) {
     case 'LOAD': {
       const unknown = command.slice(2, -1).find((_word, at) => optionAt(command, 2 + at) !== 'REPLACE');
@@ -98,7 +84,7 @@ function parseFunction(command: CommandArguments): Action {
     case 'KILL':
       return KILL_SCRIPTS;
     default:
-      return read(() => helpReply('function'));
+      return read(() => helpReply('FUNCTION', FUNCTION_SUBCOMMANDS));
   }
 }
 
@@ -238,10 +224,35 @@ function statistics(libraries: readonly Library[]): Reply {
 }
 
 const FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
-const SCRIPTING = ['scripting'];
 
-export const functionCommands: readonly Row[] = [
-  [345, 'fcall', -3, FLAGS, SCRIPTING, countedKeys(2), null, parseFcall(false)],
-  [346, 'fcall_ro', -3, ['readonly', ...FLAGS], SCRIPTING, countedKeys(2), null, parseFcall(true)],
-  [347, 'function', -2, [], [], NO_KEYS, null, parseFunction],
+// prettier-ignore
+const FUNCTION_SUBCOMMANDS: readonly CommandRow[] = [
+  { name: 'delete', syntax: 'library-name', since: '7.0.0', summary: 'Removes one library with its functions',
+    arity: 3, flags: ['write', 'noscript'] },
+  { name: 'dump', since: '7.0.0', summary: 'Serializes all libraries, for FUNCTION RESTORE', arity: 2, flags: ['noscript'] },
+  { name: 'flush', syntax: '[ASYNC | SYNC]', since: '7.0.0', summary: 'Removes all libraries',
+    arity: -2, flags: ['write', 'noscript'] },
+  helpSubcommand('FUNCTION', '7.0.0'),
+  { name: 'kill', since: '7.0.0', summary: 'Asks to stop a running function', arity: 2, flags: ['noscript', 'allow_busy'] },
+  { name: 'list', syntax: '[LIBRARYNAME:library-name-pattern] [WITHCODE]', since: '7.0.0',
+    summary: 'Describes the loaded libraries and their functions',
+    arity: -2, flags: ['noscript'] },
+  { name: 'load', syntax: '[REPLACE] function-code', since: '7.0.0', summary: 'Loads a library from its source',
+    arity: -3, flags: ['write', 'denyoom', 'noscript'] },
+  { name: 'restore', syntax: 'serialized-value [FLUSH | APPEND | REPLACE]', since: '7.0.0',
+    summary: 'Loads the libraries in a payload of FUNCTION DUMP',
+    arity: -3, flags: ['write', 'denyoom', 'noscript'] },
+  { name: 'stats', since: '7.0.0', summary: 'Counts the libraries and functions', arity: 2, flags: ['noscript', 'allow_busy'] },
 ];
+
+// prettier-ignore
+export const functionCommands = dataCommands('scripting', [
+  { name: 'fcall', syntax: 'function numkeys:int [key]... [arg]...', since: '7.0.0',
+    summary: 'Calls a function of a loaded library',
+    opcode: 345, arity: -3, flags: FLAGS, keys: countedKeys(2), parse: parseFcall(false) },
+  { name: 'fcall_ro', syntax: 'function numkeys:int [key]... [arg]...', since: '7.0.0',
+    summary: 'Calls a function that may only read',
+    opcode: 346, arity: -3, flags: ['readonly', ...FLAGS], keys: countedKeys(2), parse: parseFcall(true) },
+  { name: 'function', since: '7.0.0', summary: 'Subcommands for libraries of functions',
+    opcode: 347, arity: -2, subcommands: FUNCTION_SUBCOMMANDS, parse: parseFunction },
+]);

@@ -2,8 +2,8 @@
 import { arrayReply, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.ts';
-import { GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
-import type { MovableKeys, Row } from '../command-row.ts';
+import { GROW, ONE_KEY, READ, TWO_KEYS, dataCommands } from '../command-row.ts';
+import type { MovableKeys } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -240,7 +240,6 @@ function storedKeys(firstOption: number): MovableKeys {
   };
 }
 
-const GEO = ['geo'];
 const RADIUS = 6;
 const RADIUS_BY_MEMBER = 5;
 
@@ -250,11 +249,30 @@ const radius = (canStore: boolean): CommandDefinition['parse'] => parseGeo({ fir
 const byMember = (canStore: boolean): CommandDefinition['parse'] =>
   parseGeo({ firstOption: RADIUS_BY_MEMBER, kind: 'radius-by-member', canStore });
 
-export const geoSearchCommands: readonly Row[] = [
-  [354, 'geosearch', -7, READ, GEO, ONE_KEY, null, search],
-  [355, 'geosearchstore', -8, GROW, GEO, TWO_KEYS, null, searchStore],
-  [356, 'georadius', -6, GROW, GEO, storedKeys(RADIUS), null, radius(true)],
-  [357, 'georadiusbymember', -5, GROW, GEO, storedKeys(RADIUS_BY_MEMBER), null, byMember(true)],
-  [358, 'georadius_ro', -6, READ, GEO, ONE_KEY, null, radius(false)],
-  [359, 'georadiusbymember_ro', -5, READ, GEO, ONE_KEY, null, byMember(false)],
-];
+// prettier-ignore
+export const geoSearchCommands = dataCommands('geo', [
+  { name: 'geosearch',
+    syntax: 'key (FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)) ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI))) [ASC | DESC] [COUNT:count:int [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
+    since: '6.2.0', summary: 'Finds the places inside a circle or a box',
+    opcode: 354, arity: -7, flags: READ, keys: ONE_KEY, parse: search },
+  { name: 'geosearchstore',
+    syntax: 'destination:key source:key (FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)) ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI))) [ASC | DESC] [COUNT:count:int [ANY]] [STOREDIST]',
+    since: '6.2.0', summary: 'Stores the result of GEOSEARCH',
+    opcode: 355, arity: -8, flags: GROW, keys: TWO_KEYS, access: 'W R', parse: searchStore },
+  { name: 'georadius',
+    syntax: 'key longitude:float latitude:float radius:float (M | KM | FT | MI) [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT:count:int [ANY]] [ASC | DESC] [STORE:key] [STOREDIST:key]',
+    since: '3.2.0', summary: 'Finds the places around a point, and can store them',
+    opcode: 356, arity: -6, flags: GROW, keys: storedKeys(RADIUS), access: 'R W W', parse: radius(true) },
+  { name: 'georadiusbymember',
+    syntax: 'key member radius:float (M | KM | FT | MI) [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT:count:int [ANY]] [ASC | DESC] [STORE:key] [STOREDIST:key]',
+    since: '3.2.0', summary: 'Finds the places around another place, and can store them',
+    opcode: 357, arity: -5, flags: GROW, keys: storedKeys(RADIUS_BY_MEMBER), access: 'R W W', parse: byMember(true) },
+  { name: 'georadius_ro',
+    syntax: 'key longitude:float latitude:float radius:float (M | KM | FT | MI) [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT:count:int [ANY]] [ASC | DESC]',
+    since: '3.2.10', summary: 'Finds the places around a point',
+    opcode: 358, arity: -6, flags: READ, keys: ONE_KEY, parse: radius(false) },
+  { name: 'georadiusbymember_ro',
+    syntax: 'key member radius:float (M | KM | FT | MI) [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT:count:int [ANY]] [ASC | DESC]',
+    since: '3.2.10', summary: 'Finds the places around another place',
+    opcode: 359, arity: -5, flags: READ, keys: ONE_KEY, parse: byMember(false) },
+]);

@@ -3,7 +3,7 @@ import { arrayReply, bulkReply, errorReply, NULL, NULL_ARRAY } from '../../base/
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, textOf } from '../../store/arguments.ts';
 import { GROW, ONE_KEY, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { NOT_A_FLOAT, SYNTAX_ERROR } from '../../store/errors.ts';
@@ -86,11 +86,17 @@ function parseGeodist(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-const GEO = ['geo'];
-
-export const geoCommands: readonly Row[] = [
-  [350, 'geoadd', -5, GROW, GEO, ONE_KEY, 'zset', parseGeoadd],
-  [351, 'geopos', -2, READ, GEO, ONE_KEY, 'zset', parsePositions(pointReply, NULL_ARRAY)],
-  [352, 'geohash', -2, READ, GEO, ONE_KEY, 'zset', parsePositions((position) => bulkReply(geohashText(position)), NULL)],
-  [353, 'geodist', -4, READ, GEO, ONE_KEY, 'zset', parseGeodist],
-];
+// prettier-ignore
+export const geoCommands = dataCommands('geo', [
+  { name: 'geoadd', syntax: 'key [NX | XX] [CH] (longitude:float latitude:float member)...', since: '3.2.0',
+    summary: 'Stores places by longitude and latitude',
+    opcode: 350, arity: -5, flags: GROW, keys: ONE_KEY, access: 'W', valueType: 'zset', parse: parseGeoadd },
+  { name: 'geopos', syntax: 'key member...', since: '3.2.0', summary: 'Reads the coordinates of places',
+    opcode: 351, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parsePositions(pointReply, NULL_ARRAY) },
+  { name: 'geohash', syntax: 'key member...', since: '3.2.0', summary: 'Reads the coordinates of places as geohashes',
+    opcode: 352, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'zset',
+    parse: parsePositions((position) => bulkReply(geohashText(position)), NULL) },
+  { name: 'geodist', syntax: 'key member1 member2 [M | KM | FT | MI]', since: '3.2.0',
+    summary: 'Measures how far two places are apart',
+    opcode: 353, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseGeodist },
+]);

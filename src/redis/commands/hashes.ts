@@ -3,7 +3,7 @@ import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../..
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../../store/arguments.ts';
 import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import {
@@ -203,23 +203,41 @@ function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, und
   for (const [field, value] of fields) yield { position: hashOf(field), name: field, rest: value };
 }
 
-const HASH = ['hash'];
-
-export const hashCommands: readonly Row[] = [
-  [64, 'hset', -4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHset('hset', integerReply)],
-  [65, 'hmset', -4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHset('hmset', () => OK)],
-  [66, 'hget', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHget],
-  [67, 'hdel', -3, FAST_WRITE, HASH, ONE_KEY, 'hash', parseHdel],
-  [68, 'hlen', 2, FAST_READ, HASH, ONE_KEY, 'hash', parseHlen],
-  [69, 'hgetall', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('all')],
-  [70, 'hkeys', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('fields')],
-  [71, 'hvals', 2, READ, HASH, ONE_KEY, 'hash', parseHgetall('values')],
-  [72, 'hsetnx', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHsetnx],
-  [73, 'hmget', -3, FAST_READ, HASH, ONE_KEY, 'hash', parseHmget],
-  [74, 'hexists', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHexists],
-  [75, 'hstrlen', 3, FAST_READ, HASH, ONE_KEY, 'hash', parseHstrlen],
-  [76, 'hincrby', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHincrby],
-  [77, 'hincrbyfloat', 4, FAST_GROW, HASH, ONE_KEY, 'hash', parseHincrbyfloat],
-  [78, 'hrandfield', -2, READ, HASH, ONE_KEY, 'hash', parseHrandfield],
-  [79, 'hscan', -3, READ, HASH, ONE_KEY, 'hash', parseHscan],
-];
+// prettier-ignore
+export const hashCommands = dataCommands('hash', [
+  { name: 'hset', syntax: 'key (field value)...', since: '2.0.0', summary: 'Stores fields in a hash',
+    opcode: 64, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'hash',
+    parse: parseHset('hset', integerReply) },
+  { name: 'hmset', syntax: 'key (field value)...', since: '2.0.0', summary: 'Stores fields in a hash, and replies with OK',
+    opcode: 65, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'hash',
+    parse: parseHset('hmset', () => OK) },
+  { name: 'hget', syntax: 'key field', since: '2.0.0', summary: 'Reads one field of a hash',
+    opcode: 66, arity: 3, flags: FAST_READ, keys: ONE_KEY, valueType: 'hash', parse: parseHget },
+  { name: 'hdel', syntax: 'key field...', since: '2.0.0', summary: 'Removes fields from a hash',
+    opcode: 67, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'hash', parse: parseHdel },
+  { name: 'hlen', syntax: 'key', since: '2.0.0', summary: 'Counts the fields of a hash',
+    opcode: 68, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'hash', parse: parseHlen },
+  { name: 'hgetall', syntax: 'key', since: '2.0.0', summary: 'Reads a whole hash',
+    opcode: 69, arity: 2, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHgetall('all') },
+  { name: 'hkeys', syntax: 'key', since: '2.0.0', summary: 'Lists the field names of a hash',
+    opcode: 70, arity: 2, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHgetall('fields') },
+  { name: 'hvals', syntax: 'key', since: '2.0.0', summary: 'Lists the values of a hash',
+    opcode: 71, arity: 2, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHgetall('values') },
+  { name: 'hsetnx', syntax: 'key field value', since: '2.0.0', summary: 'Stores a field unless the hash has it',
+    opcode: 72, arity: 4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'hash', parse: parseHsetnx },
+  { name: 'hmget', syntax: 'key field...', since: '2.0.0', summary: 'Reads several fields of a hash',
+    opcode: 73, arity: -3, flags: FAST_READ, keys: ONE_KEY, valueType: 'hash', parse: parseHmget },
+  { name: 'hexists', syntax: 'key field', since: '2.0.0', summary: 'Tells whether a hash has a field',
+    opcode: 74, arity: 3, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'hash', parse: parseHexists },
+  { name: 'hstrlen', syntax: 'key field', since: '3.2.0', summary: "Counts the bytes of a field's value",
+    opcode: 75, arity: 3, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'hash', parse: parseHstrlen },
+  { name: 'hincrby', syntax: 'key field increment:int', since: '2.0.0', summary: 'Adds a whole number to a field',
+    opcode: 76, arity: 4, flags: FAST_GROW, keys: ONE_KEY, valueType: 'hash', parse: parseHincrby },
+  { name: 'hincrbyfloat', syntax: 'key field increment:float', since: '2.6.0', summary: 'Adds a decimal number to a field',
+    opcode: 77, arity: 4, flags: FAST_GROW, keys: ONE_KEY, valueType: 'hash', parse: parseHincrbyfloat },
+  { name: 'hrandfield', syntax: 'key [count:int [WITHVALUES]]', since: '6.2.0', summary: 'Picks fields of a hash at random',
+    opcode: 78, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHrandfield },
+  { name: 'hscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int]', since: '2.8.0',
+    summary: 'Reads a hash a page at a time',
+    opcode: 79, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHscan },
+]);

@@ -2,7 +2,7 @@
 import { errorReply, integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { ALL_KEYS, FAST_GROW, GROW, ONE_KEY, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
@@ -109,10 +109,13 @@ function parsePfmerge(_command: CommandArguments, keys: readonly Key[]): Action 
   });
 }
 
-const HYPERLOGLOG = ['hyperloglog'];
-
-export const hyperLogLogCommands: readonly Row[] = [
-  [330, 'pfadd', -2, FAST_GROW, HYPERLOGLOG, ONE_KEY, 'string', parsePfadd],
-  [331, 'pfcount', -2, READ, HYPERLOGLOG, ALL_KEYS, 'string', parsePfcount],
-  [332, 'pfmerge', -2, GROW, HYPERLOGLOG, ALL_KEYS, 'string', parsePfmerge],
-];
+// prettier-ignore
+export const hyperLogLogCommands = dataCommands('hyperloglog', [
+  { name: 'pfadd', syntax: 'key [element]...', since: '2.8.9', summary: 'Records values in a HyperLogLog',
+    opcode: 330, arity: -2, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'string', parse: parsePfadd },
+  { name: 'pfcount', syntax: 'key...', since: '2.8.9',
+    summary: 'Estimates how many different values HyperLogLogs have recorded together',
+    opcode: 331, arity: -2, flags: READ, keys: ALL_KEYS, valueType: 'string', parse: parsePfcount },
+  { name: 'pfmerge', syntax: 'destkey:key sourcekey:key...', since: '2.8.9', summary: 'Combines HyperLogLogs into one',
+    opcode: 332, arity: -2, flags: GROW, keys: ALL_KEYS, access: 'RW R', valueType: 'string', parse: parsePfmerge },
+]);

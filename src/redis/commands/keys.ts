@@ -3,8 +3,8 @@ import { integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { integerAt, optionAt } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
-import { ALL_KEYS, FAST_READ, FAST_WRITE, GROW, NO_KEYS, ONE_KEY, TWO_KEYS, WRITE } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { ALL_KEYS, FAST_READ, FAST_WRITE, GROW, ONE_KEY, TWO_KEYS, WRITE } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../../store/command.ts';
 import {
   DATABASE_OUT_OF_RANGE,
@@ -116,18 +116,28 @@ function flush(command: CommandArguments, databases: readonly number[]): Action 
   });
 }
 
-const DANGEROUS = ['keyspace', 'dangerous'];
-const KEYSPACE = ['keyspace'];
-
-export const keyCommands: readonly Row[] = [
-  [17, 'copy', -3, GROW, KEYSPACE, TWO_KEYS, null, parseCopy],
-  [21, 'del', -2, WRITE, KEYSPACE, ALL_KEYS, null, parseDelete],
-  [22, 'exists', -2, FAST_READ, KEYSPACE, ALL_KEYS, null, parseExists],
-  [26, 'flushall', -1, WRITE, DANGEROUS, NO_KEYS, null, parseFlushall],
-  [27, 'flushdb', -1, WRITE, DANGEROUS, NO_KEYS, null, parseFlushdb],
-  [48, 'rename', 3, WRITE, KEYSPACE, TWO_KEYS, null, parseRename],
-  [49, 'renamenx', 3, FAST_WRITE, KEYSPACE, TWO_KEYS, null, parseRenamenx],
-  [58, 'touch', -2, FAST_READ, KEYSPACE, ALL_KEYS, null, parseExists],
-  [60, 'type', 2, FAST_READ, KEYSPACE, ONE_KEY, null, parseType],
-  [61, 'unlink', -2, FAST_WRITE, KEYSPACE, ALL_KEYS, null, parseDelete],
-];
+// prettier-ignore
+export const keyCommands = dataCommands('generic', [
+  { name: 'copy', syntax: 'source:key destination:key [DB:destination-db:int] [REPLACE]', since: '6.2.0',
+    summary: 'Duplicates a value under another key, optionally in another database',
+    opcode: 17, arity: -3, flags: GROW, keys: TWO_KEYS, access: 'R W', parse: parseCopy },
+  { name: 'del', syntax: 'key...', since: '1.0.0', summary: 'Removes keys',
+    opcode: 21, arity: -2, flags: WRITE, keys: ALL_KEYS, access: 'W', parse: parseDelete },
+  { name: 'exists', syntax: 'key...', since: '1.0.0', summary: 'Counts how many of the named keys exist',
+    opcode: 22, arity: -2, flags: FAST_READ, keys: ALL_KEYS, access: '-', parse: parseExists },
+  { name: 'flushall', syntax: '[ASYNC | SYNC]', since: '1.0.0', group: 'server', summary: 'Empties every database',
+    opcode: 26, arity: -1, flags: WRITE, categories: ['keyspace', 'dangerous'], parse: parseFlushall },
+  { name: 'flushdb', syntax: '[ASYNC | SYNC]', since: '1.0.0', group: 'server', summary: 'Empties the selected database',
+    opcode: 27, arity: -1, flags: WRITE, categories: ['keyspace', 'dangerous'], parse: parseFlushdb },
+  { name: 'rename', syntax: 'key newkey:key', since: '1.0.0',
+    summary: 'Gives a value another key, replacing what that key held',
+    opcode: 48, arity: 3, flags: WRITE, keys: TWO_KEYS, access: 'RW W', parse: parseRename },
+  { name: 'renamenx', syntax: 'key newkey:key', since: '1.0.0', summary: 'Gives a value another key, unless that key exists',
+    opcode: 49, arity: 3, flags: FAST_WRITE, keys: TWO_KEYS, access: 'RW W', parse: parseRenamenx },
+  { name: 'touch', syntax: 'key...', since: '3.2.1', summary: 'Counts how many of the named keys exist, without reading them',
+    opcode: 58, arity: -2, flags: FAST_READ, keys: ALL_KEYS, access: '-', parse: parseExists },
+  { name: 'type', syntax: 'key', since: '1.0.0', summary: 'Tells which data type a key holds',
+    opcode: 60, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', parse: parseType },
+  { name: 'unlink', syntax: 'key...', since: '4.0.0', summary: 'Removes keys, like DEL',
+    opcode: 61, arity: -2, flags: FAST_WRITE, keys: ALL_KEYS, access: 'W', parse: parseDelete },
+]);

@@ -3,7 +3,7 @@ import { arrayReply, bulkReply, errorReply, integerReply } from '../../base/repl
 import type { Reply } from '../../base/reply.ts';
 import { integerAt, optionAt } from '../../store/arguments.ts';
 import { READ, TWO_KEYS } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
@@ -104,4 +104,9 @@ function parseLcs(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-export const lcsCommands: readonly Row[] = [[333, 'lcs', -3, READ, ['string'], TWO_KEYS, null, parseLcs]];
+// prettier-ignore
+export const lcsCommands = dataCommands('string', [
+  { name: 'lcs', syntax: 'key1:key key2:key [LEN] [IDX] [MINMATCHLEN:len:int] [WITHMATCHLEN]', since: '7.0.0',
+    summary: 'Finds the longest subsequence that two strings share',
+    opcode: 333, arity: -3, flags: READ, keys: TWO_KEYS, parse: parseLcs },
+]);

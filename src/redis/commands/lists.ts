@@ -2,8 +2,8 @@
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, INT64_MAX, INT64_MIN, integerAt, optionAt } from '../../store/arguments.ts';
-import { countedKeys, FAST_GROW, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { countedKeys, FAST_GROW, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS, WRITE, FAST_READ } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
@@ -358,34 +358,67 @@ export function parseMpopOptions<Choice extends string>(
   return count === null ? { type: 'error', message: 'ERR count should be greater than 0' } : { choice, count };
 }
 
-const LIST = ['list'];
-const BLOCKING_LIST = ['list', 'blocking'];
 const BLOCKING = ['write', 'blocking'];
 const BLOCKING_POP = ['write', 'blocking'];
 const BLOCKING_GROW = ['write', 'denyoom', 'blocking'];
 const BLOCKING_KEYS = [1, -2, 1] as const;
 
-export const listCommands: readonly Row[] = [
-  [96, 'lpush', -3, FAST_GROW, LIST, ONE_KEY, 'list', parsePush('left')],
-  [97, 'rpush', -3, FAST_GROW, LIST, ONE_KEY, 'list', parsePush('right')],
-  [98, 'lpushx', -3, FAST_GROW, LIST, ONE_KEY, 'list', parsePush('left', true)],
-  [99, 'rpushx', -3, FAST_GROW, LIST, ONE_KEY, 'list', parsePush('right', true)],
-  [100, 'lpop', -2, FAST_WRITE, LIST, ONE_KEY, 'list', parsePop('left')],
-  [101, 'rpop', -2, FAST_WRITE, LIST, ONE_KEY, 'list', parsePop('right')],
-  [102, 'llen', 2, ['readonly', 'fast'], LIST, ONE_KEY, 'list', parseLlen],
-  [103, 'lindex', 3, READ, LIST, ONE_KEY, 'list', parseLindex],
-  [104, 'lset', 4, GROW, LIST, ONE_KEY, 'list', parseLset],
-  [105, 'lrange', 4, READ, LIST, ONE_KEY, 'list', parseLrange],
-  [106, 'ltrim', 4, WRITE, LIST, ONE_KEY, 'list', parseLtrim],
-  [107, 'lrem', 4, WRITE, LIST, ONE_KEY, 'list', parseLrem],
-  [108, 'linsert', 5, GROW, LIST, ONE_KEY, 'list', parseLinsert],
-  [109, 'lpos', -3, READ, LIST, ONE_KEY, 'list', parseLpos],
-  [110, 'lmove', 5, GROW, LIST, TWO_KEYS, null, parseLmove(false)],
-  [111, 'rpoplpush', 3, GROW, LIST, TWO_KEYS, null, parseRpoplpush(false)],
-  [112, 'lmpop', -4, WRITE, LIST, countedKeys(1), null, parseLmpop(false)],
-  [113, 'blpop', -3, BLOCKING_POP, BLOCKING_LIST, BLOCKING_KEYS, null, parseBlockingPop('left')],
-  [114, 'brpop', -3, BLOCKING_POP, BLOCKING_LIST, BLOCKING_KEYS, null, parseBlockingPop('right')],
-  [115, 'blmove', 6, BLOCKING_GROW, BLOCKING_LIST, TWO_KEYS, null, parseLmove(true)],
-  [116, 'brpoplpush', 4, BLOCKING_GROW, BLOCKING_LIST, TWO_KEYS, null, parseRpoplpush(true)],
-  [117, 'blmpop', -5, BLOCKING, BLOCKING_LIST, countedKeys(2), null, parseLmpop(true)],
-];
+// prettier-ignore
+export const listCommands = dataCommands('list', [
+  { name: 'lpush', syntax: 'key element...', since: '1.0.0', summary: 'Adds elements at the head of a list',
+    opcode: 96, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('left') },
+  { name: 'rpush', syntax: 'key element...', since: '1.0.0', summary: 'Adds elements at the tail of a list',
+    opcode: 97, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('right') },
+  { name: 'lpushx', syntax: 'key element...', since: '2.2.0', summary: 'Adds elements at the head of a list that exists',
+    opcode: 98, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('left', true) },
+  { name: 'rpushx', syntax: 'key element...', since: '2.2.0', summary: 'Adds elements at the tail of a list that exists',
+    opcode: 99, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('right', true) },
+  { name: 'lpop', syntax: 'key [count:int]', since: '1.0.0', summary: 'Takes elements from the head of a list',
+    opcode: 100, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'list', parse: parsePop('left') },
+  { name: 'rpop', syntax: 'key [count:int]', since: '1.0.0', summary: 'Takes elements from the tail of a list',
+    opcode: 101, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'list', parse: parsePop('right') },
+  { name: 'llen', syntax: 'key', since: '1.0.0', summary: 'Counts the elements of a list',
+    opcode: 102, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'list', parse: parseLlen },
+  { name: 'lindex', syntax: 'key index:int', since: '1.0.0', summary: 'Reads the element at a position of a list',
+    opcode: 103, arity: 3, flags: READ, keys: ONE_KEY, valueType: 'list', parse: parseLindex },
+  { name: 'lset', syntax: 'key index:int element', since: '1.0.0', summary: 'Replaces the element at a position of a list',
+    opcode: 104, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parseLset },
+  { name: 'lrange', syntax: 'key start:int stop:int', since: '1.0.0',
+    summary: 'Reads the elements between two positions of a list',
+    opcode: 105, arity: 4, flags: READ, keys: ONE_KEY, valueType: 'list', parse: parseLrange },
+  { name: 'ltrim', syntax: 'key start:int stop:int', since: '1.0.0',
+    summary: 'Keeps only the elements between two positions of a list',
+    opcode: 106, arity: 4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parseLtrim },
+  { name: 'lrem', syntax: 'key count:int element', since: '1.0.0', summary: 'Removes the elements of a list that equal a value',
+    opcode: 107, arity: 4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parseLrem },
+  { name: 'linsert', syntax: 'key (BEFORE | AFTER) pivot element', since: '2.2.0',
+    summary: 'Adds an element next to another one in a list',
+    opcode: 108, arity: 5, flags: GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parseLinsert },
+  { name: 'lpos', syntax: 'key element [RANK:rank:int] [COUNT:num-matches:int] [MAXLEN:len:int]', since: '6.0.6',
+    summary: 'Finds the positions of a value in a list',
+    opcode: 109, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'list', parse: parseLpos },
+  { name: 'lmove', syntax: 'source:key destination:key (LEFT | RIGHT) (LEFT | RIGHT)', since: '6.2.0',
+    summary: 'Takes an element from one end of a list, and adds it to a list',
+    opcode: 110, arity: 5, flags: GROW, keys: TWO_KEYS, access: 'RW W', parse: parseLmove(false) },
+  { name: 'rpoplpush', syntax: 'source:key destination:key', since: '1.2.0',
+    summary: 'Moves the last element of a list to the head of a list',
+    opcode: 111, arity: 3, flags: GROW, keys: TWO_KEYS, access: 'RW W', parse: parseRpoplpush(false) },
+  { name: 'lmpop', syntax: 'numkeys:int key... (LEFT | RIGHT) [COUNT:count:int]', since: '7.0.0',
+    summary: 'Takes elements from the first of several lists that has any',
+    opcode: 112, arity: -4, flags: WRITE, keys: countedKeys(1), parse: parseLmpop(false) },
+  { name: 'blpop', syntax: 'key... timeout:float', since: '2.0.0',
+    summary: 'Takes the first element of a list, and waits if all lists are empty',
+    opcode: 113, arity: -3, flags: BLOCKING_POP, keys: BLOCKING_KEYS, parse: parseBlockingPop('left') },
+  { name: 'brpop', syntax: 'key... timeout:float', since: '2.0.0',
+    summary: 'Takes the last element of a list, and waits if all lists are empty',
+    opcode: 114, arity: -3, flags: BLOCKING_POP, keys: BLOCKING_KEYS, parse: parseBlockingPop('right') },
+  { name: 'blmove', syntax: 'source:key destination:key (LEFT | RIGHT) (LEFT | RIGHT) timeout:float', since: '6.2.0',
+    summary: 'Like LMOVE, but waits for an element',
+    opcode: 115, arity: 6, flags: BLOCKING_GROW, keys: TWO_KEYS, access: 'RW W', parse: parseLmove(true) },
+  { name: 'brpoplpush', syntax: 'source:key destination:key timeout:float', since: '2.2.0',
+    summary: 'Like RPOPLPUSH, but waits for an element',
+    opcode: 116, arity: 4, flags: BLOCKING_GROW, keys: TWO_KEYS, access: 'RW W', parse: parseRpoplpush(true) },
+  { name: 'blmpop', syntax: 'timeout:float numkeys:int key... (LEFT | RIGHT) [COUNT:count:int]', since: '7.0.0',
+    summary: 'Like LMPOP, but waits for an element',
+    opcode: 117, arity: -5, flags: BLOCKING, keys: countedKeys(2), parse: parseLmpop(true) },
+]);

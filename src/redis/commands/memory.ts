@@ -1,13 +1,14 @@
 /** MEMORY USAGE. The other subcommands are about the member (src/redis/server-commands/memory-command.ts). */
 import { errorReply, integerReply, NULL } from '../../base/reply.ts';
 import { argumentAt, optionAt } from '../../store/arguments.ts';
-import type { Row } from '../command-row.ts';
 import { invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { entryBytes } from '../../store/entry.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, wrongNumberOfArguments } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
 import { countAt } from './collections.ts';
+import type { CommandRow } from '../command-row.ts';
+import { READ, AFTER_SUBCOMMAND, dataCommands } from '../command-row.ts';
 
 function parseMemory(command: CommandArguments, keys: readonly Key[]): Action {
   if (optionAt(command, 1) !== 'USAGE') {
@@ -27,4 +28,14 @@ function parseMemory(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-export const memoryCommands: readonly Row[] = [[325, 'memory', -2, [], [], [2, 2, 1], null, parseMemory]];
+// prettier-ignore
+export const MEMORY: CommandRow = {
+  name: 'memory', since: '4.0.0', summary: 'Subcommands about memory', arity: -2,
+  subcommands: [
+    { name: 'usage', syntax: 'key [SAMPLES:count:int]', since: '4.0.0',
+      summary: 'Tells how many bytes a key and its value count for',
+      arity: -3, flags: READ, keys: AFTER_SUBCOMMAND, access: '-' },
+  ],
+};
+
+export const memoryCommands = dataCommands('server', [{ ...MEMORY, opcode: 325, keys: AFTER_SUBCOMMAND, parse: parseMemory }]);

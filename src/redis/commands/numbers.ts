@@ -6,7 +6,7 @@ import type { Result } from '../../base/result.ts';
 import { argumentAt, INT64_MAX, INT64_MIN, integerAt, narrow, parseInteger, textOf } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt } from '../../store/command.ts';
 import { FAST_GROW, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../../store/command.ts';
 import { DECREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER, NOT_FINITE, OVERFLOW } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
@@ -99,12 +99,16 @@ function floatText(value: StringValue): string {
   return value instanceof LargeValue || value.length > NUMBER_CHARACTERS_MAX ? '' : textOf(value);
 }
 
-const STRING = ['string'];
-
-export const numberCommands: readonly Row[] = [
-  [19, 'decr', 2, FAST_GROW, STRING, ONE_KEY, 'string', parseStep(-1)],
-  [20, 'decrby', 3, FAST_GROW, STRING, ONE_KEY, 'string', parseDecrby],
-  [34, 'incr', 2, FAST_GROW, STRING, ONE_KEY, 'string', parseStep(1)],
-  [35, 'incrby', 3, FAST_GROW, STRING, ONE_KEY, 'string', parseIncrby],
-  [36, 'incrbyfloat', 3, FAST_GROW, STRING, ONE_KEY, 'string', parseIncrbyfloat],
-];
+// prettier-ignore
+export const numberCommands = dataCommands('string', [
+  { name: 'decr', syntax: 'key', since: '1.0.0', summary: 'Subtracts 1 from a counter',
+    opcode: 19, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(-1) },
+  { name: 'decrby', syntax: 'key decrement:int', since: '1.0.0', summary: 'Subtracts a whole number from a counter',
+    opcode: 20, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseDecrby },
+  { name: 'incr', syntax: 'key', since: '1.0.0', summary: 'Adds 1 to a counter',
+    opcode: 34, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(1) },
+  { name: 'incrby', syntax: 'key increment:int', since: '1.0.0', summary: 'Adds a whole number to a counter',
+    opcode: 35, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseIncrby },
+  { name: 'incrbyfloat', syntax: 'key increment:float', since: '2.6.0', summary: 'Adds a decimal number to a counter',
+    opcode: 36, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseIncrbyfloat },
+]);

@@ -3,8 +3,8 @@ import { arrayReply, bulkReply, integerReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt } from '../../store/arguments.ts';
 import { invalid, readAll } from '../../store/command.ts';
-import { FAST_READ, NO_KEYS, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { FAST_READ, READ } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, WholeKeyspaceView } from '../../store/command.ts';
 import type { Entry } from '../../store/entry.ts';
 import { INVALID_CURSOR, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../../store/errors.ts';
@@ -84,12 +84,15 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
   return arrayReply([bulkReply(String(next)), arrayReply(found)]);
 }
 
-const DANGEROUS = ['keyspace', 'dangerous'];
-const KEYSPACE = ['keyspace'];
-
-export const scanCommands: readonly Row[] = [
-  [18, 'dbsize', 1, FAST_READ, KEYSPACE, NO_KEYS, null, parseDbsize],
-  [37, 'keys', 2, READ, DANGEROUS, NO_KEYS, null, parseKeys],
-  [47, 'randomkey', 1, READ, KEYSPACE, NO_KEYS, null, parseRandomkey],
-  [50, 'scan', -2, READ, KEYSPACE, NO_KEYS, null, parseScan],
-];
+// prettier-ignore
+export const scanCommands = dataCommands('generic', [
+  { name: 'dbsize', since: '1.0.0', group: 'server', summary: 'Counts the keys of the selected database',
+    opcode: 18, arity: 1, flags: FAST_READ, categories: ['keyspace'], parse: parseDbsize },
+  { name: 'keys', syntax: 'pattern:pattern', since: '1.0.0', summary: 'Lists every key that matches a pattern',
+    opcode: 37, arity: 2, flags: READ, categories: ['keyspace', 'dangerous'], parse: parseKeys },
+  { name: 'randomkey', since: '1.0.0', summary: 'Picks any key of the selected database',
+    opcode: 47, arity: 1, flags: READ, parse: parseRandomkey },
+  { name: 'scan', syntax: 'cursor:int [MATCH:pattern:pattern] [COUNT:count:int] [TYPE:type]', since: '2.8.0',
+    summary: 'Lists keys a page at a time',
+    opcode: 50, arity: -2, flags: READ, parse: parseScan },
+]);

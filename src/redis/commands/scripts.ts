@@ -1,21 +1,22 @@
 /** EVAL and its relatives, and SCRIPT.  */
-import { helpReply } from '../command-docs.ts';
+import { helpReply, helpSubcommand, dataCommands } from '../command-row.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ScriptHost } from '../../lua/engine.ts';
 import { readScript } from '../../lua/shebang.ts';
 import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.ts';
 import { commandNameOf } from '../command-name.ts';
-import { countedKeys, NO_KEYS } from '../command-row.ts';
-import type { Row, Parse } from '../command-row.ts';
+import { countedKeys } from '../command-row.ts';
+import type { Parse, CommandRow } from '../command-row.ts';
 import { fitsArity, invalid, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { DATABASES } from '../../store/database.ts';
-import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, wrongNumberOfArguments } from '../../store/errors.ts';
+import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
 import { scriptEngine, sha1 } from '../../store/scripts.ts';
 import { sortDenied } from '../../users/permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
 import type { Program } from '../../store/budget.ts';
+import { subcommandOf } from './subcommands.ts';
 
 export const NOT_IN_SCRIPT = errorReply('ERR This Redis command is not allowed from script');
 const TOO_MANY_KEYS = errorReply("ERR Number of keys can't be greater than number of args");
@@ -175,15 +176,9 @@ export const NOT_BUSY = errorReply('NOTBUSY No scripts in execution right now.')
 /** Only a transaction runs this, and then no script runs beside it on the leader. Otherwise the session asks all members. */
 export const KILL_SCRIPTS: Action = read(() => NOT_BUSY);
 
-/** The number of words for each subcommand; negative for a minimum. */
-const subcommands: Readonly<Record<string, number>> = { EXISTS: -3, FLUSH: -2, KILL: 2, LOAD: 3, HELP: 2 };
-
 function parseScript(command: CommandArguments): Action {
-  const subcommand = optionAt(command, 1);
-  const arity = subcommands[subcommand];
-  if (arity === undefined) return invalid(unknownSubcommand('SCRIPT', command));
-  if (arity > 0 ? command.length !== arity : command.length < -arity)
-    return invalid(wrongNumberOfArguments(`script|${subcommand.toLowerCase()}`));
+  const subcommand = subcommandOf(command, 'SCRIPT', SCRIPT_SUBCOMMANDS);
+  if (typeof subcommand !== 'string') return invalid(subcommand);
   switch (subcommand) {
     case 'EXISTS':
       return read((view) => arrayReply(command.slice(2).map((sha) => integerReply(view.scripts.find(textOf(sha)) ? 1 : 0))));
@@ -199,12 +194,8 @@ function parseScript(command: CommandArguments): Action {
     case 'KILL':
       return KILL_SCRIPTS;
     default:
-      return read(() => helpReply('script'));
+      return read(() => helpReply('SCRIPT', SCRIPT_SUBCOMMANDS));
   }
-}
-
-export function unknownSubcommand(name: string, command: CommandArguments): Reply {
-  return errorReply(`ERR unknown subcommand '${textOf(argumentAt(command, 1).subarray(0, 128))}'. Try ${name} HELP.`);
 }
 
 function load(writer: KeyspaceWriter, source: Buffer): Reply {
@@ -225,12 +216,32 @@ function compile(writer: KeyspaceWriter, source: Buffer, sha: string): Reply | n
 
 const FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
 const READ_FLAGS = ['readonly', ...FLAGS];
-const SCRIPTING = ['scripting'];
 
-export const scriptCommands: readonly Row[] = [
-  [340, 'eval', -3, FLAGS, SCRIPTING, countedKeys(2), null, parseEval(false, false)],
-  [341, 'evalsha', -3, FLAGS, SCRIPTING, countedKeys(2), null, parseEval(true, false)],
-  [342, 'eval_ro', -3, READ_FLAGS, SCRIPTING, countedKeys(2), null, parseEval(false, true)],
-  [343, 'evalsha_ro', -3, READ_FLAGS, SCRIPTING, countedKeys(2), null, parseEval(true, true)],
-  [344, 'script', -2, [], [], NO_KEYS, null, parseScript],
+// prettier-ignore
+const SCRIPT_SUBCOMMANDS: readonly CommandRow[] = [
+  { name: 'exists', syntax: 'sha1...', since: '2.6.0', summary: 'Tells for each SHA-1 whether its script is stored',
+    arity: -3, flags: ['noscript'] },
+  { name: 'flush', syntax: '[ASYNC | SYNC]', since: '2.6.0', summary: 'Forgets all stored scripts',
+    arity: -2, flags: ['noscript'] },
+  helpSubcommand('SCRIPT', '5.0.0'),
+  { name: 'kill', since: '2.6.0', summary: 'Asks to stop a running script', arity: 2, flags: ['noscript', 'allow_busy'] },
+  { name: 'load', syntax: 'script', since: '2.6.0', summary: 'Stores a script without running it, and replies with its SHA-1',
+    arity: 3, flags: ['noscript', 'stale'] },
 ];
+
+// prettier-ignore
+export const scriptCommands = dataCommands('scripting', [
+  { name: 'eval', syntax: 'script numkeys:int [key]... [arg]...', since: '2.6.0', summary: 'Runs Lua source as one atomic step',
+    opcode: 340, arity: -3, flags: FLAGS, keys: countedKeys(2), parse: parseEval(false, false) },
+  { name: 'evalsha', syntax: 'sha1 numkeys:int [key]... [arg]...', since: '2.6.0',
+    summary: 'Runs a stored script, named by its SHA-1',
+    opcode: 341, arity: -3, flags: FLAGS, keys: countedKeys(2), parse: parseEval(true, false) },
+  { name: 'eval_ro', syntax: 'script numkeys:int [key]... [arg]...', since: '7.0.0',
+    summary: 'Runs Lua source that may only read',
+    opcode: 342, arity: -3, flags: READ_FLAGS, keys: countedKeys(2), parse: parseEval(false, true) },
+  { name: 'evalsha_ro', syntax: 'sha1 numkeys:int [key]... [arg]...', since: '7.0.0',
+    summary: 'Runs a stored script that may only read',
+    opcode: 343, arity: -3, flags: READ_FLAGS, keys: countedKeys(2), parse: parseEval(true, true) },
+  { name: 'script', since: '2.6.0', summary: 'Subcommands for stored scripts',
+    opcode: 344, arity: -2, subcommands: SCRIPT_SUBCOMMANDS, parse: parseScript },
+]);

@@ -2,7 +2,7 @@
 import { arrayReply, integerReply, NULL } from '../../base/reply.ts';
 import { argumentAt, optionAt, parseInteger } from '../../store/arguments.ts';
 import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import { INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -248,24 +248,43 @@ function* scannable(
   for (const member of members) yield { position: hashOf(member), name: member, rest: null };
 }
 
-const SET = ['set'];
-
-export const setCommands: readonly Row[] = [
-  [128, 'sadd', -3, FAST_GROW, SET, ONE_KEY, 'set', parseSadd],
-  [129, 'srem', -3, FAST_WRITE, SET, ONE_KEY, 'set', parseSrem],
-  [130, 'scard', 2, FAST_READ, SET, ONE_KEY, 'set', parseScard],
-  [131, 'sismember', 3, FAST_READ, SET, ONE_KEY, 'set', parseSismember(false)],
-  [132, 'smismember', -3, FAST_READ, SET, ONE_KEY, 'set', parseSismember(true)],
-  [133, 'smembers', 2, READ, SET, ONE_KEY, 'set', parseSmembers],
-  [134, 'spop', -2, FAST_WRITE, SET, ONE_KEY, 'set', parseSpop],
-  [135, 'srandmember', -2, READ, SET, ONE_KEY, 'set', parseSrandmember],
-  [136, 'smove', 4, FAST_WRITE, SET, TWO_KEYS, null, parseSmove],
-  [137, 'sunion', -2, READ, SET, ALL_KEYS, 'set', parseCombination('union')],
-  [138, 'sinter', -2, READ, SET, ALL_KEYS, 'set', parseCombination('intersection')],
-  [139, 'sdiff', -2, READ, SET, ALL_KEYS, 'set', parseCombination('difference')],
-  [140, 'sunionstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('union')],
-  [141, 'sinterstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('intersection')],
-  [142, 'sdiffstore', -3, GROW, SET, ALL_KEYS, null, parseStoredCombination('difference')],
-  [143, 'sintercard', -3, READ, SET, countedKeys(1), 'set', parseSintercard],
-  [144, 'sscan', -3, READ, SET, ONE_KEY, 'set', parseSscan],
-];
+// prettier-ignore
+export const setCommands = dataCommands('set', [
+  { name: 'sadd', syntax: 'key member...', since: '1.0.0', summary: 'Adds members to a set',
+    opcode: 128, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'set', parse: parseSadd },
+  { name: 'srem', syntax: 'key member...', since: '1.0.0', summary: 'Removes members from a set',
+    opcode: 129, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'set', parse: parseSrem },
+  { name: 'scard', syntax: 'key', since: '1.0.0', summary: 'Counts the members of a set',
+    opcode: 130, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'set', parse: parseScard },
+  { name: 'sismember', syntax: 'key member', since: '1.0.0', summary: 'Tells whether a set contains a value',
+    opcode: 131, arity: 3, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'set', parse: parseSismember(false) },
+  { name: 'smismember', syntax: 'key member...', since: '6.2.0', summary: 'Tells for each value whether a set contains it',
+    opcode: 132, arity: -3, flags: FAST_READ, keys: ONE_KEY, valueType: 'set', parse: parseSismember(true) },
+  { name: 'smembers', syntax: 'key', since: '1.0.0', summary: 'Reads a whole set',
+    opcode: 133, arity: 2, flags: READ, keys: ONE_KEY, valueType: 'set', parse: parseSmembers },
+  { name: 'spop', syntax: 'key [count:int]', since: '1.0.0', summary: 'Takes members from a set at random',
+    opcode: 134, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'set', parse: parseSpop },
+  { name: 'srandmember', syntax: 'key [count:int]', since: '1.0.0',
+    summary: 'Picks members of a set at random, and leaves them there',
+    opcode: 135, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'set', parse: parseSrandmember },
+  { name: 'smove', syntax: 'source:key destination:key member', since: '1.0.0', summary: 'Transfers a member to another set',
+    opcode: 136, arity: 4, flags: FAST_WRITE, keys: TWO_KEYS, access: 'RW W', parse: parseSmove },
+  { name: 'sunion', syntax: 'key...', since: '1.0.0', summary: 'Lists the members that are in any of the sets',
+    opcode: 137, arity: -2, flags: READ, keys: ALL_KEYS, valueType: 'set', parse: parseCombination('union') },
+  { name: 'sinter', syntax: 'key...', since: '1.0.0', summary: 'Lists the members that are in all of the sets',
+    opcode: 138, arity: -2, flags: READ, keys: ALL_KEYS, valueType: 'set', parse: parseCombination('intersection') },
+  { name: 'sdiff', syntax: 'key...', since: '1.0.0', summary: 'Lists the members that only the first set has',
+    opcode: 139, arity: -2, flags: READ, keys: ALL_KEYS, valueType: 'set', parse: parseCombination('difference') },
+  { name: 'sunionstore', syntax: 'destination:key key...', since: '1.0.0', summary: 'Stores the result of SUNION',
+    opcode: 140, arity: -3, flags: GROW, keys: ALL_KEYS, access: 'W R', parse: parseStoredCombination('union') },
+  { name: 'sinterstore', syntax: 'destination:key key...', since: '1.0.0', summary: 'Stores the result of SINTER',
+    opcode: 141, arity: -3, flags: GROW, keys: ALL_KEYS, access: 'W R', parse: parseStoredCombination('intersection') },
+  { name: 'sdiffstore', syntax: 'destination:key key...', since: '1.0.0', summary: 'Stores the result of SDIFF',
+    opcode: 142, arity: -3, flags: GROW, keys: ALL_KEYS, access: 'W R', parse: parseStoredCombination('difference') },
+  { name: 'sintercard', syntax: 'numkeys:int key... [LIMIT:limit:int]', since: '7.0.0',
+    summary: 'Counts the members that are in all of the sets',
+    opcode: 143, arity: -3, flags: READ, keys: countedKeys(1), valueType: 'set', parse: parseSintercard },
+  { name: 'sscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int]', since: '2.8.0',
+    summary: 'Reads a set a page at a time',
+    opcode: 144, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'set', parse: parseSscan },
+]);

@@ -3,7 +3,7 @@ import { present } from '../../base/assert.ts';
 import { bulkReply, errorReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt } from '../../store/arguments.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands, ONE_KEY, GROW, READ } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import { REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -15,6 +15,7 @@ import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import { valueBytes } from '../../store/value.ts';
 import { choiceAt, indexAt, parseFloat64, store } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import type { MovableKeys } from '../command-row.ts';
 
 interface Options {
   readonly by: Buffer | null;
@@ -77,7 +78,7 @@ function keepsOrder({ by }: Options): boolean {
 }
 
 /** The option with which the command reads keys that are not among its arguments. As in Redis 7.0, even `GET #` counts. */
-export function sortPatternOption(command: CommandArguments): 'BY' | 'GET' | null {
+function sortPatternOption(command: CommandArguments): 'BY' | 'GET' | null {
   const options = parseOptions(command, true);
   if ('type' in options) return null;
   if (options.by !== null && !keepsOrder(options)) return 'BY';
@@ -182,14 +183,22 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
 }
 
 /** The key to sort, and each one after STORE, of which the last counts. */
-const SORT_KEYS = {
+const SORT_KEYS: MovableKeys = {
   find: (words: CommandArguments, at: number) => at === 1 || (at > 2 && choiceAt(words, at - 1, ['STORE']) !== null),
-  fixed: [1, 1, 1] as const,
+  fixed: ONE_KEY,
+  patternOptionOf: sortPatternOption,
 };
 
-const CATEGORIES = ['set', 'sortedset', 'list', 'dangerous'];
-
-export const sortCommands: readonly Row[] = [
-  [323, 'sort', -2, ['write', 'denyoom'], CATEGORIES, SORT_KEYS, null, parseSort(true)],
-  [324, 'sort_ro', -2, ['readonly'], CATEGORIES, { find: (_words, at) => at === 1, fixed: [1, 1, 1] }, null, parseSort(false)],
-];
+// prettier-ignore
+export const sortCommands = dataCommands('generic', [
+  { name: 'sort',
+    syntax: 'key [BY:pattern:pattern] [LIMIT:(offset:int count:int)] [GET:pattern:pattern]+ [ASC | DESC] [ALPHA] [STORE:destination:key]',
+    since: '1.0.0', summary: 'Orders the elements of a collection, and replies with them or stores them',
+    opcode: 323, arity: -2, flags: GROW, categories: ['set', 'sortedset', 'list', 'dangerous'], keys: SORT_KEYS, access: 'R W',
+    parse: parseSort(true) },
+  { name: 'sort_ro',
+    syntax: 'key [BY:pattern:pattern] [LIMIT:(offset:int count:int)] [GET:pattern:pattern]+ [ASC | DESC] [ALPHA]',
+    since: '7.0.0', summary: 'Like SORT, but never stores',
+    opcode: 324, arity: -2, flags: READ, categories: ['set', 'sortedset', 'list', 'dangerous'],
+    keys: { ...SORT_KEYS, find: (_words, at) => at === 1 }, parse: parseSort(false) },
+]);

@@ -3,7 +3,7 @@ import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, GROW, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -215,14 +215,28 @@ function withoutScores(source: Source): Members {
   };
 }
 
-const SORTED_SET = ['sortedset'];
-
-export const sortedSetCombinationCommands: readonly Row[] = [
-  [188, 'zunion', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('union')],
-  [189, 'zinter', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('intersection')],
-  [190, 'zdiff', -3, READ, SORTED_SET, countedKeys(1), null, parseCombination('difference')],
-  [191, 'zunionstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('union')],
-  [192, 'zinterstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('intersection')],
-  [193, 'zdiffstore', -4, GROW, SORTED_SET, countedKeys(2, true), null, parseStoredCombination('difference')],
-  [194, 'zintercard', -3, READ, SORTED_SET, countedKeys(1), null, parseZintercard],
-];
+// prettier-ignore
+export const sortedSetCombinationCommands = dataCommands('sorted-set', [
+  { name: 'zunion', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)] [WITHSCORES]',
+    since: '6.2.0', summary: 'Lists the members that are in any of the sorted sets, with combined scores',
+    opcode: 188, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('union') },
+  { name: 'zinter', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)] [WITHSCORES]',
+    since: '6.2.0', summary: 'Lists the members that are in all of the sorted sets, with combined scores',
+    opcode: 189, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('intersection') },
+  { name: 'zdiff', syntax: 'numkeys:int key... [WITHSCORES]', since: '6.2.0',
+    summary: 'Lists the members that only the first sorted set has',
+    opcode: 190, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('difference') },
+  { name: 'zunionstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)]',
+    since: '2.0.0', summary: 'Stores the result of ZUNION',
+    opcode: 191, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R', parse: parseStoredCombination('union') },
+  { name: 'zinterstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)]',
+    since: '2.0.0', summary: 'Stores the result of ZINTER',
+    opcode: 192, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R',
+    parse: parseStoredCombination('intersection') },
+  { name: 'zdiffstore', syntax: 'destination:key numkeys:int key...', since: '6.2.0', summary: 'Stores the result of ZDIFF',
+    opcode: 193, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R',
+    parse: parseStoredCombination('difference') },
+  { name: 'zintercard', syntax: 'numkeys:int key... [LIMIT:limit:int]', since: '7.0.0',
+    summary: 'Counts the members that are in all of the sorted sets',
+    opcode: 194, arity: -3, flags: READ, keys: countedKeys(1), parse: parseZintercard },
+]);

@@ -3,7 +3,7 @@ import { bulkReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { optionAt } from '../../store/arguments.ts';
 import { FAST_READ, GROW, ONE_KEY, READ, TWO_KEYS, WRITE } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -163,19 +163,42 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
   };
 }
 
-const SORTED_SET = ['sortedset'];
-
-export const sortedSetRangeCommands: readonly Row[] = [
-  [166, 'zcount', 4, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZcount('score')],
-  [167, 'zlexcount', 4, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZcount('member')],
-  [170, 'zrange', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange(null, null)],
-  [171, 'zrevrange', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('index', true)],
-  [172, 'zrangebyscore', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('score', false)],
-  [173, 'zrevrangebyscore', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('score', true)],
-  [174, 'zrangebylex', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('member', false)],
-  [175, 'zrevrangebylex', -4, READ, SORTED_SET, ONE_KEY, 'zset', parseZrange('member', true)],
-  [176, 'zrangestore', -5, GROW, SORTED_SET, TWO_KEYS, null, parseZrangestore],
-  [177, 'zremrangebyrank', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('index', 'zremrangebyrank')],
-  [178, 'zremrangebyscore', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('score', 'zremrangebyscore')],
-  [179, 'zremrangebylex', 4, WRITE, SORTED_SET, ONE_KEY, 'zset', parseZremrange('member', 'zremrangebylex')],
-];
+// prettier-ignore
+export const sortedSetRangeCommands = dataCommands('sorted-set', [
+  { name: 'zcount', syntax: 'key min:float max:float', since: '2.0.0', summary: 'Counts the members between two scores',
+    opcode: 166, arity: 4, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZcount('score') },
+  { name: 'zlexcount', syntax: 'key min max', since: '2.8.9', summary: 'Counts the members between two names',
+    opcode: 167, arity: 4, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZcount('member') },
+  { name: 'zrange', syntax: 'key start stop [BYSCORE | BYLEX] [REV] [LIMIT:(offset:int count:int)] [WITHSCORES]',
+    since: '1.2.0', summary: 'Reads the members between two positions, scores or names',
+    opcode: 170, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange(null, null) },
+  { name: 'zrevrange', syntax: 'key start:int stop:int [WITHSCORES]', since: '1.2.0',
+    summary: 'Reads the members between two positions, counted from the highest score',
+    opcode: 171, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange('index', true) },
+  { name: 'zrangebyscore', syntax: 'key min:float max:float [WITHSCORES] [LIMIT:(offset:int count:int)]', since: '1.0.5',
+    summary: 'Reads the members between two scores, lowest first',
+    opcode: 172, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange('score', false) },
+  { name: 'zrevrangebyscore', syntax: 'key max:float min:float [WITHSCORES] [LIMIT:(offset:int count:int)]', since: '2.2.0',
+    summary: 'Reads the members between two scores, highest first',
+    opcode: 173, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange('score', true) },
+  { name: 'zrangebylex', syntax: 'key min max [LIMIT:(offset:int count:int)]', since: '2.8.9',
+    summary: 'Reads the members between two names, in byte order',
+    opcode: 174, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange('member', false) },
+  { name: 'zrevrangebylex', syntax: 'key max min [LIMIT:(offset:int count:int)]', since: '2.8.9',
+    summary: 'Reads the members between two names, in reverse byte order',
+    opcode: 175, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrange('member', true) },
+  { name: 'zrangestore', syntax: 'dst:key src:key min max [BYSCORE | BYLEX] [REV] [LIMIT:(offset:int count:int)]',
+    since: '6.2.0', summary: 'Stores the result of ZRANGE',
+    opcode: 176, arity: -5, flags: GROW, keys: TWO_KEYS, access: 'W R', parse: parseZrangestore },
+  { name: 'zremrangebyrank', syntax: 'key start:int stop:int', since: '2.0.0',
+    summary: 'Removes the members between two positions',
+    opcode: 177, arity: 4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'zset',
+    parse: parseZremrange('index', 'zremrangebyrank') },
+  { name: 'zremrangebyscore', syntax: 'key min:float max:float', since: '1.2.0',
+    summary: 'Removes the members between two scores',
+    opcode: 178, arity: 4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'zset',
+    parse: parseZremrange('score', 'zremrangebyscore') },
+  { name: 'zremrangebylex', syntax: 'key min max', since: '2.8.9', summary: 'Removes the members between two names',
+    opcode: 179, arity: 4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'zset',
+    parse: parseZremrange('member', 'zremrangebylex') },
+]);

@@ -3,7 +3,7 @@ import { arrayReply, bulkReply, errorReply, integerReply, NULL, NULL_ARRAY } fro
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ, WRITE } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../../store/command.ts';
 import { NOT_A_FLOAT, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
@@ -249,27 +249,51 @@ function* scannable(members: Iterable<Scored>): Generator<Scannable, void, undef
     yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(score), 'latin1') };
 }
 
-const SORTED_SET = ['sortedset'];
-const BLOCKING_SET = ['sortedset', 'blocking'];
 const BLOCKING = ['write', 'blocking'];
 const FAST_BLOCKING = ['write', 'fast', 'blocking'];
 const KEYS_BEFORE_TIMEOUT = [1, -2, 1] as const;
 
-export const sortedSetCommands: readonly Row[] = [
-  [160, 'zadd', -4, FAST_GROW, SORTED_SET, ONE_KEY, 'zset', parseZadd],
-  [161, 'zincrby', 4, FAST_GROW, SORTED_SET, ONE_KEY, 'zset', parseZincrby],
-  [162, 'zrem', -3, FAST_WRITE, SORTED_SET, ONE_KEY, 'zset', parseZrem],
-  [163, 'zscore', 3, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZscore(false)],
-  [164, 'zmscore', -3, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZscore(true)],
-  [165, 'zcard', 2, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZcard],
-  [168, 'zrank', -3, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZrank(false)],
-  [169, 'zrevrank', -3, FAST_READ, SORTED_SET, ONE_KEY, 'zset', parseZrank(true)],
-  [180, 'zpopmin', -2, FAST_WRITE, SORTED_SET, ONE_KEY, 'zset', parseZpop('MIN')],
-  [181, 'zpopmax', -2, FAST_WRITE, SORTED_SET, ONE_KEY, 'zset', parseZpop('MAX')],
-  [182, 'bzpopmin', -3, FAST_BLOCKING, BLOCKING_SET, KEYS_BEFORE_TIMEOUT, null, parseBzpop('MIN')],
-  [183, 'bzpopmax', -3, FAST_BLOCKING, BLOCKING_SET, KEYS_BEFORE_TIMEOUT, null, parseBzpop('MAX')],
-  [184, 'zmpop', -4, WRITE, SORTED_SET, countedKeys(1), null, parseZmpop(false)],
-  [185, 'bzmpop', -5, BLOCKING, BLOCKING_SET, countedKeys(2), null, parseZmpop(true)],
-  [186, 'zrandmember', -2, READ, SORTED_SET, ONE_KEY, 'zset', parseZrandmember],
-  [187, 'zscan', -3, READ, SORTED_SET, ONE_KEY, 'zset', parseZscan],
-];
+// prettier-ignore
+export const sortedSetCommands = dataCommands('sorted-set', [
+  { name: 'zadd', syntax: 'key [NX | XX] [GT | LT] [CH] [INCR] (score:float member)...', since: '1.2.0',
+    summary: 'Stores members with their scores in a sorted set',
+    opcode: 160, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'zset', parse: parseZadd },
+  { name: 'zincrby', syntax: 'key increment:int member', since: '1.2.0', summary: 'Adds a number to the score of a member',
+    opcode: 161, arity: 4, flags: FAST_GROW, keys: ONE_KEY, valueType: 'zset', parse: parseZincrby },
+  { name: 'zrem', syntax: 'key member...', since: '1.2.0', summary: 'Removes members from a sorted set',
+    opcode: 162, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'zset', parse: parseZrem },
+  { name: 'zscore', syntax: 'key member', since: '1.2.0', summary: 'Reads the score of a member',
+    opcode: 163, arity: 3, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZscore(false) },
+  { name: 'zmscore', syntax: 'key member...', since: '6.2.0', summary: 'Reads the scores of several members',
+    opcode: 164, arity: -3, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZscore(true) },
+  { name: 'zcard', syntax: 'key', since: '1.2.0', summary: 'Counts the members of a sorted set',
+    opcode: 165, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'zset', parse: parseZcard },
+  { name: 'zrank', syntax: 'key member', since: '2.0.0',
+    summary: 'Tells the position of a member, counted from the lowest score',
+    opcode: 168, arity: -3, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrank(false) },
+  { name: 'zrevrank', syntax: 'key member', since: '2.0.0',
+    summary: 'Tells the position of a member, counted from the highest score',
+    opcode: 169, arity: -3, flags: FAST_READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrank(true) },
+  { name: 'zpopmin', syntax: 'key [count:int]', since: '5.0.0', summary: 'Takes the members with the lowest scores',
+    opcode: 180, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'zset', parse: parseZpop('MIN') },
+  { name: 'zpopmax', syntax: 'key [count:int]', since: '5.0.0', summary: 'Takes the members with the highest scores',
+    opcode: 181, arity: -2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'zset', parse: parseZpop('MAX') },
+  { name: 'bzpopmin', syntax: 'key... timeout:float', since: '5.0.0',
+    summary: 'Takes the member with the lowest score, and waits if all sorted sets are empty',
+    opcode: 182, arity: -3, flags: FAST_BLOCKING, keys: KEYS_BEFORE_TIMEOUT, parse: parseBzpop('MIN') },
+  { name: 'bzpopmax', syntax: 'key... timeout:float', since: '5.0.0',
+    summary: 'Takes the member with the highest score, and waits if all sorted sets are empty',
+    opcode: 183, arity: -3, flags: FAST_BLOCKING, keys: KEYS_BEFORE_TIMEOUT, parse: parseBzpop('MAX') },
+  { name: 'zmpop', syntax: 'numkeys:int key... (MIN | MAX) [COUNT:count:int]', since: '7.0.0',
+    summary: 'Takes members from the first of several sorted sets that has any',
+    opcode: 184, arity: -4, flags: WRITE, keys: countedKeys(1), parse: parseZmpop(false) },
+  { name: 'bzmpop', syntax: 'timeout:float numkeys:int key... (MIN | MAX) [COUNT:count:int]', since: '7.0.0',
+    summary: 'Like ZMPOP, but waits for a member',
+    opcode: 185, arity: -5, flags: BLOCKING, keys: countedKeys(2), parse: parseZmpop(true) },
+  { name: 'zrandmember', syntax: 'key [count:int [WITHSCORES]]', since: '6.2.0',
+    summary: 'Picks members of a sorted set at random',
+    opcode: 186, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrandmember },
+  { name: 'zscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int]', since: '2.8.0',
+    summary: 'Reads a sorted set a page at a time',
+    opcode: 187, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZscan },
+]);

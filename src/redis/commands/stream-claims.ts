@@ -3,7 +3,7 @@ import { arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt, textOf } from '../../store/arguments.ts';
 import { FAST_WRITE, ONE_KEY } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { invalid, keyAt, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../../store/command.ts';
 import { noSuchGroup, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
@@ -186,9 +186,13 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
   });
 }
 
-const STREAM = ['stream'];
-
-export const streamClaimCommands: readonly Row[] = [
-  [220, 'xclaim', -6, FAST_WRITE, STREAM, ONE_KEY, 'stream', parseXclaim],
-  [221, 'xautoclaim', -6, FAST_WRITE, STREAM, ONE_KEY, 'stream', parseXautoclaim],
-];
+// prettier-ignore
+export const streamClaimCommands = dataCommands('stream', [
+  { name: 'xclaim',
+    syntax: 'key group consumer min-idle-time id... [IDLE:ms:int] [TIME:unix-time-milliseconds:time] [RETRYCOUNT:count:int] [FORCE] [JUSTID] [LASTID:id]',
+    since: '5.0.0', summary: 'Hands the named pending entries to another consumer',
+    opcode: 220, arity: -6, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXclaim },
+  { name: 'xautoclaim', syntax: 'key group consumer min-idle-time start [COUNT:count:int] [JUSTID]', since: '6.2.0',
+    summary: 'Finds idle pending entries, and hands them to another consumer',
+    opcode: 221, arity: -6, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXautoclaim },
+]);

@@ -1,10 +1,10 @@
 /** XGROUP, and the commands that acknowledge entries or list those that are pending. */
-import { helpReply } from '../command-docs.ts';
+import { helpReply, GROW, WRITE, helpSubcommand } from '../command-row.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../../store/arguments.ts';
 import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
@@ -26,8 +26,7 @@ import { collectionAt, editable } from './collections.ts';
 import { endAt, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
 import { subcommandOf } from './subcommands.ts';
 import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
-
-const XGROUP_ARITIES = { CREATE: -5, SETID: -5, DESTROY: 4, CREATECONSUMER: 5, DELCONSUMER: 5, HELP: 2 };
+import type { CommandRow } from '../command-row.ts';
 
 const NO_STREAM = errorReply(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
@@ -36,9 +35,9 @@ const NOT_A_COUNT = errorReply('ERR value for ENTRIESREAD must be positive or -1
 const BUSY_GROUP = errorReply('BUSYGROUP Consumer Group name already exists');
 
 function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
-  const subcommand = subcommandOf(command, 'XGROUP', XGROUP_ARITIES);
+  const subcommand = subcommandOf(command, 'XGROUP', XGROUP_SUBCOMMANDS);
   if (typeof subcommand !== 'string') return invalid(subcommand);
-  if (subcommand === 'HELP') return read(() => helpReply('xgroup'));
+  if (subcommand === 'HELP') return read(() => helpReply('XGROUP', XGROUP_SUBCOMMANDS));
   const [key, name, last] = [keyAt(keys, 0), argumentAt(command, 3), argumentAt(command, 4)];
   if (Math.max(name.length, last.length) > GROUP_NAME_BYTES_MAX) return invalid(NAME_TOO_LONG);
   if (subcommand === 'CREATE' || subcommand === 'SETID') return parsePosition(command, key, name, subcommand);
@@ -194,10 +193,32 @@ function pendingReply(view: KeyspaceView, { groups }: StreamValue, group: Group,
   return arrayReply(items);
 }
 
-const STREAM = ['stream'];
-
-export const streamGroupCommands: readonly Row[] = [
-  [217, 'xgroup', -2, [], [], AFTER_SUBCOMMAND, 'stream', parseXgroup],
-  [218, 'xack', -4, FAST_WRITE, STREAM, ONE_KEY, 'stream', parseXack],
-  [219, 'xpending', -3, READ, STREAM, ONE_KEY, 'stream', parseXpending],
+// prettier-ignore
+export const XGROUP_SUBCOMMANDS: readonly CommandRow[] = [
+  { name: 'create', syntax: 'key groupname (id | $) [MKSTREAM] [ENTRIESREAD:entries_read:int]', since: '5.0.0',
+    summary: 'Adds a consumer group to a stream',
+    arity: -5, flags: GROW, keys: AFTER_SUBCOMMAND, access: 'W' },
+  { name: 'createconsumer', syntax: 'key groupname consumername', since: '6.2.0', summary: 'Adds a consumer to a group',
+    arity: 5, flags: GROW, keys: AFTER_SUBCOMMAND, access: 'W' },
+  { name: 'delconsumer', syntax: 'key groupname consumername', since: '5.0.0',
+    summary: 'Removes a consumer with its pending entries',
+    arity: 5, flags: WRITE, keys: AFTER_SUBCOMMAND, access: 'W' },
+  { name: 'destroy', syntax: 'key groupname', since: '5.0.0', summary: 'Removes a consumer group',
+    arity: 4, flags: WRITE, keys: AFTER_SUBCOMMAND, access: 'W' },
+  helpSubcommand('XGROUP', '5.0.0'),
+  { name: 'setid', syntax: 'key groupname (id | $) [ENTRIESREAD:entries_read:int]', since: '5.0.0',
+    summary: 'Sets the ID after which a group continues',
+    arity: -5, flags: WRITE, keys: AFTER_SUBCOMMAND, access: 'W' },
 ];
+
+// prettier-ignore
+export const streamGroupCommands = dataCommands('stream', [
+  { name: 'xgroup', since: '5.0.0', summary: 'Subcommands for consumer groups',
+    opcode: 217, arity: -2, keys: AFTER_SUBCOMMAND, valueType: 'stream', subcommands: XGROUP_SUBCOMMANDS, parse: parseXgroup },
+  { name: 'xack', syntax: 'key group id...', since: '5.0.0',
+    summary: 'Confirms that entries are processed, so that they are no longer pending',
+    opcode: 218, arity: -4, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXack },
+  { name: 'xpending', syntax: 'key group [[IDLE:min-idle-time:int] start end count:int [consumer]]', since: '5.0.0',
+    summary: 'Describes the entries that were delivered but not confirmed',
+    opcode: 219, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'stream', parse: parseXpending },
+]);

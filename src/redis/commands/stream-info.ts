@@ -1,10 +1,10 @@
 /** XINFO. */
-import { helpReply } from '../command-docs.ts';
+import { helpReply, READ, helpSubcommand } from '../command-row.ts';
 import { arrayReply, bulkReply, integerReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt } from '../../store/arguments.ts';
 import { AFTER_SUBCOMMAND } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { NO_SUCH_KEY, noSuchGroupOfKey, NOT_AN_INTEGER, REPLY_TOO_LONG, subcommandSyntaxError } from '../../store/errors.ts';
@@ -17,8 +17,7 @@ import { StreamValue } from '../../store/values/stream.ts';
 import { collectionAt, take } from './collections.ts';
 import { entriesReply, entryReply, idReply } from './stream-ids.ts';
 import { subcommandOf } from './subcommands.ts';
-
-const XINFO_ARITIES = { CONSUMERS: 4, GROUPS: 3, STREAM: -3, HELP: 2 };
+import type { CommandRow } from '../command-row.ts';
 
 const DEFAULT_COUNT = 10;
 
@@ -30,9 +29,9 @@ const PENDING_ELEMENTS = 5;
 const NODE_ENTRIES = 100;
 
 function parseXinfo(command: CommandArguments, keys: readonly Key[]): Action {
-  const subcommand = subcommandOf(command, 'XINFO', XINFO_ARITIES);
+  const subcommand = subcommandOf(command, 'XINFO', XINFO_SUBCOMMANDS);
   if (typeof subcommand !== 'string') return invalid(subcommand);
-  if (subcommand === 'HELP') return read(() => helpReply('xinfo'));
+  if (subcommand === 'HELP') return read(() => helpReply('XINFO', XINFO_SUBCOMMANDS));
   const key = keyAt(keys, 0);
   const count = subcommand === 'STREAM' ? parseFull(command) : null;
   return read((view) => {
@@ -197,4 +196,19 @@ function pendingReplies(
   return replies;
 }
 
-export const streamInfoCommands: readonly Row[] = [[222, 'xinfo', -2, [], [], AFTER_SUBCOMMAND, 'stream', parseXinfo]];
+// prettier-ignore
+const XINFO_SUBCOMMANDS: readonly CommandRow[] = [
+  { name: 'consumers', syntax: 'key groupname', since: '5.0.0', summary: 'Describes the consumers of a group',
+    arity: 4, flags: READ, keys: AFTER_SUBCOMMAND },
+  { name: 'groups', syntax: 'key', since: '5.0.0', summary: 'Describes the consumer groups of a stream',
+    arity: 3, flags: READ, keys: AFTER_SUBCOMMAND },
+  helpSubcommand('XINFO', '5.0.0'),
+  { name: 'stream', syntax: 'key [FULL:([COUNT:count:int])]', since: '5.0.0', summary: 'Describes a stream',
+    arity: -3, flags: READ, keys: AFTER_SUBCOMMAND },
+];
+
+// prettier-ignore
+export const streamInfoCommands = dataCommands('stream', [
+  { name: 'xinfo', since: '5.0.0', summary: 'Subcommands that describe streams',
+    opcode: 222, arity: -2, keys: AFTER_SUBCOMMAND, valueType: 'stream', subcommands: XINFO_SUBCOMMANDS, parse: parseXinfo },
+]);

@@ -2,8 +2,8 @@
 import { arrayReply, bulkReply, errorReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt, textOf } from '../../store/arguments.ts';
-import { NO_KEYS } from '../command-row.ts';
-import type { MovableKeys, Row } from '../command-row.ts';
+import { NO_KEYS, dataCommands } from '../command-row.ts';
+import type { MovableKeys } from '../command-row.ts';
 import { BLOCKED, blocking, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { NOT_AN_INTEGER, noSuchGroup, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
@@ -351,9 +351,14 @@ export function seenConsumer(writer: KeyspaceWriter, key: Key, { groups }: Strea
   return consumer;
 }
 
-const BLOCKING_STREAM = ['stream', 'blocking'];
-
-export const streamReadCommands: readonly Row[] = [
-  [215, 'xread', -4, ['readonly', 'blocking'], BLOCKING_STREAM, STREAM_KEYS, 'stream', parseXread],
-  [216, 'xreadgroup', -7, ['write', 'blocking'], BLOCKING_STREAM, STREAM_KEYS, 'stream', parseXreadgroup],
-];
+// prettier-ignore
+export const streamReadCommands = dataCommands('stream', [
+  { name: 'xread', syntax: '[COUNT:count:int] [BLOCK:milliseconds:int] STREAMS:(key... id...)', since: '5.0.0',
+    summary: 'Reads the entries after an ID from streams, and can wait for them',
+    opcode: 215, arity: -4, flags: ['readonly', 'blocking'], keys: STREAM_KEYS, valueType: 'stream', parse: parseXread },
+  { name: 'xreadgroup',
+    syntax: 'GROUP:(group consumer) [COUNT:count:int] [BLOCK:milliseconds:int] [NOACK] STREAMS:(key... id...)', since: '5.0.0',
+    summary: 'Delivers entries to a consumer of a group, and can wait for them',
+    opcode: 216, arity: -7, flags: ['write', 'blocking'], keys: STREAM_KEYS, access: 'R', valueType: 'stream',
+    parse: parseXreadgroup },
+]);

@@ -3,7 +3,7 @@ import { arrayReply, errorReply, integerReply, NULL, NULL_ARRAY, OK } from '../.
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt, textOf } from '../../store/arguments.ts';
 import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ, WRITE } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../../store/command.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, ARGUMENT_TOO_LONG, wrongNumberOfArguments } from '../../store/errors.ts';
@@ -272,14 +272,25 @@ function parseXsetid(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
-const STREAM = ['stream'];
-
-export const streamCommands: readonly Row[] = [
-  [208, 'xadd', -5, FAST_GROW, STREAM, ONE_KEY, 'stream', parseXadd],
-  [209, 'xlen', 2, FAST_READ, STREAM, ONE_KEY, 'stream', parseXlen],
-  [210, 'xdel', -3, FAST_WRITE, STREAM, ONE_KEY, 'stream', parseXdel],
-  [211, 'xtrim', -4, WRITE, STREAM, ONE_KEY, 'stream', parseXtrim],
-  [212, 'xrange', -4, READ, STREAM, ONE_KEY, 'stream', parseXrange(false)],
-  [213, 'xrevrange', -4, READ, STREAM, ONE_KEY, 'stream', parseXrange(true)],
-  [214, 'xsetid', -3, FAST_GROW, STREAM, ONE_KEY, 'stream', parseXsetid],
-];
+// prettier-ignore
+export const streamCommands = dataCommands('stream', [
+  { name: 'xadd', syntax: 'key [NOMKSTREAM] [(MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int]] (* | id) (field value)...',
+    since: '5.0.0', summary: 'Adds an entry at the end of a stream, and can trim it',
+    opcode: 208, arity: -5, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXadd },
+  { name: 'xlen', syntax: 'key', since: '5.0.0', summary: 'Counts the entries of a stream',
+    opcode: 209, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'stream', parse: parseXlen },
+  { name: 'xdel', syntax: 'key id...', since: '5.0.0', summary: 'Removes entries from a stream by ID',
+    opcode: 210, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXdel },
+  { name: 'xtrim', syntax: 'key ((MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int])', since: '5.0.0',
+    summary: 'Removes the oldest entries of a stream',
+    opcode: 211, arity: -4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXtrim },
+  { name: 'xrange', syntax: 'key start end [COUNT:count:int]', since: '5.0.0',
+    summary: 'Reads the entries between two IDs, oldest first',
+    opcode: 212, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'stream', parse: parseXrange(false) },
+  { name: 'xrevrange', syntax: 'key end start [COUNT:count:int]', since: '5.0.0',
+    summary: 'Reads the entries between two IDs, newest first',
+    opcode: 213, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'stream', parse: parseXrange(true) },
+  { name: 'xsetid', syntax: 'key last-id [ENTRIESADDED:count:int] [MAXDELETEDID:id]', since: '5.0.0',
+    summary: 'Sets the last ID and the counters of a stream',
+    opcode: 214, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXsetid },
+]);

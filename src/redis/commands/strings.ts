@@ -4,7 +4,7 @@ import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import { ALL_KEYS, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, PAIRS, READ } from '../command-row.ts';
-import type { Row } from '../command-row.ts';
+import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import type { Entry } from '../../store/entry.ts';
 import {
@@ -221,22 +221,43 @@ function positionIn(length: number, position: number): number {
   return Math.max(0, position < 0 ? length + position : position);
 }
 
-const STRING = ['string'];
-
-export const stringCommands: readonly Row[] = [
-  [16, 'append', 3, FAST_GROW, STRING, ONE_KEY, 'string', parseAppend],
-  [28, 'get', 2, FAST_READ, STRING, ONE_KEY, 'string', parseGet],
-  [30, 'getdel', 2, FAST_WRITE, STRING, ONE_KEY, 'string', parseGetdel],
-  [32, 'getrange', 4, READ, STRING, ONE_KEY, 'string', parseGetrange],
-  [33, 'getset', 3, FAST_GROW, STRING, ONE_KEY, 'string', parseGetset],
-  [38, 'mget', -2, FAST_READ, STRING, ALL_KEYS, null, parseMget],
-  [39, 'mset', -3, GROW, STRING, PAIRS, null, parseMset('mset')],
-  [40, 'msetnx', -3, GROW, STRING, PAIRS, null, parseMset('msetnx')],
-  [45, 'psetex', 4, GROW, STRING, ONE_KEY, null, parseSetWithTime('psetex')],
-  [51, 'set', -3, GROW, STRING, ONE_KEY, null, parseSet],
-  [53, 'setex', 4, GROW, STRING, ONE_KEY, null, parseSetWithTime('setex')],
-  [54, 'setnx', 3, FAST_GROW, STRING, ONE_KEY, null, parseSetnx],
-  [55, 'setrange', 4, GROW, STRING, ONE_KEY, 'string', parseSetrange],
-  [56, 'strlen', 2, FAST_READ, STRING, ONE_KEY, 'string', parseStrlen],
-  [57, 'substr', 4, READ, STRING, ONE_KEY, 'string', parseGetrange],
-];
+// prettier-ignore
+export const stringCommands = dataCommands('string', [
+  { name: 'append', syntax: 'key value', since: '2.0.0',
+    summary: 'Adds bytes to the end of a string, which starts empty if the key is missing',
+    opcode: 16, arity: 3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'string', parse: parseAppend },
+  { name: 'get', syntax: 'key', since: '1.0.0', summary: 'Reads a string',
+    opcode: 28, arity: 2, flags: FAST_READ, keys: ONE_KEY, valueType: 'string', parse: parseGet },
+  { name: 'getdel', syntax: 'key', since: '6.2.0', summary: 'Reads a string and removes its key in one step',
+    opcode: 30, arity: 2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'string', parse: parseGetdel },
+  { name: 'getrange', syntax: 'key start:int end:int', since: '2.4.0',
+    summary: 'Reads the bytes between two offsets of a string',
+    opcode: 32, arity: 4, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseGetrange },
+  { name: 'getset', syntax: 'key value', since: '1.0.0', summary: 'Stores a string and replies with the one that it replaces',
+    opcode: 33, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseGetset },
+  { name: 'mget', syntax: 'key...', since: '1.0.0', summary: 'Reads several strings at once',
+    opcode: 38, arity: -2, flags: FAST_READ, keys: ALL_KEYS, parse: parseMget },
+  { name: 'mset', syntax: '(key value)...', since: '1.0.1', summary: 'Stores several strings in one step',
+    opcode: 39, arity: -3, flags: GROW, keys: PAIRS, access: 'W', parse: parseMset('mset') },
+  { name: 'msetnx', syntax: '(key value)...', since: '1.0.1',
+    summary: 'Stores several strings, unless any of their keys exists',
+    opcode: 40, arity: -3, flags: GROW, keys: PAIRS, access: 'W', parse: parseMset('msetnx') },
+  { name: 'psetex', syntax: 'key milliseconds:int value', since: '2.6.0',
+    summary: 'Stores a string that expires after some milliseconds',
+    opcode: 45, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('psetex') },
+  { name: 'set',
+    syntax: 'key value [NX | XX] [GET] [EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time | KEEPTTL]',
+    since: '1.0.0', summary: 'Stores a string, optionally on a condition or with an expiry',
+    opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET'], from: 3 } },
+    isFast: true, parse: parseSet },
+  { name: 'setex', syntax: 'key seconds:int value', since: '2.0.0', summary: 'Stores a string that expires after some seconds',
+    opcode: 53, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('setex') },
+  { name: 'setnx', syntax: 'key value', since: '1.0.0', summary: 'Stores a string unless the key exists',
+    opcode: 54, arity: 3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', parse: parseSetnx },
+  { name: 'setrange', syntax: 'key offset:int value', since: '2.2.0', summary: 'Writes bytes into a string from an offset on',
+    opcode: 55, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', valueType: 'string', parse: parseSetrange },
+  { name: 'strlen', syntax: 'key', since: '2.2.0', summary: 'Counts the bytes of a string',
+    opcode: 56, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'string', parse: parseStrlen },
+  { name: 'substr', syntax: 'key start:int end:int', since: '1.0.0', summary: 'Older name of GETRANGE',
+    opcode: 57, arity: 4, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseGetrange },
+]);

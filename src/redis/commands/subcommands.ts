@@ -4,18 +4,13 @@ import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { fitsArity } from '../../store/command.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { unknownSubcommand, wrongNumberOfArguments } from '../../store/errors.ts';
+import type { CommandRow } from '../command-row.ts';
 
-/** @param arities by name in upper case; they include both words of the name */
-export function subcommandOf<Name extends string>(
-  command: CommandArguments,
-  container: string,
-  arities: Readonly<Record<Name, number>>,
-): Name | Reply {
+/** Returns the name of the subcommand in upper case, or the error. @param container in upper case */
+export function subcommandOf(command: CommandArguments, container: string, subcommands: readonly CommandRow[]): string | Reply {
   const given = optionAt(command, 1);
-  for (const name in arities) {
-    if (name !== given) continue;
-    const fits = fitsArity(arities[name], command.length);
-    return fits ? name : wrongNumberOfArguments(`${container}|${name}`.toLowerCase());
-  }
-  return unknownSubcommand(container, argumentAt(command, 1));
+  const name = given.toLowerCase();
+  const row = subcommands.find((each) => each.name === name);
+  if (!row) return unknownSubcommand(container, argumentAt(command, 1));
+  return fitsArity(row.arity, command.length) ? given : wrongNumberOfArguments(`${container.toLowerCase()}|${name}`);
 }

@@ -1,5 +1,4 @@
 /** ACL: shows users and tests their rules. It cannot change them, because the change would reach only this member. */
-import { helpReply } from '../command-docs.ts';
 import { randomBytes } from 'node:crypto';
 import { CATEGORIES, commandsIn } from '../../users/commands.ts';
 import { describeRules, describeSelector } from '../../users/rules.ts';
@@ -11,16 +10,8 @@ import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../..
 import type { Reply } from '../../base/reply.ts';
 import { findUser } from '../clients/authentication.ts';
 import type { CommandCatalogue } from './command-command.ts';
-import {
-  ADMIN_FLAGS,
-  CONNECTION_FLAGS,
-  container,
-  HELP_FLAGS,
-  NOT_AN_INTEGER,
-  parseInteger,
-  wrongArity,
-} from './local-command.ts';
-import type { Container, Handler, LocalContext } from './local-command.ts';
+import { ADMIN_FLAGS, CONNECTION_FLAGS, container, NOT_AN_INTEGER, parseInteger, wrongArity } from './local-command.ts';
+import type { Handler, LocalContext, LocalCommand } from './local-command.ts';
 import { denialOf } from '../clients/denials.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
@@ -119,7 +110,7 @@ function dryRun(catalogue: CommandCatalogue, context: LocalContext, name: Buffer
   const user = findUser(context, name.toString());
   if (!user) return errorReply(`ERR User '${shown(name)}' not found`);
   const given = shown(argumentAt(words, 0));
-  const command = catalogue.get(given.toLowerCase())?.command;
+  const command = catalogue.get(given.toLowerCase());
   if (!command) return errorReply(`ERR Command '${given}' not found`);
   if (!fitsArity(command.arity, words.length)) return wrongArity(command.name);
   const denial = denialOf(user, command, words);
@@ -130,24 +121,34 @@ function dryRun(catalogue: CommandCatalogue, context: LocalContext, name: Buffer
 }
 
 /** @param catalogue called for each command, because ACL itself is part of the catalogue */
-export function aclCommand(catalogue: () => CommandCatalogue): Container {
-  return container(
-    'acl',
-    [],
-    [
-      ['cat', -2, CONNECTION_FLAGS, optional((_context, word) => category(catalogue(), word))],
-      ['deluser', -3, ADMIN_FLAGS, declaredElsewhere],
-      ['dryrun', -4, ADMIN_FLAGS, (context, words) => dryRun(catalogue(), context, argumentAt(words, 2), words.slice(3))],
-      ['genpass', -2, CONNECTION_FLAGS, generatePassword],
-      ['getuser', 3, ADMIN_FLAGS, getUser],
-      ['help', 2, HELP_FLAGS, () => helpReply('acl')],
-      ['list', 2, ADMIN_FLAGS, list],
-      ['load', 2, ADMIN_FLAGS, declaredElsewhere],
-      ['log', -2, ADMIN_FLAGS, log],
-      ['save', 2, ADMIN_FLAGS, declaredElsewhere],
-      ['setuser', -3, ADMIN_FLAGS, declaredElsewhere],
-      ['users', 2, ADMIN_FLAGS, (context) => arrayReply(userNames(context).map(bulkReply))],
-      ['whoami', 2, CONNECTION_FLAGS, ({ client }) => bulkReply(client.user?.name ?? DEFAULT_USER)],
-    ],
-  );
+export function aclCommand(catalogue: () => CommandCatalogue): LocalCommand {
+  // prettier-ignore
+  return container('server', {
+    name: 'acl', since: '6.0.0', summary: 'Subcommands for users and permissions', arity: -2, helpSince: '6.0.0',
+  }, [
+    { name: 'cat', syntax: '[categoryname]', since: '6.0.0', summary: 'Lists the categories, or the commands in one',
+      arity: -2, flags: CONNECTION_FLAGS, run: optional((_context, word) => category(catalogue(), word)) },
+    { name: 'deluser', syntax: 'username...', since: '6.0.0',
+      summary: 'Asks to remove users; users come from the StorageCluster or a file',
+      arity: -3, flags: ADMIN_FLAGS, run: declaredElsewhere },
+    { name: 'dryrun', syntax: 'username command [arg]...', since: '7.0.0', summary: 'Tells whether a user may run a command',
+      arity: -4, flags: ADMIN_FLAGS,
+      run: (context, words) => dryRun(catalogue(), context, argumentAt(words, 2), words.slice(3)) },
+    { name: 'genpass', syntax: '[bits:int]', since: '6.0.0', summary: 'Makes a random password',
+      arity: -2, flags: CONNECTION_FLAGS, run: generatePassword },
+    { name: 'getuser', syntax: 'username', since: '6.0.0', summary: 'Describes one user',
+      arity: 3, flags: ADMIN_FLAGS, run: getUser },
+    { name: 'list', since: '6.0.0', summary: 'Lists the users with their rules', arity: 2, flags: ADMIN_FLAGS, run: list },
+    { name: 'load', since: '6.0.0', summary: 'Asks to read the users again', arity: 2, flags: ADMIN_FLAGS, run: declaredElsewhere },
+    { name: 'log', syntax: '[count:int | RESET]', since: '6.0.0', summary: 'Lists what was recently denied',
+      arity: -2, flags: ADMIN_FLAGS, run: log },
+    { name: 'save', since: '6.0.0', summary: 'Asks to save the users', arity: 2, flags: ADMIN_FLAGS, run: declaredElsewhere },
+    { name: 'setuser', syntax: 'username [rule]...', since: '6.0.0',
+      summary: 'Asks to change a user; users come from the StorageCluster or a file',
+      arity: -3, flags: ADMIN_FLAGS, run: declaredElsewhere },
+    { name: 'users', since: '6.0.0', summary: 'Lists the names of the users',
+      arity: 2, flags: ADMIN_FLAGS, run: (context) => arrayReply(userNames(context).map(bulkReply)) },
+    { name: 'whoami', since: '6.0.0', summary: 'Names the user of this connection',
+      arity: 2, flags: CONNECTION_FLAGS, run: ({ client }) => bulkReply(client.user?.name ?? DEFAULT_USER) },
+  ]);
 }

@@ -1,5 +1,4 @@
 /** CLIENT: lists, names and kills connections. */
-import { helpReply } from '../command-docs.ts';
 import { DEFAULT_USER } from '../../users/users-file.ts';
 import { NULL, OK, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -7,17 +6,8 @@ import { NO_RESULT } from '../../member/channels/channel-call.ts';
 import type { ChannelResult, ClientsCall } from '../../member/channels/channel-call.ts';
 import { nameRefusal } from '../clients/client-name.ts';
 import type { ClientRegistry, ClientState } from '../clients/client-state.ts';
-import {
-  NOT_AN_INTEGER,
-  CONNECTION,
-  ADMIN_FLAGS,
-  CONNECTION_FLAGS,
-  HELP_FLAGS,
-  SYNTAX_ERROR,
-  container,
-  parseInteger,
-} from './local-command.ts';
-import type { Container, Handler, LocalCommand } from './local-command.ts';
+import { NOT_AN_INTEGER, ADMIN_FLAGS, CONNECTION_FLAGS, SYNTAX_ERROR, container, parseInteger } from './local-command.ts';
+import type { Handler, LocalCommand } from './local-command.ts';
 
 const NAME_BYTES_MAX = 64 * 1024;
 /** What one member adds to CLIENT LIST on another: about 15,000 clients. The lists of a shard must fit into one frame. */
@@ -230,7 +220,7 @@ function forOwnClients(handler: MemberHandler): Handler {
 }
 
 /** Adds what the other members have listed, killed or unblocked. */
-export const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { registry, service } }, words) => {
+const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { registry, service } }, words) => {
   const handler = memberHandlerOf(words);
   if (!handler) return null;
   const send = (done: (result: ChannelResult) => void): void => {
@@ -278,17 +268,37 @@ export function answerOtherMember(registry: ClientRegistry, { origin, words }: C
   return { counts: [result ? countOf(result) : 0], names: result?.type === 'verbatim' ? [firstLines(result.text)] : [] };
 }
 
-export const clientCommand: Container = container('client', CONNECTION, [
-  ['getname', 2, CONNECTION_FLAGS, ({ client }) => (client.name === '' ? NULL : bulkReply(client.name))],
-  ['help', 2, HELP_FLAGS, () => helpReply('client')],
-  ['id', 2, CONNECTION_FLAGS, ({ client }) => integerReply(client.id)],
-  ['info', 2, CONNECTION_FLAGS, ({ client, environment }, words) => linesReply(environment.registry, client, [client], words)],
-  ['kill', -3, ADMIN_FLAGS, forOwnClients(kill)],
-  ['list', -2, ADMIN_FLAGS, forOwnClients(list)],
-  ['no-evict', 3, ADMIN_FLAGS, switchFlag('noEvict')],
-  ['no-touch', 3, CONNECTION_FLAGS, switchFlag('noTouch')],
-  ['reply', 3, CONNECTION_FLAGS, reply],
-  ['setinfo', 4, CONNECTION_FLAGS, setInformation],
-  ['setname', 3, CONNECTION_FLAGS, setName],
-  ['unblock', -3, ADMIN_FLAGS, forOwnClients(unblock)],
+// prettier-ignore
+export const clientCommand = container('connection', {
+  name: 'client', since: '2.4.0', summary: 'Subcommands for connections', arity: -2, helpSince: '5.0.0', ask: askOtherMembers,
+}, [
+  { name: 'getname', since: '2.6.9', summary: 'Reads the name of this connection',
+    arity: 2, flags: CONNECTION_FLAGS, run: ({ client }) => (client.name === '' ? NULL : bulkReply(client.name)) },
+  { name: 'id', since: '5.0.0', summary: 'Tells the number of this connection',
+    arity: 2, flags: CONNECTION_FLAGS, run: ({ client }) => integerReply(client.id) },
+  { name: 'info', since: '6.2.0', summary: 'Describes this connection',
+    arity: 2, flags: CONNECTION_FLAGS,
+    run: ({ client, environment }, words) => linesReply(environment.registry, client, [client], words) },
+  { name: 'kill',
+    syntax: '(ip-port | ([ID:client-id:int] | [TYPE:(NORMAL | MASTER | SLAVE | REPLICA | PUBSUB)] | [USER:username] | [ADDR:ip-port] | [LADDR:ip-port] | [SKIPME:yes-no])...)',
+    since: '2.4.0', summary: 'Closes the connections that match',
+    arity: -3, flags: ADMIN_FLAGS, run: forOwnClients(kill) },
+  { name: 'list', syntax: '[TYPE:(NORMAL | MASTER | REPLICA | PUBSUB)] [ID:(client-id:int...)]', since: '2.4.0',
+    summary: 'Describes the connections of all members',
+    arity: -2, flags: ADMIN_FLAGS, run: forOwnClients(list) },
+  { name: 'no-evict', syntax: '(ON | OFF)', since: '7.0.0', summary: 'Marks this connection as one that must not be evicted',
+    arity: 3, flags: ADMIN_FLAGS, run: switchFlag('noEvict') },
+  { name: 'no-touch', syntax: '(ON | OFF)', since: '7.2.0',
+    summary: 'Marks this connection as one whose commands do not count as use of a key',
+    arity: 3, flags: CONNECTION_FLAGS, run: switchFlag('noTouch') },
+  { name: 'reply', syntax: '(ON | OFF | SKIP)', since: '3.2.0', summary: 'Turns the replies of this connection on or off',
+    arity: 3, flags: CONNECTION_FLAGS, run: reply },
+  { name: 'setinfo', syntax: '(LIB-NAME:name | LIB-VER:version)', since: '7.2.0',
+    summary: 'Records which client library this connection uses',
+    arity: 4, flags: CONNECTION_FLAGS, run: setInformation },
+  { name: 'setname', syntax: 'connection-name', since: '2.6.9', summary: 'Names this connection',
+    arity: 3, flags: CONNECTION_FLAGS, run: setName },
+  { name: 'unblock', syntax: 'client-id:int [TIMEOUT | ERROR]', since: '5.0.0',
+    summary: 'Ends the wait of a blocked connection',
+    arity: -3, flags: ADMIN_FLAGS, run: forOwnClients(unblock) },
 ]);

@@ -1,17 +1,16 @@
 /** CLUSTER, READONLY and READWRITE: what clients of Redis Cluster need. The leader of each shard is a master, and its followers are replicas. */
-import { helpReply } from '../command-docs.ts';
 import { createHash } from 'node:crypto';
 import { slotOf } from '../../store/key.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { countSlots, slotsText, SLOTS } from '../../base/slots.ts';
 import type { Topology, TopologyMember, TopologyShard } from '../../member/shards/topology.ts';
-import { container, HELP_FLAGS } from './local-command.ts';
-import type { Container, Handler, LocalCommand } from './local-command.ts';
+import { container, ALWAYS, localCommand } from './local-command.ts';
+import type { Handler, LocalCommand } from './local-command.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 
 /** Clients that detect the mode by themselves must stay plain clients on the plain port. */
-export const NO_CLUSTER = errorReply('ERR This instance has cluster support disabled');
+const NO_CLUSTER = errorReply('ERR This instance has cluster support disabled');
 
 /** 40 hex digits, as in Redis. It stays the same if the member is replaced, like its address. */
 function idOf(name: string): string {
@@ -99,20 +98,44 @@ const views: ReadonlyMap<string, (topology: Topology) => Reply> = new Map([
 
 const FLAGS = ['stale'];
 
-const subcommands = container(
-  'cluster',
-  [],
-  [
-    ['help', 2, HELP_FLAGS, () => helpReply('cluster')],
-    ['keyslot', 3, FLAGS, (_context, words) => integerReply(slotOf(words[2] ?? Buffer.alloc(0)))],
-    ...[...views.keys()].map((name) => [name, 2, FLAGS, () => IN_TRANSACTION] as const),
-  ],
-);
+// prettier-ignore
+const subcommands = container('cluster', {
+  name: 'cluster', since: '3.0.0', summary: 'Subcommands that describe the shards to cluster clients',
+  arity: -2, helpSince: '5.0.0',
+}, [
+  { name: 'info', since: '3.0.0', summary: 'Summarizes the state of the cluster',
+    arity: 2, flags: FLAGS, run: () => IN_TRANSACTION },
+  { name: 'keyslot', syntax: 'key', since: '3.0.0', summary: 'Computes the slot of a key',
+    arity: 3, flags: FLAGS, run: (_context, words) => integerReply(slotOf(words[2] ?? Buffer.alloc(0))) },
+  { name: 'myid', since: '3.0.0', summary: 'Tells the node ID of this member',
+    arity: 2, flags: FLAGS, run: () => IN_TRANSACTION },
+  { name: 'nodes', since: '3.0.0', summary: 'Lists the members and their slots as text',
+    arity: 2, flags: FLAGS, run: () => IN_TRANSACTION },
+  { name: 'shards', since: '7.0.0', summary: 'Lists the shards with their slots and members',
+    arity: 2, flags: FLAGS, run: () => IN_TRANSACTION },
+  { name: 'slots', since: '3.0.0', summary: 'Lists the ranges of slots with their members',
+    arity: 2, flags: FLAGS, run: () => IN_TRANSACTION },
+]);
 
 const IN_TRANSACTION = errorReply('ERR this subcommand of CLUSTER is not allowed in transactions');
 
-export const clusterCommand: Container = {
-  subcommands: subcommands.subcommands,
+const askShards: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
+  const { cluster } = environment.service;
+  const view = words.length === 2 ? views.get(words[1]?.toString('latin1', 0, 16).toLowerCase() ?? '') : undefined;
+  return cluster && view ? (_own, done) => cluster.describe((topology) => done(topology ? view(topology) : NOT_OPEN)) : null;
+};
+
+function allowFollowerReads(isAllowed: boolean): Handler {
+  return ({ environment: { service } }) => {
+    if (!service.cluster) return NO_CLUSTER;
+    service.cluster.readsFromFollowers = isAllowed;
+    return OK;
+  };
+}
+
+export const clusterCommand: LocalCommand = {
+  ...subcommands,
+  ask: askShards,
   run: (context, words) => {
     // It runs in any case, so that the statistics count the subcommand.
     const reply = subcommands.run(context, words);
@@ -120,16 +143,15 @@ export const clusterCommand: Container = {
   },
 };
 
-export const askShards: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
-  const { cluster } = environment.service;
-  const view = words.length === 2 ? views.get(words[1]?.toString('latin1', 0, 16).toLowerCase() ?? '') : undefined;
-  return cluster && view ? (_own, done) => cluster.describe((topology) => done(topology ? view(topology) : NOT_OPEN)) : null;
-};
+/** Slots move whole, so no client is ever sent here with ASK. */
+const asking: Handler = ({ environment }) => (environment.service.cluster ? OK : NO_CLUSTER);
 
-export function allowFollowerReads(isAllowed: boolean): Handler {
-  return ({ environment: { service } }) => {
-    if (!service.cluster) return NO_CLUSTER;
-    service.cluster.readsFromFollowers = isAllowed;
-    return OK;
-  };
-}
+// prettier-ignore
+export const clusterClientCommands = [
+  { name: 'readonly', since: '3.0.0', summary: 'Lets a cluster client read from followers',
+    arity: 1, flags: ALWAYS, categories: ['connection'], run: allowFollowerReads(true) },
+  { name: 'readwrite', since: '3.0.0', summary: 'Undoes READONLY',
+    arity: 1, flags: ALWAYS, categories: ['connection'], run: allowFollowerReads(false) },
+  { name: 'asking', since: '3.0.0', summary: 'Precedes a command that follows an ASK redirection',
+    arity: 1, flags: ['fast'], categories: ['connection'], run: asking },
+].map((row) => localCommand('cluster', row));

@@ -1,36 +1,21 @@
 /** COMMAND: describes the supported commands. */
-import { helpReply } from '../command-docs.ts';
 import { fitsArity, isKeyAt } from '../../store/command.ts';
-import type { CommandInformation } from '../../store/command.ts';
 import { matchesGlob } from '../../base/glob.ts';
 import { NULL_ARRAY, arrayReply, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { documentation } from './command-documentation.ts';
-import { CONNECTION, HELP_FLAGS, SYNTAX_ERROR, container } from './local-command.ts';
-import type { Container, Handler } from './local-command.ts';
-
-export interface CatalogueEntry {
-  readonly command: CommandInformation;
-  readonly subcommands: readonly CommandInformation[];
-}
+import { HELP_FLAGS, SYNTAX_ERROR, container } from './local-command.ts';
+import type { Handler, LocalCommand } from './local-command.ts';
+import type { CommandDescription } from '../command-row.ts';
+import { categoriesOf } from '../command-row.ts';
 
 /** By command name in lower case. */
-export type CommandCatalogue = ReadonlyMap<string, CatalogueEntry>;
+export type CommandCatalogue = ReadonlyMap<string, CommandDescription>;
 
 const PATTERN_BYTES_MAX = 1024;
 
-/** The ACL categories of a command in Redis. */
-function categoriesOf({ categories, flags }: CommandInformation): readonly string[] {
-  const found = [...categories];
-  if (flags.includes('admin')) found.push('admin', 'dangerous');
-  if (flags.includes('write')) found.push('write');
-  if (flags.includes('readonly') && !categories.includes('scripting')) found.push('read');
-  found.push(flags.includes('fast') ? 'fast' : 'slow');
-  return found;
-}
-
 /** Describes a command as Redis 7 does; tips and key specifications are empty. */
-function description({ command, subcommands }: CatalogueEntry): Reply {
+function description(command: CommandDescription): Reply {
   const simple = (text: string): Reply => ({ type: 'simple', text });
   const nothing = { type: 'set', items: [] } as const;
   return arrayReply([
@@ -43,17 +28,14 @@ function description({ command, subcommands }: CatalogueEntry): Reply {
     { type: 'set', items: categoriesOf(command).map((category) => simple(`@${category}`)) },
     nothing,
     nothing,
-    { type: 'set', items: subcommands.map((subcommand) => description({ command: subcommand, subcommands: [] })) },
+    { type: 'set', items: command.subcommands.map(description) },
   ]);
 }
 
 /** Finds `client` or `client|list`. */
-function find(catalogue: CommandCatalogue, name: string): CatalogueEntry | null {
-  const entry = catalogue.get(name);
-  if (entry) return entry;
+function find(catalogue: CommandCatalogue, name: string): CommandDescription | undefined {
   const [container = ''] = name.split('|');
-  const command = catalogue.get(container)?.subcommands.find((subcommand) => subcommand.name === name);
-  return command ? { command, subcommands: [] } : null;
+  return catalogue.get(name) ?? catalogue.get(container)?.subcommands.find((subcommand) => subcommand.name === name);
 }
 
 function nameOf(word: Buffer | undefined): string {
@@ -63,7 +45,7 @@ function nameOf(word: Buffer | undefined): string {
 function keysOf(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
   const name = nameOf(words[0]);
   const entry = catalogue.get(name);
-  const command = (entry?.subcommands.length ? find(catalogue, `${name}|${nameOf(words[1])}`) : entry)?.command;
+  const command = entry?.subcommands.length ? find(catalogue, `${name}|${nameOf(words[1])}`) : entry;
   if (!command) return errorReply('ERR Invalid command specified');
   if (command.firstKey === 0 && !command.findKeys) return errorReply('ERR The command has no key arguments');
   if (!fitsArity(command.arity, words.length)) return errorReply('ERR Invalid number of arguments specified for command');
@@ -72,7 +54,7 @@ function keysOf(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
 
 /** Names of commands and of their subcommands. */
 function list(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
-  let commands = [...catalogue.values()].flatMap(({ command, subcommands }) => [command, ...subcommands]);
+  let commands = [...catalogue.values()].flatMap((command) => [command, ...command.subcommands]);
   const [, , filterBy, kind, value] = words;
   if (filterBy !== undefined) {
     if (nameOf(filterBy) !== 'filterby' || value === undefined || words.length > 5) return SYNTAX_ERROR;
@@ -87,20 +69,33 @@ function list(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
 }
 
 /** @param catalogue called for each command, because COMMAND itself is part of the catalogue */
-export function commandCommand(catalogue: () => CommandCatalogue): Container {
+export function commandCommand(catalogue: () => CommandCatalogue): LocalCommand {
   const describeAll = (): Reply => arrayReply([...catalogue().values()].map(description));
+  const document: Handler = (_context, words) =>
+    documentation(
+      words.length === 2 ? [...catalogue().values()] : words.slice(2).flatMap((word) => find(catalogue(), nameOf(word)) ?? []),
+    );
   const describe: Handler = (_context, words) => {
     if (words.length === 2) return describeAll();
     const found = words.slice(2).map((word) => find(catalogue(), nameOf(word)));
     return arrayReply(found.map((entry) => (entry ? description(entry) : NULL_ARRAY)));
   };
-  const { subcommands, run } = container('command', CONNECTION, [
-    ['count', 2, HELP_FLAGS, () => integerReply(catalogue().size)],
-    ['docs', -2, HELP_FLAGS, (_context, words) => documentation(words.slice(2).map(nameOf))],
-    ['getkeys', -4, HELP_FLAGS, (_context, words) => keysOf(catalogue(), words.slice(2))],
-    ['help', 2, HELP_FLAGS, () => helpReply('command')],
-    ['info', -2, HELP_FLAGS, describe],
-    ['list', -2, HELP_FLAGS, (_context, words) => list(catalogue(), words)],
+  // prettier-ignore
+  const command = container('server', {
+    name: 'command', since: '2.8.13', summary: 'Describes all commands',
+    arity: -1, flags: HELP_FLAGS, categories: ['connection'], helpSince: '5.0.0',
+  }, [
+    { name: 'count', since: '2.8.13', summary: 'Counts the commands',
+      arity: 2, flags: HELP_FLAGS, categories: ['connection'], run: () => integerReply(catalogue().size) },
+    { name: 'docs', syntax: '[command-name]...', since: '7.0.0', summary: 'Gives the purpose and the syntax of commands',
+      arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: document },
+    { name: 'getkeys', since: '2.8.13', summary: 'Tells which arguments of a call are keys',
+      arity: -4, flags: HELP_FLAGS, categories: ['connection'], run: (_context, words) => keysOf(catalogue(), words.slice(2)) },
+    { name: 'info', syntax: '[command-name]...', since: '2.8.13', summary: 'Gives the arity, flags and key positions of commands',
+      arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: describe },
+    { name: 'list', syntax: '[FILTERBY:(MODULE:module-name | ACLCAT:category | PATTERN:pattern:pattern)]', since: '7.0.0',
+      summary: 'Lists the names of the commands',
+      arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: (_context, words) => list(catalogue(), words) },
   ]);
-  return { subcommands, run: (context, words) => (words.length === 1 ? describeAll() : run(context, words)) };
+  return { ...command, run: (context, words) => (words.length === 1 ? describeAll() : command.run(context, words)) };
 }

@@ -1,5 +1,5 @@
 /** COMMAND DOCS. */
-import { commandDocs } from '../command-docs.ts';
+import type { CommandDescription } from '../command-row.ts';
 import { arrayReply, bulkReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentsOf } from './command-syntax.ts';
@@ -24,21 +24,16 @@ function argumentsReply(all: readonly Argument[] = []): Reply | undefined {
   return replies.length === 0 ? undefined : arrayReply(replies);
 }
 
-function describe(name: string): Reply | undefined {
-  const command = commandDocs.get(name);
-  if (command === undefined) return undefined;
-  const subcommands = [...commandDocs.keys()].filter((other) => other.startsWith(`${name}|`));
+function describe({ summary, since, group, syntax, subcommands }: CommandDescription): Reply {
   return mapOf([
-    ['summary', bulkReply(command.summary)],
-    ['since', bulkReply(command.since)],
-    ['group', bulkReply(command.group)],
-    ['arguments', argumentsReply(argumentsOf(command.syntax))],
+    ['summary', bulkReply(summary)],
+    ['since', bulkReply(since)],
+    ['group', bulkReply(group)],
+    ['arguments', argumentsReply(argumentsOf(syntax))],
     ['subcommands', subcommands.length === 0 ? undefined : documentation(subcommands)],
   ]);
 }
 
-/** @param names commands and subcommands such as `client|list`, in lower case; none for all commands */
-export function documentation(names: readonly string[]): Reply {
-  const wanted = names.length === 0 ? [...commandDocs.keys()].filter((name) => !name.includes('|')) : names;
-  return mapOf(wanted.map((name) => [name, describe(name)]));
+export function documentation(commands: readonly CommandDescription[]): Reply {
+  return mapOf(commands.map((command) => [command.name, describe(command)]));
 }

@@ -1,5 +1,5 @@
 /**
- * Turns the syntax of a command, as command-docs.json writes it, into the arguments of COMMAND DOCS:
+ * Turns the syntax of a command, as its row gives it, into the arguments of COMMAND DOCS:
  *
  *     key  count:int  NX       a value, of type `string` unless it is `key` or names another; a keyword
  *     COUNT:count:int          a keyword with its value or group

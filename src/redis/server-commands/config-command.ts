@@ -2,7 +2,6 @@
  * CONFIG: reports the configuration under Redis' names. It cannot be changed here, only in the StorageCluster or the
  * configuration file.
  */
-import { helpReply } from '../command-docs.ts';
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
 import { DATABASES } from '../../store/database.ts';
 import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../store/format-2/limits.ts';
@@ -12,8 +11,8 @@ import { NotifiedEvents } from '../../store/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Outcome } from '../../member/calls/command-service.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
-import type { Container, Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
+import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
@@ -107,7 +106,7 @@ const set: Handler = ({ environment }, words): Reply => {
 const NOTIFIED_EVENTS = 'notify-keyspace-events';
 
 /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
-export const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
+const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
   const given = words.map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
   const at = given.findIndex((word, index) => index > 0 && index % 2 === 0 && word.toLowerCase() === NOTIFIED_EVENTS);
   const flags = given[at + 1];
@@ -128,14 +127,18 @@ const resetStatistics: Handler = ({ environment }) => {
   return OK;
 };
 
-export const configCommand: Container = container(
-  'config',
-  [],
-  [
-    ['get', -3, ADMIN_FLAGS, get],
-    ['help', 2, HELP_FLAGS, () => helpReply('config')],
-    ['resetstat', 2, ADMIN_FLAGS, resetStatistics],
-    ['rewrite', 2, ADMIN_FLAGS, () => NO_CONFIG_FILE],
-    ['set', -4, ADMIN_FLAGS, set],
-  ],
-);
+// prettier-ignore
+export const configCommand = container('server', {
+  name: 'config', since: '2.0.0', summary: 'Subcommands for settings',
+  arity: -2, helpSince: '5.0.0', waits: true, ask: changeConfig,
+}, [
+  { name: 'get', syntax: '(parameter)...', since: '2.0.0', summary: 'Reads the settings that match a pattern',
+    arity: -3, flags: ADMIN_FLAGS, run: get },
+  { name: 'resetstat', since: '2.0.0', summary: 'Sets the statistics of the member to zero',
+    arity: 2, flags: ADMIN_FLAGS, run: resetStatistics },
+  { name: 'rewrite', since: '2.8.0', summary: 'Asks to save the settings',
+    arity: 2, flags: ADMIN_FLAGS, run: () => NO_CONFIG_FILE },
+  { name: 'set', syntax: '(parameter value)...', since: '2.0.0',
+    summary: 'Changes notify-keyspace-events for all members, and slowlog-* for this one',
+    arity: -4, flags: ADMIN_FLAGS, run: set },
+]);

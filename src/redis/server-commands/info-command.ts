@@ -14,6 +14,7 @@ import type { NodeFacts } from '../../member/calls/command-service.ts';
 import { COMPATIBLE_REDIS_VERSION } from '../clients/authentication.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import type { Handler } from './local-command.ts';
+import { localCommand } from './local-command.ts';
 
 type Field = readonly [name: string, value: string | number];
 type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => readonly Field[];
@@ -231,7 +232,7 @@ const sections = new Map([
 ]);
 
 /** INFO [section ...]. As in Redis, unknown sections are ignored. */
-export const infoCommand: Handler = ({ environment }, words): Reply => {
+const info: Handler = ({ environment }, words): Reply => {
   const wanted = new Set(words.slice(1).map((word) => word.toString('latin1', 0, 32).toLowerCase()));
   const isAll = wanted.has('all') || wanted.has('everything');
   const hasDefault = wanted.size === 0 || wanted.has('default');
@@ -244,3 +245,9 @@ export const infoCommand: Handler = ({ environment }, words): Reply => {
   }
   return { type: 'verbatim', text: texts.join('\r\n') };
 };
+
+// prettier-ignore
+export const infoCommand = localCommand('server', {
+  name: 'info', syntax: '[section]...', since: '1.0.0', summary: 'Reports the state and the statistics of the member',
+  arity: -1, flags: ['loading', 'stale'], categories: ['dangerous'], waits: true, run: info,
+});

@@ -1,11 +1,12 @@
 /** Types and functions for commands that a session answers by itself, without the log. */
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { fitsArity } from '../../store/command.ts';
-import type { CommandInformation } from '../../store/command.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
 import type { ClientRegistry, ClientState } from '../clients/client-state.ts';
+import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
+import { describeCommand, helpSubcommand, helpReply } from '../command-row.ts';
 
 /** The service of one connection, and what all sessions of a server share. */
 export interface SessionEnvironment {
@@ -32,8 +33,8 @@ export interface LocalContext {
 }
 
 export interface LocalCommand {
-  readonly information: CommandInformation;
-  readonly subcommands: readonly CommandInformation[];
+  readonly type: 'local';
+  readonly information: CommandDescription;
   /** The reply depends on the effects of earlier commands, so the command waits for them. */
   readonly waits: boolean;
   /** `words` starts with the name of the command. */
@@ -62,48 +63,47 @@ export function unknownSubcommand(container: string, subcommand: Buffer): Reply 
   return errorReply(`ERR unknown subcommand '${name}'. Try ${container.toUpperCase()} HELP.`);
 }
 
-export function information(
-  name: string,
-  arity: number,
-  flags: readonly string[],
-  categories: readonly string[] = [],
-  keys: readonly [firstKey: number, lastKey: number, step: number] = [0, 0, 0],
-): CommandInformation {
-  const [firstKey, lastKey, step] = keys;
-  return { name, arity, flags, categories, firstKey, lastKey, step, sinceFeatureLevel: 1 };
-}
-
-/** ACL categories, as in Redis. */
-export const CONNECTION = ['connection'];
-
-/** Flags of subcommands, as in Redis. */
+/** Flags, as in Redis. */
+export const ALWAYS = ['loading', 'stale', 'fast'];
+export const BEFORE_AUTHENTICATION = ['noscript', ...ALWAYS, 'no_auth', 'allow_busy'];
 export const HELP_FLAGS = ['loading', 'stale'];
 export const CONNECTION_FLAGS = ['noscript', 'loading', 'stale'];
 export const ADMIN_FLAGS = ['admin', 'noscript', 'loading', 'stale'];
 
-/** The arity includes both words of the name. */
-export type SubcommandRow = readonly [name: string, arity: number, flags: readonly string[], run: Handler];
+type LocalRow = CommandRow & Pick<LocalCommand, 'run'> & Partial<Pick<LocalCommand, 'waits' | 'ask'>>;
 
-/** A command with subcommands. */
-export interface Container {
-  readonly subcommands: readonly CommandInformation[];
-  readonly run: Handler;
+export function localCommand(group: Group, { run, waits = false, ask, ...row }: LocalRow): LocalCommand {
+  return { type: 'local', information: describeCommand(group, row), waits, run, ...(ask && { ask }) };
 }
 
-export function container(name: string, categories: readonly string[], rows: readonly SubcommandRow[]): Container {
-  const byName = new Map(rows.map((row) => [row[0], row]));
+/**
+ * A command with subcommands, to which it adds HELP. Their arity includes both words of the name.
+ *
+ * @param row `helpSince` is the `since` of HELP; `subcommands` are further ones, which the keyspace runs
+ */
+export function container(
+  group: Group,
+  row: Omit<LocalRow, 'run'> & { readonly helpSince: string },
+  rows: readonly (CommandRow & Pick<LocalCommand, 'run'>)[],
+): LocalCommand {
+  const { name } = row;
+  const help = {
+    ...helpSubcommand(name.toUpperCase(), row.helpSince),
+    ...(row.categories && { categories: row.categories }),
+    run: (): Reply => helpReply(name.toUpperCase(), subcommands),
+  };
+  const byName = new Map([...rows, help].map((each) => [each.name, each]));
+  const subcommands = [...rows, help, ...(row.subcommands ?? [])].sort((left, right) => (left.name < right.name ? -1 : 1));
   const run: Handler = (context, words) => {
     const [, word] = words;
     if (word === undefined) return wrongArity(name);
     const chosen = byName.get(word.toString('latin1', 0, UNKNOWN_NAME_LENGTH_MAX).toLowerCase());
     if (!chosen) return unknownSubcommand(name, word);
-    const [subcommand, arity, , handler] = chosen;
-    if (!fitsArity(arity, words.length)) return wrongArity(`${name}|${subcommand}`);
-    context.client.lastCommand = `${name}|${subcommand}`;
-    return handler(context, words);
+    if (!fitsArity(chosen.arity, words.length)) return wrongArity(`${name}|${chosen.name}`);
+    context.client.lastCommand = `${name}|${chosen.name}`;
+    return chosen.run(context, words);
   };
-  const subcommands = rows.map(([subcommand, arity, flags]) => information(`${name}|${subcommand}`, arity, flags, categories));
-  return { subcommands, run };
+  return localCommand(group, { ...row, subcommands, run });
 }
 
 const INTEGER = /^(0|-?[1-9][0-9]{0,17})$/;

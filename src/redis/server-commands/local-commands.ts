@@ -1,43 +1,24 @@
-/**
- * All commands that the session answers itself. Arity, flags and key positions are those of Redis 7.0. Commands that change the
- * session (transactions, RESET, QUIT) are only described here; the session executes them.
- */
+/** All commands that the session answers itself, and the catalogue of all commands. */
 import { commandTable } from '../command-table.ts';
-import type { CommandInformation } from '../../store/command.ts';
-import { arrayReply, bulkReply, OK } from '../../base/reply.ts';
+import { arrayReply, bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { aclCommand } from './acl-command.ts';
 import { authenticate, hello, select } from '../clients/authentication.ts';
-import { askOtherMembers, clientCommand } from './client-command.ts';
-import { allowFollowerReads, askShards, clusterCommand, NO_CLUSTER } from './cluster-command.ts';
+import { clientCommand } from './client-command.ts';
+import { clusterCommand, clusterClientCommands } from './cluster-command.ts';
 import { commandCommand } from './command-command.ts';
 import type { CommandCatalogue } from './command-command.ts';
-import { changeConfig, configCommand } from './config-command.ts';
-import { dataSubcommandsOf } from './data-subcommands.ts';
+import { configCommand } from './config-command.ts';
 import { infoCommand } from './info-command.ts';
-import { ADMIN_FLAGS, CONNECTION, information, wrongArity } from './local-command.ts';
-import type { Container, Handler, LocalCommand } from './local-command.ts';
+import { wrongArity, ALWAYS, BEFORE_AUTHENTICATION, localCommand } from './local-command.ts';
+import type { Handler, LocalCommand } from './local-command.ts';
 import { latencyCommand, memoryCommand } from './memory-command.ts';
-import { subscriptionCommands } from '../clients/session-channels.ts';
 import { slowlogCommand } from './slow-log.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
+import type { ControlCommand } from './control-commands.ts';
+import { controlCommands } from './control-commands.ts';
 
-export type Control =
-  | 'subscription'
-  | 'pubsub'
-  | 'multi'
-  | 'exec'
-  | 'discard'
-  | 'watch'
-  | 'unwatch'
-  | 'quit'
-  | 'reset'
-  | 'wait'
-  | 'monitor';
-
-export type SessionCommand =
-  | ({ readonly type: 'local' } & LocalCommand)
-  | { readonly type: 'control'; readonly control: Control; readonly information: CommandInformation };
+export type SessionCommand = LocalCommand | ControlCommand;
 
 const PONG: Reply = { type: 'simple', text: 'PONG' };
 
@@ -48,6 +29,8 @@ const ping: Handler = ({ client }, words) => {
   return words[1] === undefined ? PONG : bulkReply(words[1]);
 };
 
+const echo: Handler = (_context, words) => bulkReply(words[1] ?? Buffer.alloc(0));
+
 /** Returns log time, which determines expiry (rule S13), not the clock of this machine. */
 const time: Handler = ({ environment }) => {
   const facts = environment.service.facts();
@@ -56,81 +39,40 @@ const time: Handler = ({ environment }) => {
   return arrayReply([bulkReply(String(Math.floor(microseconds / 1_000_000))), bulkReply(String(microseconds % 1_000_000))]);
 };
 
-function local(command: CommandInformation, run: Handler, waits = false): SessionCommand {
-  return { type: 'local', information: command, subcommands: [], waits, run };
-}
+// prettier-ignore
+const connectionCommands = [
+  { name: 'ping', syntax: '[message]', since: '1.0.0', summary: 'Checks that the connection works',
+    arity: -1, flags: ['fast'], run: ping },
+  { name: 'echo', syntax: 'message', since: '1.0.0', summary: 'Replies with its argument', arity: 2, flags: ALWAYS, run: echo },
+  { name: 'auth', syntax: '[username] password', since: '1.0.0', summary: 'Logs the connection in',
+    arity: -2, flags: BEFORE_AUTHENTICATION, run: authenticate },
+  { name: 'hello', syntax: '[protover:int [AUTH:(username password)] [SETNAME:clientname]]', since: '6.0.0',
+    summary: 'Chooses the protocol version, can log in, and describes the member',
+    arity: -1, flags: BEFORE_AUTHENTICATION, run: hello },
+  { name: 'select', syntax: 'index:int', since: '1.0.0', summary: 'Chooses the database of this connection',
+    arity: 2, flags: ALWAYS, run: select },
+].map((row) => localCommand('connection', row));
 
-function containerOf(
-  command: CommandInformation,
-  { subcommands, run }: Container,
-  ask?: LocalCommand['ask'],
-  waits = false,
-): SessionCommand {
-  return { type: 'local', information: command, subcommands, waits, run, ...(ask ? { ask } : {}) };
-}
-
-function control(
-  name: Control,
-  arity: number,
-  flags: readonly string[],
-  categories: readonly string[],
-  keys?: readonly [number, number, number],
-): SessionCommand {
-  return { type: 'control', control: name, information: information(name, arity, flags, categories, keys) };
-}
-
-const always = ['loading', 'stale', 'fast'];
-const beforeAuthentication = ['noscript', ...always, 'no_auth', 'allow_busy'];
-const inTransactions = ['noscript', ...always, 'allow_busy'];
-
-const SUBSCRIPTION = ['pubsub', 'noscript', 'loading', 'stale'];
-const TRANSACTION = ['transaction'];
-const DANGEROUS = ['dangerous'];
+// prettier-ignore
+const timeCommand = localCommand('server', {
+  name: 'time', since: '2.6.0', summary: 'Tells the Unix time in seconds and microseconds',
+  arity: 1, flags: ALWAYS, waits: true, run: time,
+});
 
 const commands: readonly SessionCommand[] = [
-  local(information('ping', -1, ['fast'], CONNECTION), ping),
-  local(information('echo', 2, always, CONNECTION), (_context, words) => bulkReply(words[1] ?? Buffer.alloc(0))),
-  local(information('auth', -2, beforeAuthentication, CONNECTION), authenticate),
-  local(information('hello', -1, beforeAuthentication, CONNECTION), hello),
-  local(information('select', 2, always, CONNECTION), select),
-  containerOf(
-    information('acl', -2, []),
-    aclCommand(() => catalogue),
-  ),
-  containerOf(information('client', -2, []), clientCommand, askOtherMembers),
-  containerOf(
-    information('command', -1, ['loading', 'stale'], CONNECTION),
-    commandCommand(() => catalogue),
-  ),
-  local(information('info', -1, ['loading', 'stale'], DANGEROUS), infoCommand, true),
-  containerOf(information('config', -2, []), configCommand, changeConfig, true),
-  containerOf(information('slowlog', -2, []), slowlogCommand),
-  containerOf(information('latency', -2, []), latencyCommand),
-  containerOf(information('memory', -2, []), memoryCommand),
-  local(information('time', 1, always), time, true),
-  local(information('readonly', 1, always, CONNECTION), allowFollowerReads(true)),
-  local(information('readwrite', 1, always, CONNECTION), allowFollowerReads(false)),
-  // Slots move whole, so no client is ever sent here with ASK.
-  local(information('asking', 1, ['fast'], CONNECTION), ({ environment }) => (environment.service.cluster ? OK : NO_CLUSTER)),
-  containerOf(information('cluster', -2, []), clusterCommand, askShards),
-  ...[...subscriptionCommands].map(([name, { ends, kind }]): SessionCommand => {
-    const keys = kind === 'shard' ? ([1, -1, 1] as const) : undefined;
-    return {
-      type: 'control',
-      control: 'subscription',
-      information: information(name, ends ? -1 : -2, SUBSCRIPTION, ['pubsub'], keys),
-    };
-  }),
-  control('pubsub', -2, [], []),
-  control('multi', 1, inTransactions, TRANSACTION),
-  control('exec', 1, ['noscript', 'loading', 'stale', 'skip_slowlog'], TRANSACTION),
-  control('discard', 1, inTransactions, TRANSACTION),
-  control('watch', -2, inTransactions, TRANSACTION, [1, -1, 1]),
-  control('unwatch', 1, inTransactions, TRANSACTION),
-  control('reset', 1, beforeAuthentication, CONNECTION),
-  control('wait', 3, [], CONNECTION),
-  control('monitor', 1, ADMIN_FLAGS, []),
-  control('quit', -1, beforeAuthentication, CONNECTION),
+  ...connectionCommands,
+  aclCommand(() => catalogue),
+  clientCommand,
+  commandCommand(() => catalogue),
+  infoCommand,
+  configCommand,
+  slowlogCommand,
+  latencyCommand,
+  memoryCommand,
+  timeCommand,
+  ...clusterClientCommands,
+  clusterCommand,
+  ...controlCommands,
 ];
 
 const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
@@ -145,7 +87,7 @@ export function sessionCommand(name: string, words: readonly Buffer[]): SessionC
 
 const administrative = new Set(
   commands
-    .flatMap((command) => [command.information, ...(command.type === 'local' ? command.subcommands : [])])
+    .flatMap(({ information }) => [information, ...information.subcommands])
     .filter(({ flags }) => flags.includes('admin'))
     .map(({ name }) => name),
 );
@@ -155,11 +97,7 @@ export function isAdministrative(name: string): boolean {
   return administrative.has(name);
 }
 
-/** All commands by lower-case name, for COMMAND and for the test of the compatibility table. */
-export const catalogue: CommandCatalogue = new Map([
-  ...[...commandTable].map(([name, command]) => [name, { command, subcommands: dataSubcommandsOf(name) }] as const),
-  ...commands.map((command) => {
-    const subcommands = command.type === 'local' ? command.subcommands : [];
-    return [command.information.name, { command: command.information, subcommands }] as const;
-  }),
-]);
+/** All commands by lower-case name. */
+export const catalogue: CommandCatalogue = new Map(
+  [...commandTable.values(), ...commands.map(({ information }) => information)].map((command) => [command.name, command]),
+);

@@ -1,9 +1,9 @@
 /** MEMORY, except for MEMORY USAGE, which reads a key (src/redis/commands/memory.ts); and LATENCY. */
-import { helpReply } from '../command-docs.ts';
 import { OK, arrayReply, bulkReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, information } from './local-command.ts';
-import type { Container, Handler } from './local-command.ts';
+import { ADMIN_FLAGS, container } from './local-command.ts';
+import type { Handler } from './local-command.ts';
+import { MEMORY } from '../commands/memory.ts';
 
 /** The fields of Redis that exist here. */
 const statistics: Handler = ({ environment }): Reply => {
@@ -43,32 +43,27 @@ const diagnose: Handler = ({ environment }): Reply => {
   return { type: 'verbatim', text };
 };
 
-const aboutMember = container(
-  'memory',
-  [],
-  [
-    ['doctor', 2, [], diagnose],
-    ['help', 2, HELP_FLAGS, () => helpReply('memory')],
-    ['malloc-stats', 2, [], () => bulkReply('Stats not supported for the current allocator')],
-    ['purge', 2, [], () => OK],
-    ['stats', 2, [], statistics],
-  ],
-);
-
-export const memoryCommand: Container = {
-  run: aboutMember.run,
-  subcommands: [...aboutMember.subcommands, information('memory|usage', -3, ['readonly'], [], [2, 2, 1])],
-};
+// prettier-ignore
+export const memoryCommand = container('server', { ...MEMORY, helpSince: '4.0.0' }, [
+  { name: 'doctor', since: '4.0.0', summary: 'Gives advice on memory', arity: 2, run: diagnose },
+  { name: 'malloc-stats', since: '4.0.0', summary: 'Reports on the allocator',
+    arity: 2, run: () => bulkReply('Stats not supported for the current allocator') },
+  { name: 'purge', since: '4.0.0', summary: 'Asks the member to release unused memory', arity: 2, run: () => OK },
+  { name: 'stats', since: '4.0.0', summary: 'Lists figures about the memory in use', arity: 2, run: statistics },
+]);
 
 /** Monitoring tools ask for the latency events of Redis, such as forks. There are none here. */
-export const latencyCommand: Container = container(
-  'latency',
-  [],
-  [
-    ['doctor', 2, ADMIN_FLAGS, () => ({ type: 'verbatim', text: 'Use SLOWLOG, INFO commandstats and the metrics instead.' })],
-    ['help', 2, HELP_FLAGS, () => helpReply('latency')],
-    ['history', 3, ADMIN_FLAGS, () => arrayReply([])],
-    ['latest', 2, ADMIN_FLAGS, () => arrayReply([])],
-    ['reset', -2, ADMIN_FLAGS, () => integerReply(0)],
-  ],
-);
+// prettier-ignore
+export const latencyCommand = container('server', {
+  name: 'latency', since: '2.8.13', summary: 'Subcommands about latency', arity: -2, helpSince: '2.8.13',
+}, [
+  { name: 'doctor', since: '2.8.13', summary: 'Gives advice on latency',
+    arity: 2, flags: ADMIN_FLAGS,
+    run: () => ({ type: 'verbatim', text: 'Use SLOWLOG, INFO commandstats and the metrics instead.' }) },
+  { name: 'history', syntax: 'event', since: '2.8.13', summary: 'Lists the latency samples of one event',
+    arity: 3, flags: ADMIN_FLAGS, run: () => arrayReply([]) },
+  { name: 'latest', since: '2.8.13', summary: 'Lists the last latency sample of each event',
+    arity: 2, flags: ADMIN_FLAGS, run: () => arrayReply([]) },
+  { name: 'reset', syntax: '[event]...', since: '2.8.13', summary: 'Forgets latency samples',
+    arity: -2, flags: ADMIN_FLAGS, run: () => integerReply(0) },
+]);

@@ -1,12 +1,11 @@
 /** SLOWLOG: the latest commands of this member that took long, from their arrival to their reply. */
-import { helpReply } from '../command-docs.ts';
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { present } from '../../base/assert.ts';
 import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { ADMIN_FLAGS, HELP_FLAGS, container, parseInteger } from './local-command.ts';
-import type { Container, Handler } from './local-command.ts';
+import { ADMIN_FLAGS, container, parseInteger } from './local-command.ts';
+import type { Handler } from './local-command.ts';
 import { withoutSecrets } from '../clients/shown-command.ts';
 import { commandBytes } from '../../store/command.ts';
 
@@ -124,23 +123,20 @@ const get: Handler = ({ environment }, words): Reply => {
   );
 };
 
+const reset: Handler = ({ environment }) => {
+  environment.registry.slowLog.reset();
+  return OK;
+};
+
 const FLAGS = ADMIN_FLAGS.filter((flag) => flag !== 'noscript');
 
-export const slowlogCommand: Container = container(
-  'slowlog',
-  [],
-  [
-    ['get', -2, FLAGS, get],
-    ['help', 2, HELP_FLAGS, () => helpReply('slowlog')],
-    ['len', 2, FLAGS, ({ environment }) => integerReply(environment.registry.slowLog.length)],
-    [
-      'reset',
-      2,
-      FLAGS,
-      ({ environment }) => {
-        environment.registry.slowLog.reset();
-        return OK;
-      },
-    ],
-  ],
-);
+// prettier-ignore
+export const slowlogCommand = container('server', {
+  name: 'slowlog', since: '2.2.12', summary: 'Subcommands for the record of slow commands', arity: -2, helpSince: '6.2.0',
+}, [
+  { name: 'get', syntax: '[count:int]', since: '2.2.12', summary: 'Lists the most recent slow commands',
+    arity: -2, flags: FLAGS, access: { revealsData: true }, run: get },
+  { name: 'len', since: '2.2.12', summary: 'Counts the recorded slow commands',
+    arity: 2, flags: FLAGS, run: ({ environment }) => integerReply(environment.registry.slowLog.length) },
+  { name: 'reset', since: '2.2.12', summary: 'Forgets the recorded slow commands', arity: 2, flags: FLAGS, run: reset },
+]);

@@ -102,9 +102,7 @@ describe('information about the server', () => {
   const textOf = (value: Value): string => ('text' in value ? value.text : '');
 
   test('COMMAND INFO: arity, flags, keys and categories of all commands and subcommands match Redis', async () => {
-    const names = [...catalogue.values()]
-      .flatMap(({ command, subcommands }) => [command, ...subcommands])
-      .map(({ name }) => name);
+    const names = [...catalogue.values()].flatMap((command) => [command, ...command.subcommands]).map(({ name }) => name);
     const [described, expected] = await both('COMMAND', 'INFO', ...names);
     const summary = (value: Value): string =>
       itemsOf(value)
@@ -147,7 +145,7 @@ describe('information about the server', () => {
   });
 });
 
-test('every supported command is in the table with a reason, and no others', () => {
-  expect([...commandComparisons.keys()].sort()).toEqual([...catalogue.keys()].sort());
+test('only supported commands are exempt from having the same bytes, each with a reason', () => {
+  expect([...commandComparisons.keys()].filter((name) => !catalogue.has(name))).toEqual([]);
   for (const { reason } of commandComparisons.values()) expect(reason).not.toBe('');
 });

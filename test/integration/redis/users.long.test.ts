@@ -1,6 +1,6 @@
 /** Users have the same permissions as in Redis 7, and get the same errors. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { aclCommands, containers } from '../../../src/users/commands.ts';
+import { containers } from '../../../src/users/commands.ts';
 import { catalogue } from '../../../src/redis/server-commands/local-commands.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
@@ -67,7 +67,6 @@ const CALLS =
 
 test.each(['app', 'safe', 'reader'])('ACL DRYRUN: the user %s may run the same commands on the same keys', async (user) => {
   const plain = [...catalogue.values()]
-    .map(({ command }) => command)
     // MONITOR deliberately needs more than in Redis, and Redis 7.0 checks no key of a PFMERGE without sources.
     .filter(({ name, findKeys }) => !findKeys && !containers.has(name) && name !== 'monitor' && name !== 'pfmerge')
     .map(({ name, arity }) => [name, 'X', ...Array<string>(8).fill('Y')].slice(0, Math.abs(arity)).join(' '));
@@ -78,11 +77,6 @@ test.each(['app', 'safe', 'reader'])('ACL DRYRUN: the user %s may run the same c
   const given = await expectSame([...new Set(lines)]);
   expect(given.filter((line) => line.includes('+OK')).length).toBeGreaterThan(300);
   expect(given.filter((line) => line.includes('no permissions')).length).toBeGreaterThan(300);
-});
-
-test('every supported command and subcommand has its categories', () => {
-  const all = [...catalogue.values()].flatMap(({ command, subcommands }) => [command, ...subcommands]);
-  expect(all.map(({ name }) => name).filter((name) => !aclCommands.has(name))).toEqual([]);
 });
 
 test.each([2, 3])('RESP%i: logins, denied commands, transactions and scripts get the same replies', async (protocol) => {

@@ -2,11 +2,14 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import * as z from 'zod';
-import { CHART_TEMPLATE, CRD_FILE, generatedFiles, RESOURCE_PAGE } from '../../../scripts/crd-files.ts';
 import { CONDITION_TYPES } from '../../../src/api/conditions.ts';
 import { customResourceDefinition, structuralSchema } from '../../../src/api/custom-resource-definition.ts';
 import { storageClusterStatusSchema } from '../../../src/api/storage-cluster-status.ts';
 import { defaultSpec } from '../../../src/api/storage-cluster.ts';
+
+const CRD_FILE = 'crds/quorate.io_storageclusters.yaml';
+const CHART_TEMPLATE = 'charts/quorate/templates/crd.yaml';
+const RESOURCE_PAGE = 'docs/reference/storagecluster.md';
 
 const root = new URL('../../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
@@ -60,10 +63,6 @@ const nodes = walk(schema, '');
 const at = (path: string) => nodes.find(([nodePath]) => nodePath === path)![1];
 
 describe('generated files', () => {
-  test.each([...generatedFiles(read).keys()])('%s is up to date with the schema', (path) => {
-    expect(read(path)).toBe(generatedFiles(read).get(path));
-  });
-
   test('the chart contains the same CRD, keeps it when uninstalled, and can omit it', () => {
     const template = read(CHART_TEMPLATE).split('\n');
     expect(template[0]).toBe('{{- if .Values.crds.install }}');

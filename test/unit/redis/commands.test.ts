@@ -11,6 +11,7 @@ import {
   KEY_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from '../../../src/store/format-2/limits.ts';
+import { RESTRICTED_OPCODES } from '../../../src/redis/restricted-scripts.ts';
 
 type Script = readonly (readonly [line: string, reply: Shown])[];
 
@@ -302,17 +303,19 @@ describe('commands reply like Redis 7', () => {
 });
 
 describe('the command table', () => {
-  test('opcodes are unique and differ from those of other operations', () => {
-    const opcodes = [...commandTable.values()].map(({ opcode }) => opcode);
-    expect(new Set(opcodes).size).toBe(opcodes.length);
-    expect(Math.min(...opcodes)).toBeGreaterThanOrEqual(16);
+  // test/unit/surface.test.ts checks that released opcodes keep their meaning.
+  test('every command has an opcode of its own, which fits into the log and differs from those of other operations', () => {
+    const free = Math.max(...[...commandTable.values()].map(({ opcode }) => opcode), ...RESTRICTED_OPCODES.values()) + 1;
+    const invalid = [...commandTable.values()].filter(
+      (each) => commandByOpcode(each.opcode) !== each || each.opcode < 16 || each.opcode > 4095,
+    );
+    expect(invalid.map(({ name, opcode }) => `${name} cannot have opcode ${opcode}; ${free} is free`)).toEqual([]);
   });
 
-  test('S16: no opcode changes its meaning, because logs contain them', () => {
-    const names = Array.from({ length: 4096 }, (_, opcode) => commandByOpcode(opcode)?.name);
-    const lines = names.flatMap((name, opcode) => (name ? [`${opcode} ${name}\n`] : []));
-    expect(lines.join('')).toBe(readFileSync('test/unit/redis/opcodes.txt', 'utf8'));
-    for (const definition of commandTable.values()) expect(commandByOpcode(definition.opcode)).toBe(definition);
+  test('S16: a command that no release has needs a feature level that no release has', () => {
+    const released = readFileSync('test/releases/surface.txt', 'utf8').split('\n');
+    const added = [...commandTable.values()].filter(({ opcode, name }) => !released.includes(`opcode ${opcode} ${name}`));
+    expect(added.filter(({ sinceFeatureLevel }) => sinceFeatureLevel === 1).map(({ name }) => name)).toEqual([]);
   });
 
   test('S16: a command is unknown below its feature level', () => {

@@ -1,7 +1,8 @@
 /** SLOWLOG, MONITOR and COMMAND DOCS. */
 import { expect, test } from '@jest/globals';
 import { catalogue } from '../../../../src/redis/server-commands/local-commands.ts';
-import { helpReply } from '../../../../src/redis/command-docs.ts';
+import { helpReply } from '../../../../src/redis/command-row.ts';
+import { XGROUP_SUBCOMMANDS } from '../../../../src/redis/commands/stream-groups.ts';
 import { argumentsOf } from '../../../../src/redis/server-commands/command-syntax.ts';
 import { documentation } from '../../../../src/redis/server-commands/command-documentation.ts';
 import { quotedCommand } from '../../../../src/redis/clients/shown-command.ts';
@@ -125,16 +126,10 @@ test('INFO counts commands and transactions whose keys are in several hash slots
   expect(client.registry.commands.crossSlot).toBe(2);
 });
 
-test('COMMAND DOCS describes every command', () => {
-  const reply = documentation([]);
+test('COMMAND DOCS describes every command, so the syntax of each is valid', () => {
+  const reply = documentation([...catalogue.values()]);
   const documented = reply.type === 'map' ? reply.entries.map(([name]) => name.type === 'bulk' && String(name.bytes)) : [];
-  expect(documented.toSorted()).toEqual([...catalogue.keys()].toSorted());
-});
-
-test('COMMAND DOCS describes every subcommand', () => {
-  const names = [...catalogue.values()].flatMap(({ subcommands }) => subcommands.map(({ name }) => name));
-  expect(names.length).toBeGreaterThan(50);
-  expect(names.filter((name) => Object.values(documentation([name])).flat().length === 1)).toEqual([]);
+  expect(documented).toEqual([...catalogue.keys()]);
 });
 
 test('the syntax of a command becomes the arguments from which clients make their hints', () => {
@@ -151,7 +146,7 @@ test('the syntax of a command becomes the arguments from which clients make thei
 });
 
 test('HELP shows the syntax and the purpose of each subcommand', () => {
-  const reply = helpReply('xgroup');
+  const reply = helpReply('XGROUP', XGROUP_SUBCOMMANDS);
   const lines = reply.type === 'array' ? reply.items.map((item) => item.type === 'simple' && item.text) : [];
   expect(lines.slice(0, 3)).toEqual([
     expect.stringMatching(/^XGROUP <subcommand> /),

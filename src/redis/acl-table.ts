@@ -1,0 +1,44 @@
+/** Derives the table of commands that rules can name. `make generate` writes it to src/users/commands.json. */
+import type { AclRow } from '../users/commands.ts';
+import { categoriesOf } from './command-row.ts';
+import { catalogue } from './server-commands/local-commands.ts';
+
+/** Further commands of Redis 7.0, so that rules written for Redis stay valid. The definition of a command takes precedence. */
+const OTHER_COMMANDS: readonly AclRow[] = [
+  {
+    names: `bgrewriteaof bgsave cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
+      cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|meet cluster|replicas
+      cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot cluster|slaves debug failover
+      latency|graph latency|histogram module|list module|load module|loadex module|unload psync replconf replicaof save shutdown
+      slaveof sync`,
+    categories: 'admin slow dangerous',
+  },
+  {
+    names: 'client|caching client|getredir client|tracking client|trackinginfo command|getkeysandflags',
+    categories: 'slow connection',
+  },
+  { names: 'client|pause client|unpause', categories: 'admin slow dangerous connection' },
+  { names: 'cluster|countkeysinslot cluster|getkeysinslot cluster|links module module|help', categories: 'slow' },
+  { names: 'dump', categories: 'keyspace read slow', keys: 'R' },
+  { names: 'lastsave role', categories: 'admin fast dangerous' },
+  { names: 'lolwut', categories: 'read fast' },
+  { names: 'migrate', categories: 'keyspace write slow dangerous', keys: 'RW RW' },
+  { names: 'pfdebug', categories: 'write hyperloglog admin slow dangerous', keys: 'R' },
+  { names: 'pfselftest', categories: 'hyperloglog admin slow dangerous' },
+  { names: 'restore restore-asking', categories: 'keyspace write slow dangerous', keys: 'W' },
+  { names: 'script|debug', categories: 'slow scripting' },
+];
+
+/** Commands with the same categories and access share a row. */
+export function aclTable(): readonly AclRow[] {
+  const commands = new Map<string, Omit<AclRow, 'names'>>();
+  for (const { names, ...row } of OTHER_COMMANDS) for (const name of names.split(/\s+/)) commands.set(name, row);
+  for (const command of [...catalogue.values()].flatMap((each) => [each, ...each.subcommands]))
+    commands.set(command.name, { categories: categoriesOf(command).join(' '), ...command.access });
+  const rows = new Map<string, AclRow>();
+  for (const [name, row] of [...commands].sort(([left], [right]) => (left < right ? -1 : 1))) {
+    const earlier = rows.get(JSON.stringify(row));
+    rows.set(JSON.stringify(row), { names: earlier ? `${earlier.names} ${name}` : name, ...row });
+  }
+  return [...rows.values()];
+}
