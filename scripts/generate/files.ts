@@ -7,9 +7,13 @@ import { variableOf } from '../../src/api/settings.ts';
 import type { SettingDescriptions } from '../../src/api/settings.ts';
 import { storageShardDefinition } from '../../src/api/storage-shard.ts';
 import { OPERATOR_SETTINGS, operatorSettings } from '../../src/operator/settings.ts';
+import { PART_METRICS, WORK_METRICS } from '../../src/operator/metrics.ts';
+import { CLUSTER_METRICS, STEP_METRICS } from '../../src/operator/reconcile-counters.ts';
 import { aclTable } from '../../src/redis/acl-table.ts';
 import { GROUPS } from '../../src/redis/command-row.ts';
 import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
+import { ALL_NODE_METRICS } from '../../src/server/metrics.ts';
+import type { MetricTable } from '../../src/system/metrics.ts';
 import { pageWith, table } from './markdown.ts';
 import { definitionFiles, fieldTables } from './resources.ts';
 
@@ -37,6 +41,10 @@ export function generatedFiles(): ReadonlyMap<string, string> {
       'operator settings': table(['Variable', 'Value', 'Default'], operatorRows),
     }),
     pageWith('docs/reference/compatibility.md', { commands: commandList() }),
+    pageWith('docs/reference/metrics.md', {
+      'member metrics': metricList(ALL_NODE_METRICS),
+      'operator metrics': metricList({ ...CLUSTER_METRICS, ...STEP_METRICS, ...WORK_METRICS, ...PART_METRICS }),
+    }),
   ]);
 }
 
@@ -46,6 +54,16 @@ function commandList(): string {
     return [title, `\`${names.sort().join('` `')}\``];
   });
   return table(['Group', 'Commands'], rows);
+}
+
+function metricList(metrics: MetricTable): string {
+  const rows = Object.entries(metrics).map(([name, { kind, labels, help, check = '' }]) => [
+    `\`${name}${labels ? `{${labels.join(',')}}` : ''}\``,
+    kind,
+    help,
+    check,
+  ]);
+  return table(['Metric', 'Type', 'Meaning', 'Check when'], rows);
 }
 
 /** A row for each setting: key, variable, meaning, default. */

@@ -8,21 +8,20 @@ import { EtcdServer } from './server/server.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { measure } from '../member/metric.ts';
 
+// prettier-ignore
 export const ETCD_METRICS: Metrics<EtcdActivity & { readonly store: StoreView }> = {
-  quorate_etcd_revision: { help: 'Current revision of the etcd API.', read: ({ store }) => store.revision },
-  quorate_etcd_compact_revision: {
-    help: 'Oldest revision that can be read or watched.',
-    read: ({ store }) => store.compactRevision,
-  },
-  quorate_etcd_keys: { help: 'Keys of the etcd API.', read: ({ store }) => store.keyCount },
-  quorate_etcd_history_changes: { help: 'Changes in the history of the etcd API.', read: ({ store }) => store.changeCount },
-  quorate_etcd_leases: { help: 'Leases of the etcd API.', read: ({ store }) => leaseCount(store) },
-  quorate_etcd_bytes: {
-    help: 'Part of quorate_data_bytes that belongs to the etcd API.',
-    read: ({ store }) => store.space.bytes,
-  },
-  quorate_etcd_watches: { help: 'Watches on this member.', read: ({ watches }) => watches },
-  quorate_etcd_slow_watches: { help: 'Watches that are catching up.', read: ({ slowWatches }) => slowWatches },
+  quorate_etcd_revision: { kind: 'gauge', help: 'Current revision of the etcd API.', read: ({ store }) => store.revision },
+  quorate_etcd_compact_revision: { kind: 'gauge', help: 'Oldest revision that can be read or watched.',
+    read: ({ store }) => store.compactRevision },
+  quorate_etcd_keys: { kind: 'gauge', help: 'Keys of the etcd API.', read: ({ store }) => store.keyCount },
+  quorate_etcd_history_changes: { kind: 'gauge', help: 'Changes in the history of the etcd API.',
+    check: 'it only rises: no client compacts', read: ({ store }) => store.changeCount },
+  quorate_etcd_leases: { kind: 'gauge', help: 'Leases of the etcd API.', read: ({ store }) => leaseCount(store) },
+  quorate_etcd_bytes: { kind: 'gauge', help: 'Part of quorate_data_bytes that belongs to the etcd API.',
+    read: ({ store }) => store.space.bytes },
+  quorate_etcd_watches: { kind: 'gauge', help: 'Watches on this member.', read: ({ watches }) => watches },
+  quorate_etcd_slow_watches: { kind: 'gauge', help: 'Watches that are catching up.',
+    check: 'some stay slow: a compaction will end them', read: ({ slowWatches }) => slowWatches },
 };
 
 export class EtcdInterface implements Interface {

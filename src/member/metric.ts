@@ -1,7 +1,7 @@
-/** How a Prometheus metric is defined. Its value is read on each scrape. */
+/** The metrics of a member and its interfaces. Their values are read on each scrape. */
+import type { MetricTable, ScrapedMetric } from '../system/metrics.ts';
 
-/** By name. */
-export type Metrics<Source> = Readonly<Record<string, { readonly help: string; readonly read: (source: Source) => number }>>;
+export type Metrics<Source> = MetricTable<ScrapedMetric<Source, number>>;
 
 /** By the name of the metric. One that is missing is NaN. */
 export type Measurements = Readonly<Record<string, number>>;

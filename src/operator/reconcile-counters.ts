@@ -1,6 +1,5 @@
 /** Metrics of reconciles, and the last observed state of each cluster. */
-import { Counter, Gauge } from 'prom-client';
-import type { Registry } from 'prom-client';
+import type { Counter, Registry } from 'prom-client';
 import { CONDITION_TYPES } from '../api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../api/storage-cluster.ts';
 import type { ClusterKey } from './observe/objects.ts';
@@ -8,26 +7,70 @@ import type { ActionType } from './plan/step.ts';
 import type { ReconcileMetrics } from './world.ts';
 import type { ArchiveStatus } from '../api/archive-fields.ts';
 import type { ShardingStep } from './plan/sharding.ts';
+import { registerCounter, registerScraped } from '../system/metrics.ts';
+import type { MetricTable, Sample, ScrapedMetric } from '../system/metrics.ts';
 
-const clusterLabels = ['namespace', 'cluster'] as const;
+/** Existing clusters by `<namespace>/<name>`. Deleted clusters are removed from the metrics. */
+type Clusters = Map<string, { readonly key: ClusterKey; readonly status: StorageClusterStatus }>;
+type Reader = Pick<ScrapedMetric<Clusters>, 'labels' | 'read'>;
+
+/** @param labels those besides the namespace and the name of the cluster */
+function perCluster(labels: readonly string[], read: (status: StorageClusterStatus) => readonly Sample[]): Reader {
+  return {
+    labels: ['namespace', 'cluster', ...labels],
+    read: (clusters) =>
+      [...clusters.values()].flatMap(({ key, status }) =>
+        read(status).map(([value, ...own]): Sample => [value, key.namespace, key.name, ...own]),
+      ),
+  };
+}
+
+function perArchive(read: (backup: ArchiveStatus) => number): Reader {
+  return perCluster([], ({ backup }) => (backup ? [[read(backup)]] : []));
+}
+
+const seconds = (time: string | undefined): number => (time === undefined ? 0 : Date.parse(time) / 1000);
+
+// prettier-ignore
+export const CLUSTER_METRICS: MetricTable<ScrapedMetric<Clusters>> = {
+  quorate_operator_clusters: { kind: 'gauge', labels: ['phase'], help: 'StorageClusters, by phase.',
+    check: '`Unavailable`, `Unknown` or `Degraded` for minutes',
+    read: (clusters) => [...clusters.values()].map(({ status }) => [1, status.phase ?? 'Unknown']) },
+  quorate_operator_cluster_condition: { kind: 'gauge', help: 'Conditions of each StorageCluster: 1 True, 0 False, NaN Unknown.',
+    check: "`QuorumAvailable` isn't 1, or `Degraded` isn't 0",
+    ...perCluster(['condition'], (status) => CONDITION_TYPES.map((type) => [valueOf(status, type), type])) },
+  quorate_operator_cluster_blocked: { kind: 'gauge', help: 'Closed gates of each StorageCluster, by gate.',
+    check: 'a [gate](gates.md) stays closed for long',
+    ...perCluster(['gate'], ({ blockedBy }) => (blockedBy ?? []).map(({ gate }) => [1, gate])) },
+  quorate_operator_archive_failing: { kind: 'gauge', help: '1 while archiving fails, else 0.',
+    check: '1: see [backups](../guides/back-up.md)', ...perArchive(({ state }) => Number(state === 'Failing')) },
+  quorate_operator_archive_gap_timestamp_seconds: { kind: 'gauge',
+    help: 'End of the newest period that cannot be restored; 0 if there is none.', check: 'it is recent',
+    ...perArchive(({ gaps }) => seconds(gaps?.at(-1)?.to)) },
+  quorate_operator_archive_recoverable_timestamp_seconds: { kind: 'gauge',
+    help: 'Latest verified time that can be restored; 0 if unknown.', check: 'it is older than you can accept',
+    ...perArchive((backup) => seconds(backup.latestRecoverableTime)) },
+  quorate_operator_archive_backup_timestamp_seconds: { kind: 'gauge', help: 'Time of the newest verified backup; 0 if unknown.',
+    check: 'it is older than 26 hours', ...perArchive((backup) => seconds(backup.lastBackupTime)) },
+};
+
+// prettier-ignore
+export const STEP_METRICS = {
+  quorate_operator_steps_total: { kind: 'counter', labels: ['step', 'outcome'],
+    help: 'Executed steps of plans, by type and outcome.', check: '`failed` rises' },
+  quorate_operator_status_writes_total: { kind: 'counter', help: 'Patches of a status.',
+    check: 'more than one per cluster in 4 minutes while nothing changes' },
+} satisfies MetricTable;
 
 export class ReconcileCounters implements ReconcileMetrics {
-  readonly #steps: Counter<'step' | 'outcome'>;
+  readonly #steps: Counter;
   readonly #statusWrites: Counter;
-  /** Existing clusters by `<namespace>/<name>`. Deleted clusters are removed from the metrics. */
-  readonly #clusters = new Map<string, { readonly key: ClusterKey; readonly status: StorageClusterStatus }>();
+  readonly #clusters: Clusters = new Map();
 
   constructor(registry: Registry) {
-    const registers = [registry];
-    this.#steps = new Counter({
-      name: 'quorate_operator_steps_total',
-      help: 'Executed steps of plans, by type and outcome.',
-      labelNames: ['step', 'outcome'] as const,
-      registers,
-    });
-    this.#statusWrites = new Counter({ name: 'quorate_operator_status_writes_total', help: 'Patches of a status.', registers });
-    this.#registerClusters(registry);
-    this.#registerArchives(registry);
+    this.#steps = registerCounter(registry, STEP_METRICS, 'quorate_operator_steps_total');
+    this.#statusWrites = registerCounter(registry, STEP_METRICS, 'quorate_operator_status_writes_total');
+    registerScraped(registry, CLUSTER_METRICS, this.#clusters);
   }
 
   step(type: ActionType | ShardingStep['type'], outcome: 'done' | 'failed'): void {
@@ -45,71 +88,6 @@ export class ReconcileCounters implements ReconcileMetrics {
   clusterDeleted({ namespace, name }: ClusterKey): void {
     this.#clusters.delete(`${namespace}/${name}`);
   }
-
-  #registerArchives(registry: Registry): void {
-    const register = (name: string, help: string, read: (backup: ArchiveStatus) => number): void => {
-      const collect = (): void => {
-        gauge.reset();
-        for (const { key, status } of this.#clusters.values()) if (status.backup) gauge.set(labelsOf(key), read(status.backup));
-      };
-      const gauge: Gauge = new Gauge({ name, help, labelNames: clusterLabels, registers: [registry], collect });
-    };
-    const seconds = (time: string | undefined): number => (time === undefined ? 0 : Date.parse(time) / 1000);
-    register('quorate_operator_archive_failing', '1 while archiving fails, otherwise 0.', ({ state }) =>
-      Number(state === 'Failing'),
-    );
-    register('quorate_operator_archive_gap_timestamp_seconds', 'End of the newest period that cannot be restored.', ({ gaps }) =>
-      seconds(gaps?.at(-1)?.to),
-    );
-    register('quorate_operator_archive_recoverable_timestamp_seconds', 'Latest verified time that can be restored.', (backup) =>
-      seconds(backup.latestRecoverableTime),
-    );
-    register('quorate_operator_archive_backup_timestamp_seconds', 'Time of the newest verified backup.', (backup) =>
-      seconds(backup.lastBackupTime),
-    );
-  }
-
-  #registerClusters(registry: Registry): void {
-    const registers = [registry];
-    const conditions: Gauge<'namespace' | 'cluster' | 'condition'> = new Gauge({
-      name: 'quorate_operator_cluster_condition',
-      help: 'Conditions of each StorageCluster: 1 True, 0 False, NaN Unknown.',
-      labelNames: [...clusterLabels, 'condition'] as const,
-      registers,
-      collect: () => {
-        conditions.reset();
-        for (const { key, status } of this.#clusters.values()) {
-          for (const condition of CONDITION_TYPES) conditions.set({ ...labelsOf(key), condition }, valueOf(status, condition));
-        }
-      },
-    });
-    const gates: Gauge<'namespace' | 'cluster' | 'gate'> = new Gauge({
-      name: 'quorate_operator_cluster_blocked',
-      help: 'Closed gates of each StorageCluster, by gate.',
-      labelNames: [...clusterLabels, 'gate'] as const,
-      registers,
-      collect: () => {
-        gates.reset();
-        for (const { key, status } of this.#clusters.values()) {
-          for (const { gate } of status.blockedBy ?? []) gates.inc({ ...labelsOf(key), gate });
-        }
-      },
-    });
-    const clusters: Gauge<'phase'> = new Gauge({
-      name: 'quorate_operator_clusters',
-      help: 'StorageClusters, by phase.',
-      labelNames: ['phase'] as const,
-      registers,
-      collect: () => {
-        clusters.reset();
-        for (const { status } of this.#clusters.values()) clusters.inc({ phase: status.phase ?? 'Unknown' });
-      },
-    });
-  }
-}
-
-function labelsOf({ namespace, name }: ClusterKey): { namespace: string; cluster: string } {
-  return { namespace, cluster: name };
 }
 
 /** Unknown is never reported as False (S20). */

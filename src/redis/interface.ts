@@ -16,22 +16,21 @@ import { measure } from '../member/metric.ts';
 const CLIENT_ID_PREFIXES = 1_000_000;
 const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
 
+// prettier-ignore
 export const REDIS_METRICS: Metrics<ClientRegistry> = {
-  quorate_clients: { help: 'Connected clients.', read: ({ count }) => count },
-  quorate_blocked_clients: {
-    help: 'Clients that wait in a blocking command.',
-    read: (clients) => clients.all().filter(({ isBlocked }) => isBlocked).length,
-  },
-  quorate_subscribed_clients: {
-    help: 'Clients with at least one subscription.',
-    read: (clients) => clients.all().filter(isSubscribed).length,
-  },
-  quorate_reads_total: { help: 'Commands of clients that read data.', read: ({ commands }) => commands.totals.reads },
-  quorate_writes_total: { help: 'Commands of clients that can change data.', read: ({ commands }) => commands.totals.writes },
-  quorate_cross_slot_commands_total: {
-    help: 'Commands and transactions that would fail with several shards.',
-    read: ({ commands }) => commands.totals.crossSlot,
-  },
+  quorate_clients: { kind: 'gauge', help: 'Connected clients.', check: 'near `limits.clientsMax`', read: ({ count }) => count },
+  quorate_blocked_clients: { kind: 'gauge', help: 'Clients that wait in a blocking command.',
+    read: (clients) => clients.all().filter(({ isBlocked }) => isBlocked).length },
+  quorate_subscribed_clients: { kind: 'gauge', help: 'Clients with at least one subscription.',
+    read: (clients) => clients.all().filter(isSubscribed).length },
+  quorate_reads_total: { kind: 'counter', help: 'Commands that read data, from clients of this member.',
+    read: ({ commands }) => commands.totals.reads },
+  quorate_writes_total: { kind: 'counter', help: 'Commands that can change data, from clients of this member.',
+    read: ({ commands }) => commands.totals.writes },
+  quorate_cross_slot_commands_total: { kind: 'counter',
+    help: 'Commands and transactions that would fail with several shards, mostly because their keys are in several slots.',
+    check: 'above 0: use [hash tags](compatibility.md#with-several-shards) before you add shards',
+    read: ({ commands }) => commands.totals.crossSlot },
 };
 
 export class RedisInterface implements Interface {

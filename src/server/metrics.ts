@@ -1,176 +1,151 @@
-/** The Prometheus metrics of a node; docs/reference/metrics.md lists them. Their values are read on each scrape. */
-import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
+/** The Prometheus metrics of a node. Their values are read on each scrape. */
+import { collectDefaultMetrics, Registry } from 'prom-client';
 import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../base/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { countSlots, SLOTS } from '../base/slots.ts';
 import { storesContent } from '../member/node-config.ts';
-import { REQUEST_METRIC_NAMES, RequestMetrics } from '../member/request-metrics.ts';
+import { REQUEST_METRICS, RequestMetrics } from '../member/request-metrics.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import { writeLimit } from '../member/writes/write-pace.ts';
 import type { NodeTls } from '../api/tls.ts';
-import type { Metrics } from '../member/metric.ts';
+import type { Measurements, Metrics } from '../member/metric.ts';
+import { registerScraped } from '../system/metrics.ts';
+import type { MetricTable, ScrapedMetric } from '../system/metrics.ts';
 import { REDIS_METRICS } from '../redis/interface.ts';
 import { S3_METRICS } from '../s3/content/object-metrics.ts';
 import { ETCD_METRICS } from '../etcd/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { measure } from '../member/metric.ts';
 
+// prettier-ignore
 const MEMBER_METRICS: Metrics<RunningMember> = {
-  quorate_raft_term: { help: 'Current term.', read: ({ replica }) => replica.status.term },
-  quorate_raft_is_leader: { help: '1 on the leader, else 0.', read: ({ replica }) => (replica.status.role === 'leader' ? 1 : 0) },
-  quorate_raft_has_leader: {
-    help: '1 while this member knows a leader, else 0.',
-    read: ({ replica }) => (replica.status.leader ? 1 : 0),
-  },
-  quorate_raft_last_index: { help: 'Index of the last entry of the log.', read: ({ replica }) => replica.status.lastIndex },
-  quorate_raft_durable_index: {
-    help: 'Highest index on the disk of this member.',
-    read: ({ replica }) => replica.status.durableIndex,
-  },
-  quorate_raft_commit_index: {
-    help: 'Highest committed index known to this member.',
-    read: ({ replica }) => replica.status.commitIndex,
-  },
-  quorate_raft_applied_index: { help: 'Highest applied index.', read: ({ replica }) => replica.appliedIndex },
-  quorate_raft_uncommitted_bytes: {
-    help: 'Bytes proposed and not yet committed.',
-    read: ({ replica }) => replica.status.uncommittedBytes,
-  },
-  quorate_raft_write_limit_bytes: {
+  quorate_raft_term: { kind: 'gauge', help: 'Current term.', check: 'it rises without a restart or failure',
+    read: ({ replica }) => replica.status.term },
+  quorate_raft_is_leader: { kind: 'gauge', help: '1 on the leader, else 0.', check: "a cluster doesn't have exactly one leader",
+    read: ({ replica }) => (replica.status.role === 'leader' ? 1 : 0) },
+  quorate_raft_has_leader: { kind: 'gauge', help: '1 while this member knows a leader, else 0.',
+    read: ({ replica }) => (replica.status.leader ? 1 : 0) },
+  quorate_raft_last_index: { kind: 'gauge', help: 'Index of the last entry of the log.',
+    read: ({ replica }) => replica.status.lastIndex },
+  quorate_raft_durable_index: { kind: 'gauge', help: 'Highest index on the disk of this member.',
+    check: 'it falls behind the last index: the disk is slow', read: ({ replica }) => replica.status.durableIndex },
+  quorate_raft_commit_index: { kind: 'gauge', help: 'Highest committed index known to this member.',
+    read: ({ replica }) => replica.status.commitIndex },
+  quorate_raft_applied_index: { kind: 'gauge', help: 'Highest applied index.', check: "one member doesn't advance",
+    read: ({ replica }) => replica.appliedIndex },
+  quorate_raft_uncommitted_bytes: { kind: 'gauge', help: 'Bytes proposed and not yet committed.',
+    check: 'near `limits.uncommittedBytesMax`: writes wait', read: ({ replica }) => replica.status.uncommittedBytes },
+  quorate_raft_write_limit_bytes: { kind: 'gauge',
     help: 'Limit for client writes in bytes per second while a slower member catches up; 0 if there is no limit.',
-    read: ({ replica }) => writeLimit(replica.status)?.bytesPerSecond ?? 0,
-  },
-  quorate_raft_elections_started: {
-    help: 'Elections started by this member since its last restart.',
-    read: (serving) => serving.electionsStarted,
-  },
-  quorate_raft_leaderships_won: {
-    help: 'Elections won by this member since its last restart.',
-    read: (serving) => serving.leadershipsWon,
-  },
-  quorate_discarded_commands: {
+    check: 'above 0 repeatedly: a member is too slow for what clients write',
+    read: ({ replica }) => writeLimit(replica.status)?.bytesPerSecond ?? 0 },
+  quorate_raft_elections_started: { kind: 'counter', help: 'Elections started by this member since its last restart.',
+    check: 'it rises', read: (serving) => serving.electionsStarted },
+  quorate_raft_leaderships_won: { kind: 'counter', help: 'Elections won by this member since its last restart.',
+    check: 'it rises', read: (serving) => serving.leadershipsWon },
+  quorate_discarded_commands: { kind: 'counter',
     help: 'With PrimaryReplica: log entries with commands that this member discarded because a new primary lacked them, since it last opened its data.',
-    read: ({ replica }) => replica.status.discardedCommands,
-  },
-  quorate_peer_refusals: {
+    check: 'it rises: [acknowledged writes may be lost](../how-it-works/primary-replica.md#what-it-guarantees)',
+    read: ({ replica }) => replica.status.discardedCommands },
+  quorate_peer_refusals: { kind: 'counter',
     help: 'Connections to or from other members that were rejected since the last restart.',
-    read: (serving) => serving.peerRefusals,
-  },
-  quorate_raft_voters: {
-    help: 'Voters of the latest configuration.',
-    read: ({ replica }) => replica.status.configuration.members.filter((member) => member.role === 'voter').length,
-  },
-  quorate_keys: { help: 'Keys in the keyspace.', read: ({ replica }) => replica.state.keys },
-  quorate_data_bytes: { help: 'Size of all keys and values in bytes.', read: ({ replica }) => replica.state.dataBytes },
-  quorate_data_bytes_max: {
-    help: 'Size of the data from which writes that add data are rejected.',
-    read: ({ commands }) => commands.dataBytesMax,
-  },
-  quorate_script_bytes: {
-    help: 'Size of stored scripts and functions in bytes.',
-    read: ({ replica }) => replica.state.scriptBytes,
-  },
-  quorate_owned_slots: {
-    help: 'Hash slots that the shard of this member owns.',
-    read: ({ shards }) => (shards.committed ? countSlots(shards.committed.owned) : shards.isSharded ? 0 : SLOTS),
-  },
-  quorate_forwarded_commands_total: {
+    check: 'it rises: the log has the reason', read: (serving) => serving.peerRefusals },
+  quorate_raft_voters: { kind: 'gauge', help: 'Voters of the latest configuration.',
+    check: 'not equal to `spec.replicas` for long',
+    read: ({ replica }) => replica.status.configuration.members.filter((member) => member.role === 'voter').length },
+  quorate_keys: { kind: 'gauge', help: 'Keys in the keyspace.', read: ({ replica }) => replica.state.keys },
+  quorate_data_bytes: { kind: 'gauge', help: 'Size of all keys and values in bytes.',
+    check: 'near its limit: writes will fail with `OOM`', read: ({ replica }) => replica.state.dataBytes },
+  quorate_data_bytes_max: { kind: 'gauge', help: 'Size of the data from which writes that add data are rejected.',
+    read: ({ commands }) => commands.dataBytesMax },
+  quorate_script_bytes: { kind: 'gauge', help: 'Size of stored scripts and functions in bytes.',
+    check: 'near 16 MiB: `SCRIPT LOAD` and `FUNCTION LOAD` will fail', read: ({ replica }) => replica.state.scriptBytes },
+  quorate_owned_slots: { kind: 'gauge', help: 'Hash slots that the shard of this member owns.',
+    check: 'the sum over all leaders stays below 16384',
+    read: ({ shards }) => (shards.committed ? countSlots(shards.committed.owned) : shards.isSharded ? 0 : SLOTS) },
+  quorate_forwarded_commands_total: { kind: 'counter',
     help: 'Commands and transactions of clients that this member forwarded to another shard.',
-    read: ({ shards }) => shards.forwarded,
-  },
-  quorate_redirections_total: { help: 'MOVED replies to cluster clients.', read: ({ shards }) => shards.redirections },
-  quorate_feature_level: { help: 'Active feature level.', read: ({ replica }) => replica.state.featureLevel },
-  quorate_wal_disk_bytes: { help: 'Size of the log on disk in bytes.', read: (serving) => serving.logDiskBytes },
-  quorate_wal_batches: {
-    help: 'Batches of log entries written to disk since the member was created. Each takes one sync.',
-    read: (serving) => serving.logBatches,
-  },
-  quorate_wal_sync_seconds_sum: {
-    help: 'Time spent writing and syncing the log since the last restart.',
-    read: ({ logSyncs }) => logSyncs.totalMs / 1000,
-  },
-  quorate_wal_sync_seconds_count: { help: 'Syncs of the log since the last restart.', read: ({ logSyncs }) => logSyncs.count },
-  quorate_commit_seconds_sum: {
-    help: 'Time from proposing entries until they were committed and applied, while this member led.',
-    read: ({ commitTimes }) => commitTimes.durations.totalMs / 1000,
-  },
-  quorate_commit_seconds_count: {
-    help: 'Entries committed while this member led.',
-    read: ({ commitTimes }) => commitTimes.durations.count,
-  },
-  quorate_disk_free_bytes: {
-    help: 'Free bytes of the volume; NaN while unknown.',
-    read: ({ diskWatch }) => diskWatch.freeBytes ?? NaN,
-  },
-  quorate_disk_total_bytes: {
-    help: 'Size of the volume in bytes; NaN while unknown.',
-    read: ({ diskWatch }) => diskWatch.totalBytes ?? NaN,
-  },
-  quorate_scrub_passes: {
-    help: 'Completed scrubs of the disk since the last restart.',
-    read: ({ scrubber }) => scrubber.passes,
-  },
-  quorate_scrub_damages: {
-    help: 'Damaged files found since the last restart (S11).',
-    read: ({ scrubber }) => scrubber.damagesFound,
-  },
-  quorate_healing: {
-    help: '1 while entries lost by a damaged disk are restored from other members (S11), else 0.',
-    read: ({ replica }) => (replica.status.healing ? 1 : 0),
-  },
-  quorate_full: {
-    help: '1 while writes that need more space are rejected (S17), else 0.',
-    read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1),
-  },
+    read: ({ shards }) => shards.forwarded },
+  quorate_redirections_total: { kind: 'counter', help: 'MOVED replies to cluster clients.',
+    check: "it keeps rising while no slots move: a client doesn't refresh its topology",
+    read: ({ shards }) => shards.redirections },
+  quorate_feature_level: { kind: 'gauge', help: 'Active feature level.', read: ({ replica }) => replica.state.featureLevel },
+  quorate_wal_disk_bytes: { kind: 'gauge', help: 'Size of the log on disk in bytes.', read: (serving) => serving.logDiskBytes },
+  quorate_wal_batches: { kind: 'counter',
+    help: 'Batches of log entries written to disk since the member was created. Each takes one sync, and many writes share a batch.',
+    read: (serving) => serving.logBatches },
+  quorate_wal_sync_seconds_sum: { kind: 'counter', help: 'Time spent writing and syncing the log since the last restart.',
+    check: 'the mean rises: the disk is slow', read: ({ logSyncs }) => logSyncs.totalMs / 1000 },
+  quorate_wal_sync_seconds_count: { kind: 'counter', help: 'Syncs of the log since the last restart.',
+    read: ({ logSyncs }) => logSyncs.count },
+  quorate_commit_seconds_sum: { kind: 'counter',
+    help: 'Time from proposing entries until they were committed and applied, while this member led.', check: 'the mean rises',
+    read: ({ commitTimes }) => commitTimes.durations.totalMs / 1000 },
+  quorate_commit_seconds_count: { kind: 'counter', help: 'Entries committed while this member led.',
+    read: ({ commitTimes }) => commitTimes.durations.count },
+  quorate_disk_free_bytes: { kind: 'gauge', help: 'Free bytes of the volume; NaN while unknown.', check: 'it is low',
+    read: ({ diskWatch }) => diskWatch.freeBytes ?? NaN },
+  quorate_disk_total_bytes: { kind: 'gauge', help: 'Size of the volume in bytes; NaN while unknown.',
+    read: ({ diskWatch }) => diskWatch.totalBytes ?? NaN },
+  quorate_scrub_passes: { kind: 'counter', help: 'Completed checks of the files on disk since the last restart.',
+    read: ({ scrubber }) => scrubber.passes },
+  quorate_scrub_damages: { kind: 'counter', help: 'Damaged files found since the last restart.',
+    check: 'it rises: check the disk', read: ({ scrubber }) => scrubber.damagesFound },
+  quorate_healing: { kind: 'gauge', help: '1 while the member copies entries that a damaged disk lost, else 0.',
+    check: '1: check the disk', read: ({ replica }) => (replica.status.healing ? 1 : 0) },
+  quorate_full: { kind: 'gauge', help: '1 while writes that add data are rejected, else 0.', check: '1',
+    read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1) },
 };
 
+// prettier-ignore
 const TLS_METRICS: Metrics<NodeTls> = {
-  quorate_certificate_start_timestamp_seconds: {
-    help: 'When the certificate in use became valid; NaN without TLS.',
-    read: ({ validFromMs }) => validFromMs / 1000,
-  },
-  quorate_certificate_expiry_timestamp_seconds: {
-    help: 'When the certificate in use expires; NaN without TLS.',
-    read: ({ expiresAtMs }) => expiresAtMs / 1000,
-  },
-  quorate_plain_text_clients: {
+  quorate_certificate_start_timestamp_seconds: { kind: 'gauge',
+    help: 'When the certificate in use became valid; NaN without TLS.', read: ({ validFromMs }) => validFromMs / 1000 },
+  quorate_certificate_expiry_timestamp_seconds: { kind: 'gauge', help: 'When the certificate in use expires; NaN without TLS.',
+    check: 'less than a tenth of its life is left', read: ({ expiresAtMs }) => expiresAtMs / 1000 },
+  quorate_plain_text_clients: { kind: 'gauge',
     help: 'Connected clients that do not use TLS; NaN if the member has no certificate.',
-    read: ({ plainTextClients }) => plainTextClients,
-  },
+    read: ({ plainTextClients }) => plainTextClients },
 };
 
 /** They also have values while the member has no open data. */
+// prettier-ignore
 const NODE_METRICS: Metrics<StorageNode> = {
-  quorate_ready: { help: '1 while ready (S21), else 0.', read: (node) => (node.readiness().ready ? 1 : 0) },
-  quorate_write_gap_seconds_total: {
-    help: 'Time in which clients of this member waited for writes, and none was acknowledged.',
-    read: ({ writeGaps }) => writeGaps.totalMs / 1000,
-  },
-  quorate_chunk_free_bytes: {
-    help: 'Free bytes of the volume that objects may use; NaN while unknown, and without the S3 API.',
+  quorate_ready: { kind: 'gauge', help: '1 while the member is ready, else 0.', check: '0 for minutes',
+    read: (node) => (node.readiness().ready ? 1 : 0) },
+  quorate_write_gap_seconds_total: { kind: 'counter',
+    help: 'Time in which clients of this member waited for writes and none was acknowledged, counting gaps of 100 ms or more.',
+    check: 'it rises without a failover: a disk or a CPU stalls', read: ({ writeGaps }) => writeGaps.totalMs / 1000 },
+  quorate_chunk_free_bytes: { kind: 'gauge',
+    help: 'Free bytes of the volume that objects may use, after the reserve for the log; NaN while unknown.',
+    check: 'near 0: uploads will fail with status 507',
     read: ({ serving, config }) => {
       const freeBytes = serving?.diskWatch.freeBytes ?? null;
       return freeBytes === null || !storesContent(config) ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax);
-    },
-  },
+    } },
 };
 
+// prettier-ignore
 const CONFIRMATION_METRICS: Metrics<Durations> = {
-  quorate_confirm_seconds_sum: {
+  quorate_confirm_seconds_sum: { kind: 'counter',
     help: 'Time until a majority confirmed this leader, a round trip without a disk.',
-    read: ({ totalMs }) => totalMs / 1000,
-  },
-  quorate_confirm_seconds_count: {
-    help: 'Confirmations of this leader that `GET /status?confirm=true` requested.',
-    read: ({ count }) => count,
-  },
+    check: 'the mean rises: the network or the CPU is slow', read: ({ totalMs }) => totalMs / 1000 },
+  quorate_confirm_seconds_count: { kind: 'counter',
+    help: 'Confirmations of this leader that `GET /status?confirm=true` requested.', read: ({ count }) => count },
 };
 
-const scraped = {
-  ...MEMBER_METRICS,
+// prettier-ignore
+const BUILD_METRICS: MetricTable<ScrapedMetric<null>> = {
+  quorate_build_info: { kind: 'gauge', labels: ['version', 'feature_level_max'],
+    help: 'Always 1; the labels describe this build.', check: 'members differ long after an update',
+    read: () => [[1, BUILD_VERSION, String(FEATURE_LEVEL_MAX)]] },
+};
+
+const measured = {
   ...NODE_METRICS,
+  ...MEMBER_METRICS,
   ...CONFIRMATION_METRICS,
   ...TLS_METRICS,
   ...REDIS_METRICS,
@@ -178,39 +153,18 @@ const scraped = {
   ...ETCD_METRICS,
 };
 
-/** All Quorate metrics of a node; docs/reference/metrics.md describes them. */
-export const METRIC_NAMES: readonly string[] = [...Object.keys(scraped), ...REQUEST_METRIC_NAMES, 'quorate_build_info'];
-
-/** The names of other counters end in `_total`, `_sum` or `_count`. */
-const COUNTERS_WITHOUT_SUFFIX = new Set([
-  'quorate_raft_elections_started',
-  'quorate_raft_leaderships_won',
-  'quorate_discarded_commands',
-  'quorate_peer_refusals',
-  'quorate_wal_batches',
-  'quorate_scrub_passes',
-  'quorate_scrub_damages',
-]);
+export const ALL_NODE_METRICS: MetricTable = { ...BUILD_METRICS, ...measured, ...REQUEST_METRICS };
 
 export class NodeMetrics {
   readonly #registry = new Registry();
   readonly requests = { s3: new RequestMetrics('s3', this.#registry), etcd: new RequestMetrics('etcd', this.#registry) };
-  readonly #metrics = new Map<string, Counter | Gauge>();
+  #values: Measurements = {};
 
   constructor() {
     collectDefaultMetrics({ register: this.#registry });
-    const registers = [this.#registry];
-    for (const [name, { help }] of Object.entries(scraped)) {
-      const isCounter = /_(total|sum|count)$/.test(name) || COUNTERS_WITHOUT_SUFFIX.has(name);
-      this.#metrics.set(name, isCounter ? new Counter({ name, help, registers }) : new Gauge({ name, help, registers }));
-    }
-    const build = new Gauge({
-      name: 'quorate_build_info',
-      help: 'This build.',
-      labelNames: ['version', 'feature_level_max'],
-      registers,
-    });
-    build.set({ version: BUILD_VERSION, feature_level_max: String(FEATURE_LEVEL_MAX) }, 1);
+    registerScraped(this.#registry, BUILD_METRICS, null);
+    for (const [name, metric] of Object.entries(measured))
+      registerScraped(this.#registry, { [name]: { ...metric, read: () => this.#values[name] ?? NaN } }, null);
   }
 
   async render(
@@ -219,21 +173,14 @@ export class NodeMetrics {
     confirmations: Durations,
     tls?: NodeTls,
   ): Promise<{ readonly contentType: string; readonly text: string }> {
-    const own = [
+    const parts = [
       measure(MEMBER_METRICS, node.serving),
       measure(NODE_METRICS, node),
       measure(CONFIRMATION_METRICS, confirmations),
+      measure(TLS_METRICS, tls),
+      ...interfaces.map((each) => each.measure()),
     ];
-    const values = new Map(
-      [...own, measure(TLS_METRICS, tls), ...interfaces.map((each) => each.measure())].flatMap((each) => Object.entries(each)),
-    );
-    for (const [name, metric] of this.#metrics) {
-      const value = values.get(name) ?? NaN;
-      if (metric instanceof Counter) {
-        metric.reset();
-        metric.inc(value);
-      } else metric.set(value);
-    }
+    this.#values = Object.fromEntries(parts.flatMap((each) => Object.entries(each)));
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
   }
 }

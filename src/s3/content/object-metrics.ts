@@ -1,4 +1,4 @@
-/** The Prometheus metrics of objects; docs/reference/metrics.md lists them. */
+/** The Prometheus metrics of objects. */
 import type { NodeObjects } from '../../api/node-status.ts';
 import type { Metrics } from '../../member/metric.ts';
 
@@ -19,37 +19,37 @@ export class ObjectActivity {
   searchedAs: string | null = null;
 }
 
+// prettier-ignore
 export const S3_METRICS: Metrics<NodeObjects & { readonly activity: ObjectActivity }> = {
-  quorate_buckets: { help: 'Buckets of the S3 API.', read: ({ buckets }) => buckets },
-  quorate_multipart_uploads: { help: 'Multipart uploads in progress.', read: ({ uploads }) => uploads },
-  quorate_object_memory_bytes: {
-    help: 'Part of quorate_data_bytes that belongs to the S3 API.',
-    read: ({ memoryBytes = NaN }) => memoryBytes,
-  },
-  quorate_objects: { help: 'Objects in all buckets.', read: ({ objects }) => objects },
-  quorate_chunks: { help: 'Chunks of objects and multipart uploads.', read: ({ chunks }) => chunks },
-  quorate_chunk_bytes: { help: 'Size of one copy of all chunks.', read: ({ chunkBytes }) => chunkBytes },
-  quorate_chunks_missing: { help: 'Chunks that this member still has to copy.', read: ({ missingChunks }) => missingChunks },
-  quorate_chunks_lacking_copies: {
-    help: 'Chunks that no majority of the voters holds (S26).',
-    read: ({ chunksLackingCopies }) => chunksLackingCopies,
-  },
-  quorate_chunks_lost: { help: 'Chunks without an intact copy.', read: ({ chunksWithoutCopies }) => chunksWithoutCopies },
-  quorate_chunks_full: { help: '1 while the disk has no room for chunks, else 0.', read: ({ isFull }) => Number(isFull) },
-  quorate_garbage_blobs: { help: 'Blobs that not all members have deleted yet.', read: ({ garbageBlobs }) => garbageBlobs },
-  quorate_chunks_copied_total: {
-    help: 'Chunks copied from other members in the background.',
-    read: ({ activity }) => activity.copiedChunks,
-  },
-  quorate_chunks_deleted_total: { help: 'Chunks deleted as garbage.', read: ({ activity }) => activity.deletedChunks },
-  quorate_chunk_damages_total: {
-    help: 'Blobs with a damaged or lost file on this member.',
-    read: ({ activity }) => activity.damagedBlobs,
-  },
-  quorate_chunk_scrub_passes_total: {
-    help: 'Completed checks of all chunks of this member.',
-    read: ({ activity }) => activity.scrubPasses,
-  },
-  quorate_s3_received_bytes_total: { help: 'Bytes of the bodies of requests.', read: ({ activity }) => activity.receivedBytes },
-  quorate_s3_sent_bytes_total: { help: 'Bytes of objects sent to clients.', read: ({ activity }) => activity.sentBytes },
+  quorate_buckets: { kind: 'gauge', help: 'Buckets of the S3 API.', read: ({ buckets }) => buckets },
+  quorate_multipart_uploads: { kind: 'gauge', help: 'Multipart uploads in progress.',
+    check: "it keeps rising: a client doesn't complete them", read: ({ uploads }) => uploads },
+  quorate_object_memory_bytes: { kind: 'gauge',
+    help: 'Part of quorate_data_bytes for the names of objects, and for objects of up to 1 KiB.',
+    read: ({ memoryBytes = NaN }) => memoryBytes },
+  quorate_objects: { kind: 'gauge', help: 'Objects in all buckets.', read: ({ objects }) => objects },
+  quorate_chunks: { kind: 'gauge', help: 'Chunks of objects and multipart uploads.', read: ({ chunks }) => chunks },
+  quorate_chunk_bytes: { kind: 'gauge', help: 'Size of one copy of all chunks.', read: ({ chunkBytes }) => chunkBytes },
+  quorate_chunks_missing: { kind: 'gauge', help: 'Chunks that this member still has to copy.', check: "it doesn't fall",
+    read: ({ missingChunks }) => missingChunks },
+  quorate_chunks_lacking_copies: { kind: 'gauge', help: 'Chunks that no majority of the voters holds.',
+    check: 'not 0 for minutes', read: ({ chunksLackingCopies }) => chunksLackingCopies },
+  quorate_chunks_lost: { kind: 'gauge', help: 'Chunks without an intact copy; they also count as lacking copies.',
+    check: "not 0: some objects can't be read", read: ({ chunksWithoutCopies }) => chunksWithoutCopies },
+  quorate_chunks_full: { kind: 'gauge', help: '1 while the disk has no room for chunks, else 0.', check: '1',
+    read: ({ isFull }) => Number(isFull) },
+  quorate_garbage_blobs: { kind: 'gauge', help: 'Deleted content whose files some member may still have.',
+    check: 'it keeps rising: a member is down', read: ({ garbageBlobs }) => garbageBlobs },
+  quorate_chunks_copied_total: { kind: 'counter', help: 'Chunks copied from other members in the background.',
+    read: ({ activity }) => activity.copiedChunks },
+  quorate_chunks_deleted_total: { kind: 'counter', help: 'Chunks deleted as garbage.',
+    read: ({ activity }) => activity.deletedChunks },
+  quorate_chunk_damages_total: { kind: 'counter', help: 'Blobs with a damaged or lost file on this member.',
+    check: 'it rises: check the disk', read: ({ activity }) => activity.damagedBlobs },
+  quorate_chunk_scrub_passes_total: { kind: 'counter', help: 'Completed checks of all chunks of this member.',
+    read: ({ activity }) => activity.scrubPasses },
+  quorate_s3_received_bytes_total: { kind: 'counter', help: 'Bytes of the bodies of S3 requests.',
+    read: ({ activity }) => activity.receivedBytes },
+  quorate_s3_sent_bytes_total: { kind: 'counter', help: 'Bytes of objects sent to clients.',
+    read: ({ activity }) => activity.sentBytes },
 };
