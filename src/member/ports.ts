@@ -1,7 +1,7 @@
 /**
  * Everything outside of a node: disk (src/disk/disk.ts), clock (src/base/clock.ts), random numbers (src/base/random.ts) and
  * the network to the other members (src/net/peer/peer-network.ts). Production connects them to the machine, a simulation to a
- * virtual world. Apart from these, only `clients/client-server.ts` and src/wire do I/O.
+ * virtual world. Apart from these, a member only reads its secrets from files.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';

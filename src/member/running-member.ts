@@ -5,7 +5,7 @@
 import type { SnapshotToSend } from '../consensus/core.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../base/build.ts';
 import type { MemberId } from '../base/ids.ts';
-import type { WriteAheadLog } from '../disk/types.ts';
+import type { WriteAheadLog, Identity, Membership } from '../disk/types.ts';
 import type { PeerFrame } from '../net/peer/frame.ts';
 import type { PeerIdentity, RefusalCode } from '../net/peer/handshake.ts';
 import { AdminHandler } from './membership/admin-part.ts';
@@ -22,7 +22,7 @@ import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
 import { ProtocolSwitch } from './membership/protocol-switch.ts';
-import type { PeerAddress, PeerHandler } from './ports.ts';
+import type { PeerAddress, PeerHandler, NodePorts } from './ports.ts';
 import { CommitNotices } from './reads/commit-notices.ts';
 import { ReadHandler } from './reads/read-part.ts';
 import { WaitingReads } from './reads/waiting-reads.ts';
@@ -38,13 +38,66 @@ import { SnapshotSender } from './snapshots/sender.ts';
 import { SnapshotTaker } from './snapshots/taker.ts';
 import { WriteThrottleLog } from './writes/write-pace.ts';
 import { LogTail } from './snapshots/log-tail.ts';
-import type { OpenedParts, RunningMemberParts } from './serving-parts.ts';
 import { Relay } from './shards/relay.ts';
 import { ShardPart } from './shards/shard-part.ts';
-import { SpaceChanges } from './spaces/space-changes.ts';
+import { SpaceChanges } from './spaces/space-service.ts';
 import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
 import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
+import type { SnapshotFiles } from '../disk/snapshot-files.ts';
+import type { Subscriptions } from './channels/subscriptions.ts';
+import type { CoreInForce } from './core-host.ts';
+import type { Divergence } from './integrity/state-hashes.ts';
+import type { Log } from './log.ts';
+import type { CreateCore, ProtocolEvents } from './membership/protocol-switch.ts';
+import type { NodeConfig } from './node-config.ts';
+import type { ReplicaParts } from './replica.ts';
+import type { LocalNode } from './shards/local-node.ts';
+import type { Admission } from './writes/admission.ts';
+import type { Catalog } from '../store/catalog.ts';
+
+/** Events that the storage node must handle immediately. */
+export interface RunningMemberEvents extends ProtocolEvents {
+  /** A confirmed leader reports that this id was removed (rule S3). May be called more than once. */
+  removed(id: MemberId, removedAt: number): void;
+  outdatedVolume(message: string): void;
+  higherGeneration(message: string): void;
+  poisoned(index: number, error: unknown): void;
+  /** The states of members differ (rule S15). */
+  diverged(divergence: Divergence): void;
+  /** The entries that a damaged disk had lost are on disk again (rule S11). */
+  healed(): void;
+  /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
+  rolledBack(): void;
+}
+
+export interface RunningMemberParts {
+  readonly config: NodeConfig;
+  readonly catalog: Catalog;
+  readonly identity: Identity;
+  readonly membership: Membership;
+  readonly folder: string;
+  readonly ports: NodePorts;
+  readonly admission: Admission;
+  readonly subscriptions: Subscriptions;
+  readonly spaceListeners: ReadonlySet<() => void>;
+  readonly target: LocalNode;
+  /** The level that a new cluster starts with, if this process has helped to create it; otherwise 1 (rule S16). */
+  readonly firstFeatureLevel: number;
+  readonly log: Log;
+  readonly events: RunningMemberEvents;
+}
+
+/** The result of opening the log and the newest snapshot (open-member.ts). */
+interface OpenedParts {
+  readonly inForce: CoreInForce;
+  readonly createCore: CreateCore;
+  readonly state: ReplicaParts['state'];
+  readonly log: WriteAheadLog;
+  readonly files: SnapshotFiles;
+  readonly appliedIndex: number;
+  readonly peerMemory: ReplicaParts['peerMemory'];
+}
 
 export class RunningMember implements PeerHandler {
   readonly replica: Replica;

@@ -23,18 +23,18 @@ import type { NodeConfig } from './node-config.ts';
 import { NodeService } from './calls/node-service.ts';
 import { recordPoison, POISON_STARTS_MAX, readPoison } from './integrity/poison.ts';
 import type { Poison } from './integrity/poison.ts';
-import { haltOf, haltOfFence } from './integrity/halts.ts';
 import { readinessOf } from './readiness.ts';
 import type { Readiness } from './readiness.ts';
 import type { NodePorts } from './ports.ts';
-import { canRepair, openMember } from './open-serving.ts';
+import { canRepair, openMember } from './open-member.ts';
 import { keepEvidence } from './integrity/evidence.ts';
 import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
-import type { RunningMember } from './running-member.ts';
-import type { RunningMemberEvents } from './serving-parts.ts';
+import type { RunningMember, RunningMemberEvents } from './running-member.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { Catalog } from '../store/catalog.ts';
+
+const FENCING_REASONS = ['OutdatedVolume', 'HigherGeneration', 'LogCorrupt', 'StateDiverged'] as const;
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -462,4 +462,14 @@ export class StorageNode {
     this.#last = turn.catch(() => null);
     return turn;
   }
+}
+
+/** A different state is evidence of a bug, so a person should examine the member before it is replaced. */
+function haltOf(reason: Halt['reason'], message: string): Halt {
+  return { reason, message, needsReplacement: reason !== 'StateDiverged' };
+}
+
+/** @param fenced the text in the identity file, which begins with the reason */
+function haltOfFence(fenced: string): Halt {
+  return haltOf(FENCING_REASONS.find((reason) => fenced.startsWith(reason)) ?? 'LogCorrupt', fenced);
 }

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { RestoreDataRequest, RestoreRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
-import { StateMachineRestorer } from '../store/restorer.ts';
+import { StateMachineRestorer } from '../store/state-machine.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import { soleMemberBase, writeNewMember } from '../backup/recovery/new-member.ts';
 import { present } from '../base/assert.ts';

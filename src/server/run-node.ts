@@ -8,7 +8,7 @@ import { lockFolder } from '../disk/folder-lock.ts';
 import { openNodeDisk } from '../disk/node-disk.ts';
 import { NodeHttpServer } from './http-server.ts';
 import type { MemberNetwork } from '../net/peer/network.ts';
-import { openTcpNetwork } from '../net/peer/tcp-network.ts';
+import { openTcpNetwork } from '../net/peer/tcp-transport.ts';
 import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';

@@ -2,14 +2,13 @@
 import { assert } from '../base/assert.ts';
 import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
-import { NO_KEY } from './branch.ts';
+import { NO_KEY, RecordTree } from './record-tree.ts';
 import { Deadlines } from './deadlines.ts';
 import { Entry, entryBytes } from './entry.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
 import type { Page } from './page.ts';
 import { loadRecord } from './record.ts';
-import { RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';

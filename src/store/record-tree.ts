@@ -4,12 +4,27 @@
  * trees copy a node and the path to it before they change it. This allows commands to run while a snapshot is written.
  */
 import { present } from '../base/assert.ts';
-import { childAt, NO_KEY, sizeOf } from './branch.ts';
-import type { Branch, Node } from './branch.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
 import { hasOwnScratch, takeScratch, unpooled } from './record.ts';
-import { walkPages, walkRecords } from './tree-walk.ts';
 import type { ExternalValue } from './value.ts';
+
+export const NO_KEY = Buffer.alloc(0);
+
+/**
+ * `orders[i]` and `keys[i]` are a lower bound for the records of child i, and greater than all records of child i-1. Those of
+ * child 0 are never read.
+ */
+interface Branch {
+  readonly isPage: false;
+  readonly owner: object;
+  /** Number of records below this branch. */
+  size: number;
+  orders: number[];
+  keys: Buffer[];
+  children: Node[];
+}
+
+type Node = Page | Branch;
 
 const CHILDREN_MAX = 128;
 const CHILDREN_MIN = CHILDREN_MAX / 4;
@@ -438,4 +453,78 @@ export class RecordTree {
       return;
     }
   }
+}
+
+/** Records from a rank on, forwards or backwards. */
+function* walkRecords(root: Node, rank: number, isBackwards: boolean): Generator<RecordLocation, void, undefined> {
+  if (rank < 0 || rank >= sizeOf(root)) return;
+  const path: { readonly branch: Branch; at: number }[] = [];
+  let node: Node = root;
+  let left = rank;
+  while (!node.isPage) {
+    let at = 0;
+    for (; left >= sizeOf(present(node.children[at], INSIDE)); at += 1) left -= sizeOf(present(node.children[at], INSIDE));
+    path.push({ branch: node, at });
+    node = present(node.children[at], INSIDE);
+  }
+  const step = isBackwards ? -1 : 1;
+  for (;;) {
+    for (let at = left; at >= 0 && at < node.count; at += step) yield { page: node, at };
+    for (let last = path.at(-1); last; last = path.at(-1)) {
+      last.at += step;
+      if (last.branch.children[last.at]) break;
+      path.pop();
+    }
+    const last = path.at(-1);
+    if (!last) return;
+    let next: Node = present(last.branch.children[last.at], INSIDE);
+    while (!next.isPage) {
+      const at: number = isBackwards ? next.children.length - 1 : 0;
+      path.push({ branch: next, at });
+      next = present(next.children[at], INSIDE);
+    }
+    node = next;
+    left = isBackwards ? node.count - 1 : 0;
+  }
+}
+
+/** The first record at or after `order`, then the first one of each later page. */
+function* walkPages(root: Node, order: number): Generator<RecordLocation, void, undefined> {
+  const path: { readonly branch: Branch; next: number }[] = [];
+  let node: Node | undefined = root;
+  let isFirst = true;
+  while (node) {
+    while (!node.isPage) {
+      const step: number = isFirst ? childAt(node, order, NO_KEY) : 0;
+      path.push({ branch: node, next: step + 1 });
+      node = present(node.children[step], INSIDE);
+    }
+    yield { page: node, at: isFirst ? node.lowerBound(order, NO_KEY) : 0 };
+    isFirst = false;
+    node = undefined;
+    for (let last = path.at(-1); last && !node; last = path.at(-1)) {
+      node = last.branch.children[last.next];
+      last.next += 1;
+      if (!node) path.pop();
+    }
+  }
+}
+
+/** The inner nodes of a RecordTree. */
+function sizeOf(node: Node): number {
+  return node.isPage ? node.count : node.size;
+}
+
+/** The index of the only child that can contain (order, key): the last one whose lower bound is not greater. */
+function childAt({ orders, keys }: Branch, order: number, key: Buffer): number {
+  let low = 1;
+  let high = orders.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const middleOrder = orders[middle] ?? 0;
+    const isAbove = middleOrder === order ? Buffer.compare(keys[middle] ?? NO_KEY, key) > 0 : middleOrder > order;
+    if (isAbove) high = middle;
+    else low = middle + 1;
+  }
+  return low - 1;
 }

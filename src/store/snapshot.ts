@@ -18,7 +18,6 @@ import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX
 import { SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
 import { copyBytes, partsOf, LONG_RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
-import { decodeSettings, encodeSettings } from './snapshot-settings.ts';
 import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
@@ -26,6 +25,11 @@ import type { Tombstone } from './tombstones.ts';
 import { LargeValue, valueBytes, valueOf } from './value.ts';
 import type { ExternalValue } from './value.ts';
 import type { Catalog } from './catalog.ts';
+import { decodeBatch, encodeBatch } from './batch-codec.ts';
+import { NotifiedEvents } from './notifications.ts';
+import { SCRIPT_KINDS } from './scripts.ts';
+import { ShardState } from './shard/shard-state.ts';
+import { SlotWrites } from './shard/slot-writes.ts';
 
 export const STATE_FORMAT_VERSION = 3;
 /** From feature level 2 on. The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
@@ -422,4 +426,46 @@ export class KeyspaceReader {
     this.#lastKeyLength = bytes.length;
     database.keysRead += 1;
   }
+}
+
+/** The part of a snapshot that belongs to no database: settings, blocked commands, scripts, function libraries and slots. */
+function encodeSettings(keyspace: Keyspace): Buffer {
+  const { notifiedEvents, scripts, waiters, shard } = keyspace;
+  const waiting = [...waiters.all()];
+  const blocked = waiting.map(({ id, command }) => ({ type: 'blocking', waiter: id, command }) as const);
+  const writer = new ByteWriter();
+  writer.bytes(encodeBatch({ timeMs: 0, operations: [{ type: 'notify-events', flags: notifiedEvents.text }, ...blocked] }));
+  for (const { deadlineMs } of waiting) writer.uint53(deadlineMs === null ? 0 : deadlineMs + 1);
+  const stored = scripts.stored();
+  writer.uint32(stored.length);
+  for (const { kind, source } of stored) writer.uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
+  if (shard) keyspace.slotWrites.write(writer.bytes(Buffer.from(shard.toText())));
+  return writer.view();
+}
+
+function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
+  const reader = new ByteReader(bytes);
+  for (const operation of decodeBatch(reader.bytes(), keyspace.catalog).operations) {
+    if (operation.type === 'notify-events') {
+      keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? NotifiedEvents.none;
+    } else if (operation.type === 'blocking') {
+      const deadline = reader.uint53();
+      const waiter = {
+        id: operation.waiter,
+        command: operation.command.kept(),
+        deadlineMs: deadline === 0 ? null : deadline - 1,
+      };
+      keyspace.waiters.add(waiter);
+    }
+  }
+  for (let left = reader.uint32(); left > 0; left -= 1) {
+    const kind = SCRIPT_KINDS[reader.uint8()];
+    if (!kind) throw new MalformedBytesError('a state has a script of an unknown kind');
+    keyspace.scripts.restore(kind, reader.bytes());
+  }
+  if (reader.remaining > 0) {
+    keyspace.shard = ShardState.fromText(reader.bytes().toString());
+    keyspace.slotWrites = SlotWrites.read(reader);
+  }
+  reader.end();
 }

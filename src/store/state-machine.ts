@@ -24,7 +24,7 @@ import { loadOf } from './shard/load.ts';
 import type { LoadPart } from './shard/load.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { keysIn } from './shard/steps.ts';
-import { keyspaceChunks } from './snapshot.ts';
+import { keyspaceChunks, KeyspaceReader } from './snapshot.ts';
 import type { Spaces } from './spaces/spaces.ts';
 import type { StateHash } from './state-hash.ts';
 import type { Value } from './value.ts';
@@ -310,5 +310,28 @@ export class StateMachine {
 
   loadOf(slots: readonly SlotRange[], nowMs: number): readonly LoadPart[] {
     return loadOf(this.#keyspace, slots, nowMs);
+  }
+}
+
+/** Restores a state from the bytes of `StateMachine.chunks`, however they are split. */
+export class StateMachineRestorer {
+  readonly #reader: KeyspaceReader;
+  #finished = false;
+
+  constructor(catalog: Catalog) {
+    this.#reader = new KeyspaceReader(catalog);
+  }
+
+  /** @throws MalformedBytesError if the bytes are not a state, or have an unknown format version */
+  push(chunk: Uint8Array): void {
+    assert(!this.#finished, 'push is not called after finish');
+    this.#reader.push(chunk);
+  }
+
+  /** @throws MalformedBytesError if bytes are missing */
+  finish(): StateMachine {
+    assert(!this.#finished, 'finish is called only once');
+    this.#finished = true;
+    return new StateMachine(this.#reader.finish());
   }
 }

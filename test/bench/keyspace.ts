@@ -7,8 +7,7 @@
 import { encodeBatch } from '../../src/store/batch-codec.ts';
 import { Command } from '../../src/store/command.ts';
 import { commandTable } from '../../src/redis/command-table.ts';
-import { StateMachineRestorer } from '../../src/store/restorer.ts';
-import { StateMachine } from '../../src/store/state-machine.ts';
+import { StateMachineRestorer, StateMachine } from '../../src/store/state-machine.ts';
 import { present } from '../../src/base/assert.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { table } from '../support/report.ts';

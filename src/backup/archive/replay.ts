@@ -1,7 +1,7 @@
 /** Data that is rebuilt from the archive alone. Verification and restores use this same code. */
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { StateMachineRestorer } from '../../store/restorer.ts';
+import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { storedBlob } from '../../s3/objects/machine.ts';
 import type { Blob } from '../../s3/objects/records.ts';
@@ -11,7 +11,6 @@ import type { SpaceView } from '../../base/space.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import { manifestName, partName, segmentName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
-import { ReadAhead } from './read-ahead.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
@@ -158,4 +157,31 @@ function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSaved
       return bytes;
     },
   };
+}
+
+/** Reads objects before they are needed, because most of the time of a call to a distant server is spent waiting. */
+export class ReadAhead<Key, Value> {
+  readonly #read: (key: Key) => Promise<Value>;
+  readonly #started = new Map<Key, Promise<Value>>();
+
+  constructor(read: (key: Key) => Promise<Value>) {
+    this.#read = read;
+  }
+
+  /** Starts to read these objects, and drops all others. */
+  expect(keys: readonly Key[]): void {
+    for (const key of this.#started.keys()) if (!keys.includes(key)) this.#started.delete(key);
+    for (const key of keys.filter((each) => !this.#started.has(each))) {
+      const value = this.#read(key);
+      // `take` reports a failure. It doesn't matter for an object that is never needed.
+      value.catch(() => undefined);
+      this.#started.set(key, value);
+    }
+  }
+
+  take(key: Key): Promise<Value> {
+    const value = this.#started.get(key) ?? this.#read(key);
+    this.#started.delete(key);
+    return value;
+  }
 }

@@ -1,7 +1,6 @@
 /** `quorate recover`: starts a new generation from the best of the inspected folders. */
 import type { LogPosition } from '../../consensus/core.ts';
-import { StateMachineRestorer } from '../../store/restorer.ts';
-import { StateMachine } from '../../store/state-machine.ts';
+import { StateMachineRestorer, StateMachine } from '../../store/state-machine.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';

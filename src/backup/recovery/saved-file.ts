@@ -1,5 +1,5 @@
 /** Saved snapshot files: verified completely before use, and restored into a new cluster. */
-import { StateMachineRestorer } from '../../store/restorer.ts';
+import { StateMachineRestorer } from '../../store/state-machine.ts';
 import { objectsWithChunks, removalOperations } from '../offline-spaces.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { present } from '../../base/assert.ts';

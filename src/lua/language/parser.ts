@@ -1,7 +1,8 @@
 /** Parses Lua 5.1 (Reference Manual, section 8). */
 import { Scope } from './scope.ts';
 import type { BinaryOperator, Branch, Expression, Field, FunctionSyntax, Place, Statement, Variable } from './syntax.ts';
-import { Tokens } from './tokens.ts';
+import { Lexer } from './lexer.ts';
+import type { LuaSyntaxError, Token } from './lexer.ts';
 
 const LEVELS_MAX = 200;
 /** Variables and intermediate values of one function. This limits the size of a stack frame. */
@@ -381,5 +382,62 @@ export class Parser {
     for (const { value } of fields.slice(-1)) this.#needed(value);
     scope.pendingValues = pendingValues;
     return { type: 'table', fields };
+  }
+}
+
+/** The tokens of a source as the parser consumes them, with the errors for unexpected ones. */
+class Tokens {
+  current: Token;
+  /** The line of the token that was consumed last. */
+  lastLine = 1;
+  count = 0;
+  readonly lexer: Lexer;
+  #ahead: Token | undefined;
+
+  constructor(source: string, chunkName: string) {
+    this.lexer = new Lexer(source, chunkName);
+    this.current = this.lexer.next();
+  }
+
+  get line(): number {
+    return this.lexer.line;
+  }
+
+  is(kind: string): boolean {
+    return this.current.kind === kind;
+  }
+
+  isFollowedBy(kind: string): boolean {
+    return (this.#ahead ??= this.lexer.next()).kind === kind;
+  }
+
+  take(): Token {
+    const taken = this.current;
+    this.lastLine = this.line;
+    this.count += 1;
+    this.current = this.#ahead ?? this.lexer.next();
+    this.#ahead = undefined;
+    return taken;
+  }
+
+  skip(kind: string): boolean {
+    if (!this.is(kind)) return false;
+    this.take();
+    return true;
+  }
+
+  expect(kind: string): Token {
+    if (!this.is(kind)) throw this.error(`'${kind}' expected`);
+    return this.take();
+  }
+
+  /** Expects the token that ends what `opening` began in `line`. */
+  close(kind: string, opening: string, line: number): void {
+    if (!this.is(kind) && line !== this.line) throw this.error(`'${kind}' expected (to close '${opening}' at line ${line})`);
+    this.expect(kind);
+  }
+
+  error(message: string): LuaSyntaxError {
+    return this.lexer.error(message, this.is('\0') ? undefined : this.current.text);
   }
 }

@@ -163,7 +163,7 @@ export class ReadHandler implements ReplicaComponent {
     const isLate = (group: ReadGroup): boolean => nowMs - group.arrivedAtMs >= patienceMs;
     if (this.#tickedAtMs !== null) this.#replica.wake();
     // A slow command is no failure, so reads wait for its end.
-    const isSlow = this.#leader.isInScript || this.#watchdog.isBusy(this.#replica.status.leader?.id);
+    const isSlow = this.#leader.hasPausedScript || this.#watchdog.isBusy(this.#replica.status.leader?.id);
     if (isSlow) for (const group of this.#queue) group.arrivedAtMs = nowMs;
     if (this.#isExhausted || !this.#queue.some(isLate)) return;
     const late = this.#queue.filter(isLate);
@@ -244,7 +244,7 @@ export class ReadHandler implements ReplicaComponent {
     this.#isExhausted = false;
     for (;;) {
       const head = this.#queue[0];
-      if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.isInScript) return;
+      if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.hasPausedScript) return;
       const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), workMax);
       head.reads = left;
       this.#isExhausted = state.work >= workMax;

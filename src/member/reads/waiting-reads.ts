@@ -106,7 +106,7 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   settle(): void {
-    if (this.#mustRepeat && !this.#leader.isInScript) this.#repeatAll();
+    if (this.#mustRepeat && !this.#leader.hasPausedScript) this.#repeatAll();
   }
 
   /** A snapshot replaced entries that may have changed the streams. */
@@ -120,7 +120,7 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   #repeatAll(): void {
-    this.#mustRepeat = this.#leader.isInScript;
+    this.#mustRepeat = this.#leader.hasPausedScript;
     const { state } = this.#replica;
     const hasStream = ({ command, isWaiting }: WaitingRead): boolean =>
       isWaiting && (state.refuses(command) || command.keys.some((key) => state.isStream(key)));
@@ -145,8 +145,8 @@ export class WaitingReads implements ReplicaComponent {
 
   #repeat(reads: Iterable<WaitingRead>): void {
     const { state } = this.#replica;
-    if (this.#leader.isInScript) this.#mustRepeat = true;
-    for (const read of this.#leader.isInScript ? [] : [...reads]) {
+    if (this.#leader.hasPausedScript) this.#mustRepeat = true;
+    for (const read of this.#leader.hasPausedScript ? [] : [...reads]) {
       const reply = read.isAnswered ? NULL_ARRAY : state.read(read.command, state.timeMs);
       if (reply === NULL_ARRAY) continue;
       read.isAnswered = true;

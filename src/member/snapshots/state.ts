@@ -1,5 +1,5 @@
 import type { StateMachine } from '../../store/state-machine.ts';
-import { StateMachineRestorer } from '../../store/restorer.ts';
+import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Catalog } from '../../store/catalog.ts';

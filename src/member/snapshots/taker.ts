@@ -11,8 +11,7 @@ import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Log } from '../log.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import { LogWindow } from './log-window.ts';
-import { TrailingLog } from './trailing-log.ts';
+import { LogWindow, TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../base/error-message.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */

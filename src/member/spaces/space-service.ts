@@ -1,11 +1,13 @@
 /** Lets the server of an interface read and write its space (src/base/space.ts). Only `objects` also has data outside of shard 0. */
-import type { CoreStatus, Member } from '../../consensus/core.ts';
+import type { CoreStatus, Member, Entry } from '../../consensus/core.ts';
 import { asBuffer } from '../../base/bytes.ts';
 import type { SpaceName, SpaceView } from '../../base/space.ts';
 import { ClientCalls, HeldCallsTimer } from '../calls/client-calls.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import { NodeService } from '../calls/node-service.ts';
 import type { StorageNode } from '../storage-node.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
 
 /** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. */
 export interface SpaceRefusal {
@@ -106,4 +108,23 @@ export class SpaceService {
 
 function refusal(message: string, code: SpaceRefusal['code'] = 'LOADING'): SpaceRefusal {
   return { type: 'refused', code, message };
+}
+
+/** Calls the listeners of `SpaceService.onChange`. */
+export class SpaceChanges implements ReplicaComponent {
+  readonly #replica: Replica;
+  readonly #listeners: ReadonlySet<() => void>;
+
+  constructor(replica: Replica, listeners: ReadonlySet<() => void>) {
+    this.#replica = replica;
+    this.#listeners = listeners;
+  }
+
+  applied({ kind }: Entry): void {
+    if (kind === 'command' && this.#replica.state.announcements.some(({ type }) => type === 'space')) this.installed();
+  }
+
+  installed(): void {
+    for (const listener of this.#listeners) listener();
+  }
 }

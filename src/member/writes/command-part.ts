@@ -299,7 +299,7 @@ export class CommandHandler implements ReplicaComponent {
       done({
         type: 'refused',
         code: 'LOADING',
-        message: this.#leader.isInScript
+        message: this.#leader.hasPausedScript
           ? 'the leader is running a slow script'
           : 'timed out waiting for space in the log of the leader',
       });

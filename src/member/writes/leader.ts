@@ -92,7 +92,7 @@ export class Leader implements ReplicaComponent {
   }
 
   /** A script has paused halfway, so nothing may read the keys. */
-  get isInScript(): boolean {
+  get hasPausedScript(): boolean {
     return this.#cancelScript !== null;
   }
 

@@ -8,6 +8,11 @@ import { readBorrowed } from '../../system/socket-input.ts';
 import type { MemberTls } from '../tls/member-tls.ts';
 import { lookupMember } from './host-lookup.ts';
 import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
+import { MemberNetwork } from './network.ts';
+import type { MemberNetworkOptions } from './network.ts';
+import type { PeerHandler } from './peer-network.ts';
+
+interface TcpNetworkOptions extends TcpTransportOptions, Omit<MemberNetworkOptions, 'transport'> {}
 
 const KEEP_ALIVE_DELAY_MS = 5000;
 /** Longer bytes are passed to the socket in pieces. It reports progress only for whole writes, and TLS copies each write. */
@@ -185,4 +190,14 @@ export class TcpTransport implements PeerTransport {
     this.#options.tls?.gates.members.closeWaiting();
     await new Promise<void>((resolve) => (this.#server ? this.#server.close(() => resolve()) : resolve()));
   }
+}
+
+/** @throws if the port cannot be opened */
+export async function openTcpNetwork(
+  { host, port, resolve, tls, ...rest }: TcpNetworkOptions,
+  events: PeerHandler,
+): Promise<{ readonly network: MemberNetwork; readonly port: number }> {
+  const transport = new TcpTransport({ host, port, resolve, tls });
+  const network = await MemberNetwork.open({ ...rest, transport }, events);
+  return { network, port: transport.port };
 }

@@ -8,14 +8,14 @@ import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_PASSWORD } from '../server-commands/local-command.ts';
 import type { Handler, LocalContext } from '../server-commands/local-command.ts';
-import { nameRefusal } from './client-name.ts';
+import { nameRefusal } from './client-state.ts';
 import { ALL_PERMISSIONS, parseRules } from '../../users/rules.ts';
 import { DEFAULT_USER, passwordHash } from '../../users/users-file.ts';
 import { Permissions } from '../../users/permissions.ts';
 import { assert } from '../../base/assert.ts';
-import { logDenial } from './denials.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
+import { logDenial } from './denials.ts';
 
 /** The Redis version whose protocol, commands and messages we follow. Clients enable features based on it. */
 export const COMPATIBLE_REDIS_VERSION = '7.2.6';

@@ -16,7 +16,7 @@ import { ClientRegistry } from './client-state.ts';
 import { InputTurns } from './input-turns.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { ClientSession } from './session.ts';
-import type { DisconnectReason } from './session-carrier.ts';
+import type { DisconnectReason } from './session.ts';
 import { SocketOutput } from './socket-output.ts';
 import { UnauthenticatedClients } from '../../net/strangers.ts';
 import type { UnauthenticatedClient } from '../../net/strangers.ts';

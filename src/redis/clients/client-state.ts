@@ -14,6 +14,8 @@ import { RecentRate } from './recent-rate.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { SlowLog } from '../server-commands/slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
 
 /** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
 const CHANNEL_LISTING_CALLERS_MAX = 8;
@@ -220,4 +222,10 @@ export class ClientRegistry {
   byId(id: number): ClientState | null {
     return this.#clients.get(id) ?? null;
   }
+}
+
+/** Rejects characters that could forge a field or a line in the output of CLIENT LIST. */
+export function nameRefusal(name: Buffer, subject: string): Reply | null {
+  const isPrintable = name.every((byte) => byte >= 0x21 && byte <= 0x7e);
+  return isPrintable ? null : errorReply(`ERR ${subject} cannot contain spaces, newlines or special characters.`);
 }

@@ -14,7 +14,7 @@ import type { ReplySlot } from './reply-queue.ts';
 import { countedBytes } from './unread-replies.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 
-/** Reads with longer replies go through session-reads.ts, which first reserves memory for them. */
+/** Reads with longer replies go through reads.ts, which first reserves memory for them. */
 const READ_REPLY_BYTES_MAX = 256 * 1024;
 
 const OVERTAKEN: Failure = { type: 'refused', code: 'LOADING', message: 'a later command of this connection was executed first' };

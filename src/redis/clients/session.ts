@@ -3,7 +3,7 @@
  * order (rule S14). PipelineWindow decides which ones may start before earlier ones have finished.
  */
 import { commandBytes, fitsArity, mayWait } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
+import type { Command, CommandArguments } from '../../store/command.ts';
 import { commandNameOf } from '../command-name.ts';
 import { KILL_SCRIPTS } from '../commands/scripts.ts';
 import { assert, assertNever } from '../../base/assert.ts';
@@ -12,8 +12,8 @@ import type { Reply } from '../../base/reply.ts';
 import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
-import { SessionAccess } from './session-access.ts';
-import type { Outcome } from '../../member/calls/command-service.ts';
+import { SessionAccess, TOO_MANY_UNAUTHENTICATED } from './access.ts';
+import type { Outcome, CommandFacts } from '../../member/calls/command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
@@ -26,22 +26,43 @@ import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { keepCommand } from './packed-command.ts';
 import { HELD_BYTES_MAX, PipelineWindow, phaseOf } from './pipeline-window.ts';
 import type { Phase } from './pipeline-window.ts';
-import { prepareFor } from './prepare-for.ts';
 import { ReplyQueue } from './reply-queue.ts';
-import { notRedis } from './session-carrier.ts';
-import type { DisconnectReason, SessionTransport } from './session-carrier.ts';
-import { NO_MONITOR, NO_PUBSUB, QUEUED, RESET_DONE, TOO_MANY_UNAUTHENTICATED } from './session-replies.ts';
-import { refusalWhileSubscribed, SessionChannels } from './session-channels.ts';
-import { SessionReads } from './session-reads.ts';
-import { SessionTransactions } from './session-transactions.ts';
-import type { OrderedCalls } from './session-transactions.ts';
-import { SessionWaits } from './session-waits.ts';
+import { refusalWhileSubscribed, SessionChannels } from './channels.ts';
+import { SessionReads } from './reads.ts';
+import { SessionTransactions, QUEUED } from './multi.ts';
+import type { OrderedCalls } from './multi.ts';
+import { SessionWaits } from './waits.ts';
 import { copiedBytesMax, countedBytes, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
 import { DirectCalls } from './direct-calls.ts';
 import type { ReplyPlace } from './direct-calls.ts';
 import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { Control } from '../server-commands/control-commands.ts';
+import { textOf } from '../../store/arguments.ts';
+import { prepareCommand, restrictScript } from '../command-table.ts';
+import type { RefusedCommand } from '../command-table.ts';
+import type { User } from '../../users/user.ts';
+
+const READING = Buffer.from('evalsha_ro');
+
+export type DisconnectReason = 'slow-reader' | 'slow-sender' | 'not-redis' | 'killed' | 'unauthenticated' | 'access-revoked';
+
+/** The connection, as a session uses it. */
+interface SessionTransport {
+  /** There is output to send, or the session is over. Called once until `takeOutput`. */
+  ready(): void;
+  /** Output that was taken but not yet read by the client, in bytes. */
+  unreadBytes(): number;
+  /** Closes the connection immediately; output that was not taken yet is lost. */
+  disconnect(reason: DisconnectReason): void;
+}
+
+/** Web pages can make browsers send HTTP to this port. Like Redis, we disconnect, so that the body is not run as commands. */
+const notRedis = new Set(['post', 'host:']);
+
+const NO_PUBSUB = errorReply('ERR PUBSUB asks all members, which a transaction cannot wait for; run it outside MULTI');
+const NO_MONITOR = errorReply("ERR MONITOR isn't allowed for DENY BLOCKING client");
+const RESET_DONE: Reply = { type: 'simple', text: 'RESET' };
 
 type Words = Buffer[];
 type Held = { readonly phase: Phase; readonly bytes: number; readonly copiedBytes: number; readonly begin: () => void };
@@ -488,4 +509,19 @@ export class ClientSession {
     this.#parser.authenticated = this.client.authenticated;
     this.#answerRun(RESET_DONE);
   }
+}
+
+/** Prepares a client's command according to what this member knows about the cluster. */
+function prepareFor(
+  facts: CommandFacts | null,
+  words: CommandArguments,
+  database: number,
+  user: User | null,
+): Command | RefusedCommand {
+  const name = words[0];
+  const sha = words[1];
+  const isReading = sha?.length === 40 && name && commandNameOf(name) === 'evalsha' && facts?.onlyReads(textOf(sha));
+  const featureLevel = facts?.featureLevel ?? 1;
+  const prepared = prepareCommand(isReading ? words.with(0, READING) : words, featureLevel, database);
+  return user && prepared.type === 'command' ? restrictScript(prepared, featureLevel, user.permissions) : prepared;
 }

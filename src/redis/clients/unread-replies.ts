@@ -1,6 +1,6 @@
 /**
  * Limits the total size of unread replies across all clients, because a pod that exceeds its memory limit is killed. Reads with long
- * replies wait until others have been read (session-reads.ts), and so do commands with many keys. If that takes too long, the clients
+ * replies wait until others have been read (reads.ts), and so do commands with many keys. If that takes too long, the clients
  * with the most unread bytes are disconnected.
  */
 import type { Command } from '../../store/command.ts';

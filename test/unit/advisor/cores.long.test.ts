@@ -11,7 +11,7 @@ import { THREE_PHASE_COMMIT } from '../../../src/consensus/three-phase-commit/th
 import { writesBlockedShare } from '../../../src/advisor/availability.ts';
 import { range, sum } from '../../../src/advisor/chain.ts';
 import { acknowledgeMs, commitMs, groupCommit } from '../../../src/advisor/commit.ts';
-import { duelWindowMs, roundsUntilSuccess } from '../../../src/advisor/duels.ts';
+import { duelWindowMs, roundsUntilSuccess } from './duels.ts';
 import { electionMs, failoverMs, returnMs, splitVoteProbability } from '../../../src/advisor/elections.ts';
 import { electionTimesOf } from '../../../src/advisor/forecast.ts';
 import { writesLostInCrash } from '../../../src/advisor/loss.ts';

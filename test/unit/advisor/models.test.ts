@@ -6,7 +6,7 @@ import { binomial } from '../../../src/advisor/binomial.ts';
 import { END, firstOf, range, shareOfTime, sum, timeToEnd } from '../../../src/advisor/chain.ts';
 import type { ChainState } from '../../../src/advisor/chain.ts';
 import { acknowledgeMs, commitMs, groupCommit } from '../../../src/advisor/commit.ts';
-import { roundsUntilSuccess, roundsWithBackOff, successMs } from '../../../src/advisor/duels.ts';
+import { roundsUntilSuccess, roundsWithBackOff, successMs } from './duels.ts';
 import { electionMs, heartbeatsUntilFalsePoll, splitVoteProbability } from '../../../src/advisor/elections.ts';
 import { writesLostInCrash } from '../../../src/advisor/loss.ts';
 

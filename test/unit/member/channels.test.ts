@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { RAFT } from '../../../src/consensus/raft/raft.ts';
 import type { ChannelCall, ChannelResult } from '../../../src/member/channels/channel-call.ts';
-import { CALL_HOLD_MS_MAX, HeldCalls } from '../../../src/member/channels/held-calls.ts';
+import { CALL_HOLD_MS_MAX, HeldCalls } from '../../../src/member/channels/channel-part.ts';
 import { CHANNEL_TIMEOUT_MS } from '../../../src/member/limits.ts';
 import { present } from '../../../src/base/assert.ts';
 import type { Reply } from '../../../src/base/reply.ts';

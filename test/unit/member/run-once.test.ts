@@ -7,6 +7,7 @@ import { digestOf } from '../../simulation/replay-checker.ts';
 import { NodeGroup, textOf } from '../../support/node-group.ts';
 import type { GroupMember, SentFrame } from '../../support/node-group.ts';
 import { encodeCommand } from '../../support/resp-client.ts';
+import { ORPHAN_WAIT_MS } from '../../../src/member/limits.ts';
 
 const MIB = 1024 * 1024;
 const LIMITS = {
@@ -144,6 +145,17 @@ describe.each([
       ['stream', '1-1', 'a', 'b'],
       ['jobs', 'job'],
     ]);
+  });
+
+  test('a leader that stays cut off tells its clients that the outcome is unknown', async () => {
+    const group = await create();
+    const leader = leaderOf(group);
+    group.passes = ({ from, to }) => from !== leader.name && to !== leader.name;
+    const writer = await new Client(group, leader).send('INCR n');
+    await group.time.advance(ORPHAN_WAIT_MS);
+    expect(writer.take()).toEqual([]);
+    await group.time.advance(ORPHAN_WAIT_MS);
+    expect(writer.take()).toEqual([expect.stringMatching(/^-UNKNOWNOUTCOME this member lost its leadership/)]);
   });
 
   test('a confirmed read waits for the commit of the write that it has seen', async () => {

@@ -21,6 +21,7 @@ import { cut, Driver, keyOf, restore, show, snapshotOf, stateAt } from './driver
 import type { Shown } from './driver.ts';
 import { GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX, WALK_STEPS_PER_ENTRY_MAX } from '../../../src/store/format-2/limits.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { Pace } from '../../../src/store/pace.ts';
 
 describe('S13: only log time decides which keys have expired', () => {
   test("S13: a key exists until an entry's time reaches its deadline, whatever the time of a read", () => {
@@ -575,3 +576,12 @@ function stateWith(value: string): StateMachine {
   driver.run('SET', 'n', value);
   return driver.state;
 }
+
+test('S18: the member can look at the clock at least once in a hundred commands of a transaction', () => {
+  const driver = new Driver();
+  const keysSeen: number[] = [0];
+  driver.state.superviseBy({ ...new Pace().supervisor, onWork: () => keysSeen.push(driver.state.keys) }, driver.dataBytesMax);
+  driver.exec({}, ...Array.from({ length: 2000 }, (_, at) => `XADD s${at} * item ${at}`));
+  const gaps = [...keysSeen.slice(1), 2000].map((keys, at) => keys - keysSeen[at]!);
+  expect(Math.max(...gaps)).toBeLessThanOrEqual(100);
+});

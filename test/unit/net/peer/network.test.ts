@@ -22,7 +22,7 @@ import { FrameSplitter, lengthPrefixed } from '../../../../src/net/peer/length-p
 import { UNAUTHENTICATED_CONNECTIONS_MAX } from '../../../../src/net/peer/network.ts';
 import type { MemberNetwork } from '../../../../src/net/peer/network.ts';
 import type { PeerAddress, PeerHandler } from '../../../../src/net/peer/peer-network.ts';
-import { openTcpNetwork } from '../../../../src/net/peer/tcp-network.ts';
+import { openTcpNetwork } from '../../../../src/net/peer/tcp-transport.ts';
 import { eventually } from '../../../support/system.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 

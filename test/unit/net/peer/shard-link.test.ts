@@ -9,7 +9,7 @@ import { lengthPrefixed } from '../../../../src/net/peer/length-prefix.ts';
 import type { MemberNetwork } from '../../../../src/net/peer/network.ts';
 import type { PeerHandler } from '../../../../src/net/peer/peer-network.ts';
 import { SHARD_HELLO } from '../../../../src/net/peer/shard-link.ts';
-import { openTcpNetwork } from '../../../../src/net/peer/tcp-network.ts';
+import { openTcpNetwork } from '../../../../src/net/peer/tcp-transport.ts';
 import { eventually } from '../../../support/system.ts';
 
 interface Member {

@@ -9,7 +9,7 @@ import type { Key } from '../../../../src/store/key.ts';
 import { ClientRegistry } from '../../../../src/redis/clients/client-state.ts';
 import type { SessionLimits } from '../../../../src/redis/server-commands/local-command.ts';
 import { ClientSession } from '../../../../src/redis/clients/session.ts';
-import type { DisconnectReason } from '../../../../src/redis/clients/session-carrier.ts';
+import type { DisconnectReason } from '../../../../src/redis/clients/session.ts';
 import type {
   CommandService,
   NodeFacts,

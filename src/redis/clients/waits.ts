@@ -6,7 +6,7 @@ import type { Reply } from '../../base/reply.ts';
 import type { ClientState } from './client-state.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
-import type { OrderedCalls } from './session-transactions.ts';
+import type { OrderedCalls } from './multi.ts';
 import { NOT_AN_INTEGER, parseInteger } from '../server-commands/local-command.ts';
 
 /** How long a WAIT can still last after the client has closed its sending side, because the client may be gone. */

@@ -5,11 +5,16 @@ import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { LocalContext } from '../server-commands/local-command.ts';
 import { catalogue } from '../server-commands/local-commands.ts';
-import { subscriptionCommands } from './session-channels.ts';
-import { UNAUTHENTICATED_COMMANDS_MAX } from './session-replies.ts';
-import { denialOf, logDenial } from './denials.ts';
+import { subscriptionCommands } from './channels.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
+import { denialOf, logDenial } from './denials.ts';
+
+/** Client libraries authenticate with one of their first commands. A flood of others must not slow down the leader (rule S19). */
+export const UNAUTHENTICATED_COMMANDS_MAX = 32;
+export const TOO_MANY_UNAUTHENTICATED = errorReply(
+  `NOAUTH Authentication required: more than ${UNAUTHENTICATED_COMMANDS_MAX} commands before AUTH`,
+);
 
 interface SessionControls {
   /** Whether the last command has not started yet. */

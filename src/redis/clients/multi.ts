@@ -7,27 +7,30 @@ import type { Command } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
 import type { WatchedKey } from '../../store/operation.ts';
 import { assert } from '../../base/assert.ts';
-import { NULL_ARRAY, OK, arrayReply } from '../../base/reply.ts';
+import { NULL_ARRAY, OK, arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import type { Phase } from './pipeline-window.ts';
-import {
-  ABORTED,
-  DISCARD_WITHOUT_MULTI,
-  EXEC_WITHOUT_MULTI,
-  NESTED_MULTI,
-  QUEUED,
-  QUEUES_FULL,
-  TRANSACTION_FULL,
-  WATCH_FULL,
-  WATCH_INSIDE_MULTI,
-  WRONG_EXEC,
-} from './session-replies.ts';
-import { Transaction, WatchSet } from './transaction.ts';
+import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
+import { Transaction, WatchSet, QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
 import { commandBytes } from '../../store/command.ts';
+import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
+
+export const QUEUED: Reply = { type: 'simple', text: 'QUEUED' };
+const WRONG_EXEC = errorReply("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
+const ABORTED = errorReply('EXECABORT Transaction discarded because of previous errors.');
+const NESTED_MULTI = errorReply('ERR MULTI calls can not be nested');
+const WATCH_INSIDE_MULTI = errorReply('ERR WATCH inside MULTI is not allowed');
+const EXEC_WITHOUT_MULTI = errorReply('ERR EXEC without MULTI');
+const DISCARD_WITHOUT_MULTI = errorReply('ERR DISCARD without MULTI');
+const TRANSACTION_FULL = errorReply(
+  `ERR a transaction can have at most ${QUEUED_COMMANDS_MAX} commands and ${COMMAND_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
+);
+const QUEUES_FULL = errorReply('ERR too much data in the queued transactions of all clients; retry later');
+const WATCH_FULL = errorReply(`ERR a connection can watch at most ${WATCHED_KEYS_MAX} keys with a total size of 1 MiB`);
 
 /** The session's functions for replies and calls in the order of the connection's commands. */
 export interface OrderedCalls {

@@ -18,7 +18,7 @@ import type { LogDamage, Membership } from '../disk/types.ts';
 import { openLog } from '../disk/write-ahead-log.ts';
 import { TICK_MS } from './limits.ts';
 import { RunningMember } from './running-member.ts';
-import type { RunningMemberParts } from './serving-parts.ts';
+import type { RunningMemberParts } from './running-member.ts';
 import { restoreState } from './snapshots/state.ts';
 import type { CreateCore } from './membership/protocol-switch.ts';
 
