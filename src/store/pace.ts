@@ -22,7 +22,8 @@ const UNSUPERVISED: Supervisor = {
 
 /** Work is counted in elements, each of which takes about this long. */
 const ELEMENT_MS = 0.002;
-const ELEMENTS_BETWEEN_CALLS = 4096;
+/** An element can take fifty times as long, for example in cold code on a busy machine. The member must still notice that in time. */
+const ELEMENTS_BETWEEN_CALLS = 256;
 export const BYTES_PER_ELEMENT = 1024;
 /** The most that the code of a library takes while it is loaded. */
 export const LIBRARY_ELEMENTS = 500_000;
