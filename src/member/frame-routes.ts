@@ -5,12 +5,12 @@ import type { SubscriberCounts } from './channels/subscriber-counts.ts';
 import type { StateHashes } from './integrity/state-hashes.ts';
 import { FORWARDED_BYTE_MS } from './limits.ts';
 import type { MembershipWatch } from './membership/membership-watch.ts';
-import type { WaitHandler } from './membership/replicas-part.ts';
+import type { WaitHandler } from './membership/wait-handler.ts';
 import type { PeerAddress } from './ports.ts';
-import type { ReadHandler } from './reads/read-part.ts';
+import type { ReadHandler } from './reads/read-handler.ts';
 import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
-import type { CommandHandler } from './writes/command-part.ts';
+import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface FrameTargets {

@@ -16,7 +16,7 @@ import type { LogDamage } from '../disk/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
-import type { AdminRefusalReason } from './membership/admin-part.ts';
+import type { AdminRefusalReason } from './membership/admin-handler.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';

@@ -91,7 +91,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M07', reads, 'return state.commitIndex >= leadership.noopIndex;', 'return leadership.noopIndex > 0;'),
   one('M08', reads, 'if (!isConfirmed) return;', 'if (!isConfirmed && readRound.round < 0) return;'),
   one('M09', reads, 'state.readRound += 1;', 'state.readRound = 1;'),
-  one('M10', 'src/member/reads/read-part.ts', ' || head.confirmation.index > appliedIndex', ''),
+  one('M10', 'src/member/reads/read-handler.ts', ' || head.confirmation.index > appliedIndex', ''),
   one('M11', membership, "if (!hasCommittedInTerm(state, leadership)) return refuse('no-commit-in-term');", ''),
   one('M12', membership, "if (configuration.index > commitIndex) return refuse('change-in-flight');", ''),
   one('M13', log, 'while (this.#configurations.length > 1 && this.configuration.index >= index) this.#configurations.pop();', ''),
@@ -163,7 +163,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M30',
-    'src/member/writes/command-part.ts',
+    'src/member/writes/command-handler.ts',
     "isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
     "this.#replica.network.send(leader, 'bulk', frame);\n      isReachable &&= this.#replica.network.send(leader, 'bulk', frame);",
   ),
@@ -446,7 +446,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M93', 'src/consensus/primary-replica/state.ts', 'if (index < this.applyThrough) {', 'if (index < this.commitIndex) {'),
   one(
     'M94',
-    'src/member/reads/read-part.ts',
+    'src/member/reads/read-handler.ts',
     'if (!isQuorum(configuration, (voter) => voter === id || voter === asker.to.id)) return false;',
     '',
   ),
@@ -470,7 +470,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ''),
   one(
     'M103',
-    'src/member/reads/read-part.ts',
+    'src/member/reads/read-handler.ts',
     'if (this.#replica.state.drafts.isEmpty) done(outcome);',
     'if (outcome) done(outcome);',
   ),

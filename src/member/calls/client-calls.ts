@@ -30,7 +30,7 @@ import type {
   Write,
 } from './command-service.ts';
 import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
-import type { ReadCall } from '../reads/read-part.ts';
+import type { ReadCall } from '../reads/read-handler.ts';
 import type { WriteGaps } from './write-gaps.ts';
 import type { Leader } from '../writes/leader.ts';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { FULL_DISK_TRANSFER_INTERVAL_MS_MIN } from '../limits.ts';
 import type { Replica } from '../replica.ts';
-import type { AdminHandler } from './admin-part.ts';
+import type { AdminHandler } from './admin-handler.ts';
 
 /**
  * A leader with a full disk transfers leadership (rule S17), because the others may have space. It does so only once per

@@ -7,7 +7,7 @@
 import { findMember, findRemoval } from '../../consensus/configuration.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { MembershipAnswer } from '../../net/peer/frame.ts';
-import type { AdminHandler } from './admin-part.ts';
+import type { AdminHandler } from './admin-handler.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 

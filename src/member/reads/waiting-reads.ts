@@ -17,7 +17,7 @@ import { DELAY_MS_MAX } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
-import type { ReadCall, ReadHandler } from './read-part.ts';
+import type { ReadCall, ReadHandler } from './read-handler.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { Leader } from '../writes/leader.ts';
 

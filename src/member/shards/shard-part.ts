@@ -23,7 +23,7 @@ import type { NodeConfig } from '../node-config.ts';
 import type { WaitingReads } from '../reads/waiting-reads.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { CommandHandler } from '../writes/command-part.ts';
+import type { CommandHandler } from '../writes/command-handler.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { ASK_FOR_CLAIMS_MS, THROTTLE_PERIOD_MS } from './limits.ts';
 import { LinkServer } from './link-server.ts';

@@ -12,7 +12,7 @@ import { DiskError } from '../../disk/disk.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
 import type { SnapshotFiles, SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Membership } from '../../disk/types.ts';
-import type { AdminHandler } from '../membership/admin-part.ts';
+import type { AdminHandler } from '../membership/admin-handler.ts';
 import type { Replica } from '../replica.ts';
 import type { SnapshotTaker } from './taker.ts';
 

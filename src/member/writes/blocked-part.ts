@@ -16,7 +16,7 @@ import { isBlockedReply } from '../calls/outcome-reply.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { CommandHandler } from './command-part.ts';
+import type { CommandHandler } from './command-handler.ts';
 
 interface Blocked {
   readonly command: Command;

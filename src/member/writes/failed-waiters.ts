@@ -7,7 +7,7 @@ import type { CoreStatus } from '../../consensus/core.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { CommandHandler } from './command-part.ts';
+import type { CommandHandler } from './command-handler.ts';
 
 /** After this many ticks (500 ms) without an answer to its heartbeats, the leader treats a member as failed. */
 const FOLLOWER_SILENT_TICKS = 10;

@@ -1,6 +1,6 @@
 /** A running cluster switches from one replication protocol to another (rule S23). */
 import { describe, expect, test } from '@jest/globals';
-import type { AdminRefusalReason } from '../../../src/member/membership/admin-part.ts';
+import type { AdminRefusalReason } from '../../../src/member/membership/admin-handler.ts';
 import type { Outcome } from '../../../src/member/calls/command-service.ts';
 import { present } from '../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';

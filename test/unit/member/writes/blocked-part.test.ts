@@ -3,7 +3,7 @@ import { BLOCKED } from '../../../../src/store/command.ts';
 import type { Outcome, OutcomeCallback } from '../../../../src/member/calls/command-service.ts';
 import type { Replica } from '../../../../src/member/replica.ts';
 import { BlockedPart } from '../../../../src/member/writes/blocked-part.ts';
-import type { CommandHandler } from '../../../../src/member/writes/command-part.ts';
+import type { CommandHandler } from '../../../../src/member/writes/command-handler.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { commandOf } from '../../../support/commands.ts';
 

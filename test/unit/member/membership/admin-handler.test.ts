@@ -1,6 +1,6 @@
 /** Requests to the leader that are not commands: changes of the configuration, transfers, and confirmations of leadership. */
 import { expect, test } from '@jest/globals';
-import { ADMIN_REQUESTS_MAX } from '../../../../src/member/membership/admin-part.ts';
+import { ADMIN_REQUESTS_MAX } from '../../../../src/member/membership/admin-handler.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 
