@@ -98,8 +98,6 @@ export interface CommandRow {
   /** What a user needs; a text stands for `Access.keys`. By default, `R` for the keys of a `readonly` command, otherwise `RW`. */
   readonly access?: string | Access;
   readonly subcommands?: readonly CommandRow[];
-  /** 1 by default. A new command needs a level that no release has, so that older members never receive it (rule S16). */
-  readonly sinceFeatureLevel?: number;
 }
 
 /** A command that reads or writes the keyspace. */
@@ -111,6 +109,8 @@ export interface DataRow extends CommandRow {
   /** See `CommandDefinition.isFast`. The flag `fast` implies it. */
   readonly isFast?: true;
   readonly parse: Parse;
+  /** 1 by default. A new command needs a level that no release has, so that older members never receive it (rule S16). */
+  readonly sinceFeatureLevel?: number;
 }
 
 /** A row with its defaults filled in. The name of a subcommand is complete: `client|list`. */
@@ -144,7 +144,7 @@ export function describeCommand(tableGroup: Group, row: CommandRow, prefix = '')
     ...(movable?.patternOptionOf && { patternOptionOf: movable.patternOptionOf }),
     access: typeof access !== 'string' ? access : access === '' ? {} : { keys: access },
     subcommands: subcommands.map((subcommand) => describeCommand(group, subcommand, `${name}|`)),
-    sinceFeatureLevel: row.sinceFeatureLevel ?? 1,
+    sinceFeatureLevel: 1,
   };
 }
 

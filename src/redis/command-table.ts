@@ -82,7 +82,7 @@ const rows = [
 const definitions = rows.map((row): CommandDefinition & CommandDescription & { readonly parse: Parse } => {
   const description = describeCommand(row.group, row);
   const { name, flags, categories } = description;
-  const { opcode, valueType = null, isFast = flags.includes('fast'), parse } = row;
+  const { opcode, valueType = null, isFast = flags.includes('fast'), parse, sinceFeatureLevel = 1 } = row;
   return {
     opcode,
     nameBytes: Buffer.from(name, 'latin1'),
@@ -94,6 +94,7 @@ const definitions = rows.map((row): CommandDefinition & CommandDescription & { r
     valueType,
     parse,
     ...description,
+    sinceFeatureLevel,
   };
 });
 
@@ -106,11 +107,6 @@ for (const definition of [...definitions, ...restrictedDefinitions(definitions, 
 export const commandTable: ReadonlyMap<string, CommandDefinition & CommandDescription> = new Map(
   definitions.map((definition) => [definition.name, definition]),
 );
-
-/** Lower case, sorted. */
-export function commandNames(): readonly string[] {
-  return [...commandTable.keys()].toSorted();
-}
 
 export function commandByOpcode(opcode: number): CommandDefinition | undefined {
   return byOpcode[opcode];

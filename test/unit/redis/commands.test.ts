@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { fitsArity } from '../../../src/store/command.ts';
-import { commandByOpcode, commandNames, commandTable, prepareCommand } from '../../../src/redis/command-table.ts';
+import { commandByOpcode, commandTable, prepareCommand } from '../../../src/redis/command-table.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
 import { cut, Driver, show, stateAt } from '../store/driver.ts';
 import type { Shown } from '../store/driver.ts';
@@ -319,8 +319,7 @@ describe('the command table', () => {
   });
 
   test('S16: a command is unknown below its feature level', () => {
-    for (const name of commandNames()) {
-      const since = commandTable.get(name)!.sinceFeatureLevel;
+    for (const { name, sinceFeatureLevel: since } of commandTable.values()) {
       expect(prepareCommand(wordsOf([name]), since).type).not.toBe('unknown');
       expect(prepareCommand(wordsOf([name]), since - 1).type).toBe('unknown');
     }
