@@ -21,7 +21,7 @@ const CASES: readonly Case[] = [0, 1, 30].flatMap((linkMs): Case[] => [
 export async function main(run: Run): Promise<void> {
   const [rounds, kills] = [countOf('ROUNDS', 3), countOf('KILLS', 20)];
   const programs = await preparePrograms(run);
-  const systems = PROTOCOL_NAMES.map((protocol) => new Quorate(programs, protocol));
+  const systems = PROTOCOL_NAMES.map((protocol) => new Quorate(programs, protocol, { protocol }));
   for (const system of systems) run.defer(() => system.stop());
   const results = await measureAll({ load: programs.load, systems, cases: CASES, rounds, seconds: 3, signal: run.signal });
   const tableOf = (title: string, figure: (rounds: readonly Measurement[]) => number): string =>

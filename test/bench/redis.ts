@@ -16,7 +16,12 @@ export async function main(run: Run): Promise<void> {
     new Quorate(programs),
     new Redis(programs),
     new Etcd(programs),
-    ...(isQuick ? [] : [new Quorate(programs, undefined, false)]),
+    ...(isQuick
+      ? []
+      : [
+          new Quorate(programs, 'Quorate without TLS', { hasTls: false }),
+          new Quorate(programs, 'Quorate with a lease', { readsUnderLease: true }),
+        ]),
   ]);
   for (const system of systems) run.defer(() => system.stop());
   run.report(describeMachine(programs.etcd));

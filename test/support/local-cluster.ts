@@ -54,6 +54,7 @@ export interface LocalClusterOptions {
   /** Served by the members of shard 0. With `s3`, all shards store content. */
   readonly interfaces?: readonly InterfaceName[];
   readonly minReplicasToAck?: number;
+  readonly readsUnderLease?: boolean | undefined;
   /** Gives members the settings of a pod with this memory limit, such as `512Mi`. */
   readonly memoryLimit?: string;
   /** Each member gets a copy. `admin` uses plain text, so the mode for HTTP must allow that. */
@@ -304,6 +305,7 @@ export class LocalCluster {
       protocol: this.#options.protocol ?? 'Raft',
       stopDelayMs: this.#options.stopDelayMs ?? 0,
       minReplicasToAck: this.#options.minReplicasToAck ?? 0,
+      ...(this.#options.readsUnderLease ? { reads: 'Lease' } : {}),
       memoryLimitBytes: memoryLimit === undefined ? null : quantityToInteger(memoryLimit),
       limits: { segmentBytes: 1024 * 1024, ...this.#options.limits },
     });

@@ -55,12 +55,17 @@ const types: readonly (readonly [command: string, preparation?: string])[] = [
   ["EVAL redis.call('SET',KEYS[1],ARGV[1])return(1) 1 {key} {value}"],
   ['PUBLISH channel {value}'],
 ];
+/** Empty comments take the place of its spaces. */
+const RATE_LIMITER = (
+  "local n=0 for i=1,20 do n=n+(tonumber(redis.call('GET',KEYS[1]..i)) or 0) end " + "redis.call('INCR',KEYS[1]..1) return n"
+).replaceAll(' ', '--[[]]');
 /** Cases with more work for each command. Collections of 250 elements are about the largest that are still packed. */
 const heavierTypes: readonly Pick<Case, 'name' | 'command' | 'preparation' | 'keys'>[] = [
   { name: 'ZADD among 250', keys: 250, command: 'ZADD board {number} {key}' },
   { name: 'ZREVRANGE 10 of 250', keys: 250, command: 'ZREVRANGE board 0 9', preparation: 'ZADD board {number} {key}' },
   { name: 'XADD that trims', command: 'XADD trimmed MAXLEN ~ 100 * field {number}' },
   { name: 'XRANGE 10 of 10,000', command: 'XRANGE history - + COUNT 10', preparation: 'XADD history * field {number}' },
+  { name: 'EVAL with 20 GETs and an INCR', command: `EVAL ${RATE_LIMITER} 1 limit:{key}:` },
   {
     name: 'EVAL with XADD, XREADGROUP and XACK',
     keys: 10,

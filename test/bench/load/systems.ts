@@ -92,32 +92,36 @@ abstract class LocalSystem {
   }
 }
 
+/** The defaults are those of a StorageCluster. */
+interface QuorateSettings {
+  readonly protocol?: ProtocolName;
+  /** Between members. */
+  readonly hasTls?: boolean;
+  readonly readsUnderLease?: boolean;
+}
+
 export class Quorate extends LocalSystem implements System {
   readonly name: string;
   readonly protocol = 'resp';
   readonly guarantee: Guarantee;
   readonly password = PASSWORD;
-  readonly #replication: ProtocolName;
-  readonly #hasTls: boolean;
+  readonly #settings: QuorateSettings;
   #cluster: LocalCluster | null = null;
 
-  /**
-   * @param replication the replication protocol, which is also the name if it is given
-   * @param hasTls whether members use TLS among themselves, as they do by default on Kubernetes
-   */
-  constructor(programs: Programs, replication?: ProtocolName, hasTls = true) {
+  constructor(programs: Programs, name = 'Quorate', settings: QuorateSettings = {}) {
     super(programs);
-    this.name = replication ?? (hasTls ? 'Quorate' : 'Quorate without TLS');
-    this.guarantee = PROTOCOLS[replication ?? 'Raft'].isAsynchronous ? ASYNCHRONOUS : CONSENSUS;
-    this.#hasTls = hasTls;
-    this.#replication = replication ?? 'Raft';
+    this.name = name;
+    this.guarantee = PROTOCOLS[settings.protocol ?? 'Raft'].isAsynchronous ? ASYNCHRONOUS : CONSENSUS;
+    this.#settings = settings;
   }
 
   async start(linkMs: number): Promise<void> {
+    const { protocol = 'Raft', hasTls = true, readsUnderLease } = this.#settings;
     this.#cluster = await LocalCluster.prepare({
       program: this.programs.quorate,
-      protocol: this.#replication,
-      tls: this.#hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
+      protocol,
+      readsUnderLease,
+      tls: hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
       memoryLimit: DEFAULT_MEMORY_LIMIT,
       limits: { segmentBytes: 16 * 1024 * 1024 },
       link: (ports) => this.link(ports, linkMs),
