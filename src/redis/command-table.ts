@@ -1,5 +1,5 @@
 /**
- * Every command that reads or writes the keyspace. `prepareCommand` validates commands before they are proposed; applying a valid
+ * Every command that reads or writes the keyspace. `prepareCommand` validates commands before they run; a valid
  * command never throws (rule S15). Commands about the connection or the member (PING, MULTI, INFO …) are in `server-commands`.
  */
 import type { Reply } from '../base/reply.ts';

@@ -1,16 +1,16 @@
 /** The Redis protocol, which every member serves. */
 import type { Metrics, Measurements } from '../member/metric.ts';
-import type { ClientRegistry } from './clients/client-state.ts';
+import type { ClientRegistry } from './sessions/client-state.ts';
 import { isSubscribed, answerOtherMember } from './server-commands/client-command.ts';
 import type { Interface, InterfaceParts } from '../member/interface.ts';
 import type { StorageNode } from '../member/storage-node.ts';
-import { ClientServer } from './clients/client-server.ts';
+import { ClientServer } from './sessions/client-server.ts';
 import { clientPasswords } from '../member/secrets.ts';
 import { NodeService } from '../member/calls/node-service.ts';
 import { RoutedCalls } from './shards/routed-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { User } from '../users/user.ts';
-import { findUser } from './clients/authentication.ts';
+import { findUser } from './sessions/authentication.ts';
 import { measure } from '../member/metric.ts';
 
 const CLIENT_ID_PREFIXES = 1_000_000;

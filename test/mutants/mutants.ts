@@ -251,7 +251,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M48', stateMachine, 'nextDeadlineMs > nowMs ||', 'nextDeadlineMs > 0 ||'),
   one(
     'M49',
-    'src/redis/clients/session.ts',
+    'src/redis/sessions/session.ts',
     "else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);",
     '',
   ),

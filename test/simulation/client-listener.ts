@@ -1,5 +1,5 @@
 /**
- * Accepts simulated clients: production sessions over simulated links, instead of src/redis/clients/client-server.ts with its
+ * Accepts simulated clients: production sessions over simulated links, instead of src/redis/sessions/client-server.ts with its
  * sockets.
  */
 import type { StorageNode } from '../../src/member/storage-node.ts';

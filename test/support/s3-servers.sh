@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 folder=node_modules/.cache/s3-servers
-requirements=test/integration/archive/requirements.txt
+requirements=test/integration/backup/requirements.txt
 if ! cmp -s "$requirements" "$folder/installed"; then
   rm -rf "$folder"
   "$(test/support/python-redis.sh)" -m venv "$folder"

@@ -3,7 +3,7 @@
  *
  *     # A title, then prose                 lines that begin with `#`
  *     propose 1 x                           a command and its arguments, not indented
- *         1 → 2: append-request term 1 …    the resulting events, indented: written by `make transcripts`, checked by the test
+ *         1 → 2: append-request term 1 …    the resulting events, indented: written by `make generate`, checked by the test
  *
  * `verbs.ts` says what the verbs mean.
  */

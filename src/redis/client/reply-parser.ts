@@ -1,6 +1,6 @@
 /**
  * Parses the replies of a server in RESP2 or RESP3 (RESP specification, "RESP protocol description"). This is the client's
- * counterpart of `parser.ts`. The input may be split anywhere, each byte is read at most twice, and every size is checked before
+ * counterpart of `resp/parser.ts`. The input may be split anywhere, each byte is read at most twice, and every size is checked before
  * memory is allocated.
  */
 import { refuse, succeed } from '../../base/result.ts';

@@ -8,11 +8,11 @@ import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { fitsArity } from '../../store/command.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { findUser } from '../clients/authentication.ts';
+import { findUser } from '../sessions/authentication.ts';
 import type { CommandCatalogue } from './command-command.ts';
 import { ADMIN_FLAGS, CONNECTION_FLAGS, container, NOT_AN_INTEGER, parseInteger, wrongArity } from './local-command.ts';
 import type { Handler, LocalContext, LocalCommand } from './local-command.ts';
-import { denialOf } from '../clients/denials.ts';
+import { denialOf } from '../sessions/denials.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
 

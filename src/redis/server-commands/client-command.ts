@@ -4,8 +4,8 @@ import { NULL, OK, bulkReply, errorReply, integerReply } from '../../base/reply.
 import type { Reply } from '../../base/reply.ts';
 import { NO_RESULT } from '../../member/channels/channel-call.ts';
 import type { ChannelResult, ClientsCall } from '../../member/channels/channel-call.ts';
-import { nameRefusal } from '../clients/client-state.ts';
-import type { ClientRegistry, ClientState } from '../clients/client-state.ts';
+import { nameRefusal } from '../sessions/client-state.ts';
+import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
 import { NOT_AN_INTEGER, ADMIN_FLAGS, CONNECTION_FLAGS, SYNTAX_ERROR, container, parseInteger } from './local-command.ts';
 import type { Handler, LocalCommand } from './local-command.ts';
 

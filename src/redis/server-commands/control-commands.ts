@@ -1,4 +1,4 @@
-/** Commands that change the state of the session. They are defined here, and src/redis/clients executes them. */
+/** Commands that change the state of the session. They are defined here, and src/redis/sessions executes them. */
 import { ALL_KEYS, describeCommand, helpSubcommand } from '../command-row.ts';
 import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
 import { ADMIN_FLAGS, ALWAYS, BEFORE_AUTHENTICATION } from './local-command.ts';

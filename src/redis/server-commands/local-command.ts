@@ -4,7 +4,7 @@ import { fitsArity } from '../../store/command.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
-import type { ClientRegistry, ClientState } from '../clients/client-state.ts';
+import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
 import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
 import { describeCommand, helpSubcommand, helpReply } from '../command-row.ts';
 

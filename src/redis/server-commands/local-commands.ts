@@ -3,7 +3,7 @@ import { commandTable } from '../command-table.ts';
 import { arrayReply, bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { aclCommand } from './acl-command.ts';
-import { authenticate, hello, select } from '../clients/authentication.ts';
+import { authenticate, hello, select } from '../sessions/authentication.ts';
 import { clientCommand } from './client-command.ts';
 import { clusterCommand, clusterClientCommands } from './cluster-command.ts';
 import { commandCommand } from './command-command.ts';

@@ -6,7 +6,7 @@ import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../base/
 import type { Reply } from '../../base/reply.ts';
 import { ADMIN_FLAGS, container, parseInteger } from './local-command.ts';
 import type { Handler } from './local-command.ts';
-import { withoutSecrets } from '../clients/shown-command.ts';
+import { withoutSecrets } from '../sessions/shown-command.ts';
 import { commandBytes } from '../../store/command.ts';
 
 /** As in Redis. */

@@ -1,4 +1,4 @@
-/** The operations of the space `objects`. The log stores them as JSON. */
+/** The operations of the space `objects`. Members forward them as JSON, and at feature level 1 the log stores that. */
 import * as z from 'zod';
 import {
   BLOB_BYTES_MAX,

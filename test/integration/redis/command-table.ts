@@ -35,3 +35,8 @@ export const commandComparisons: ReadonlyMap<string, Row> = new Map([
   ...rows('same shape', 'the reply describes the server', 'slowlog memory latency'),
   ...rows('same shape', 'the number of replicas depends on the cluster', 'wait'),
 ]);
+
+/** Whether Redis 7.0, which the tests compare with, lacks the command. */
+export function isNewerThanRedis({ since }: { readonly since: string }): boolean {
+  return Number.parseFloat(since) > 7;
+}

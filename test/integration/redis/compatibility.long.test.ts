@@ -6,7 +6,7 @@ import { catalogue } from '../../../src/redis/server-commands/local-commands.ts'
 import { restore, snapshotOf } from '../../unit/store/driver.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
-import { commandComparisons } from './command-table.ts';
+import { commandComparisons, isNewerThanRedis } from './command-table.ts';
 import { canonical, difference } from './comparison.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
@@ -83,7 +83,7 @@ describe.each([2, 3] as const)('the script with RESP%i', (protocol) => {
 
   test('calls every supported command', () => {
     const called = new Set(answered.map(({ command }) => command));
-    expect([...catalogue.keys()].filter((name) => !called.has(name))).toEqual([]);
+    expect([...catalogue.values()].filter((each) => !called.has(each.name) && !isNewerThanRedis(each))).toEqual([]);
   });
 });
 
@@ -102,7 +102,8 @@ describe('information about the server', () => {
   const textOf = (value: Value): string => ('text' in value ? value.text : '');
 
   test('COMMAND INFO: arity, flags, keys and categories of all commands and subcommands match Redis', async () => {
-    const names = [...catalogue.values()].flatMap((command) => [command, ...command.subcommands]).map(({ name }) => name);
+    const commands = [...catalogue.values()].flatMap((command) => [command, ...command.subcommands]);
+    const names = commands.map(({ name }) => name);
     const [described, expected] = await both('COMMAND', 'INFO', ...names);
     const summary = (value: Value): string =>
       itemsOf(value)
@@ -113,9 +114,8 @@ describe('information about the server', () => {
         .join(' | ');
     // Redis gives the position of the key only for the subcommands.
     const withoutKeys = (text: string): string => text.replace(/integer [0-9-]+ \| integer [0-9-]+ \| integer [0-9-]+/, 'keys');
-    const since72 = ['client|no-touch', 'client|setinfo'];
     for (const [at, name] of names.entries()) {
-      if (since72.includes(name)) expect(itemsOf(itemsOf(expected)[at])).toEqual([]);
+      if (isNewerThanRedis(commands[at]!)) expect(itemsOf(itemsOf(expected)[at])).toEqual([]);
       else {
         const [ours, theirs] = [summary(itemsOf(described)[at]!), summary(itemsOf(expected)[at]!)];
         if (['object', 'xgroup', 'xinfo'].includes(name)) expect(withoutKeys(ours)).toBe(withoutKeys(theirs));

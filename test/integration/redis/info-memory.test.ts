@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { startQuorate } from './import-servers.ts';
+import { startQuorate } from '../import/import-servers.ts';
 
 test('used_memory is the size that maxmemory limits', async () => {
   const server = await startQuorate();

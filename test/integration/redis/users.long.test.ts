@@ -8,6 +8,7 @@ import { declaredUsers } from '../../support/users.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
 import { RespConnection } from './resp-connection.ts';
+import { isNewerThanRedis } from './command-table.ts';
 
 const USERS = {
   app: 'on >p ~a* %R~r* %W~w* &c* +@all -del',
@@ -67,6 +68,7 @@ const CALLS =
 
 test.each(['app', 'safe', 'reader'])('ACL DRYRUN: the user %s may run the same commands on the same keys', async (user) => {
   const plain = [...catalogue.values()]
+    .filter((command) => !isNewerThanRedis(command))
     // MONITOR deliberately needs more than in Redis, and Redis 7.0 checks no key of a PFMERGE without sources.
     .filter(({ name, findKeys }) => !findKeys && !containers.has(name) && name !== 'monitor' && name !== 'pfmerge')
     .map(({ name, arity }) => [name, 'X', ...Array<string>(8).fill('Y')].slice(0, Math.abs(arity)).join(' '));

@@ -23,7 +23,7 @@ describe('S22: every protocol that a resource can select', () => {
   });
 
   test.each(ALL)('the docs describe $protocol with the same guarantees', ({ protocol, canLose, ...promises }) => {
-    const chapter = page.split(/^## /m).find((text) => text.startsWith(`${protocol}\n`)) ?? '';
+    const chapter = page.split(/^## /m).find((text) => text.split('\n')[0]!.split(/,? /).includes(protocol)) ?? '';
     for (const words of [promises.acknowledgement, promises.consistency, promises.duringPartition, ...canLose])
       expect(chapter).toContain(`| ${words} |`);
     expect(chapter.includes('| can lose | nothing that was acknowledged |')).toBe(canLose.length === 0);

@@ -1,7 +1,7 @@
 /** A leader runs commands before they are committed. Nobody may notice that, whatever happens to it (rule S27). */
 import { describe, expect, test } from '@jest/globals';
-import { ClientRegistry } from '../../../src/redis/clients/client-state.ts';
-import { ClientSession } from '../../../src/redis/clients/session.ts';
+import { ClientRegistry } from '../../../src/redis/sessions/client-state.ts';
+import { ClientSession } from '../../../src/redis/sessions/session.ts';
 import { present } from '../../../src/base/assert.ts';
 import { digestOf } from '../../simulation/replay-checker.ts';
 import { NodeGroup, textOf } from '../../support/node-group.ts';

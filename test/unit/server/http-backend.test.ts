@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ClientRegistry } from '../../../src/redis/clients/client-state.ts';
+import { ClientRegistry } from '../../../src/redis/sessions/client-state.ts';
 import { METRICS_REUSE_MS, NodeHttpBackend } from '../../../src/server/http-backend.ts';
 import { NodeMetrics } from '../../../src/server/metrics.ts';
 import { present } from '../../../src/base/assert.ts';

@@ -9,7 +9,7 @@ import type { Replica } from '../../../../src/member/replica.ts';
 import type { Relay } from '../../../../src/member/shards/relay.ts';
 import type { RequestNumbers } from '../../../../src/member/writes/request-numbers.ts';
 import { FRAME_BYTES_MAX } from '../../../../src/net/peer/frame.ts';
-import { stillClock } from '../../redis/clients/scripted-service.ts';
+import { stillClock } from '../../redis/sessions/scripted-service.ts';
 
 const LIST: ChannelCall = { type: 'clients', origin: 'near', words: [Buffer.from('CLIENT'), Buffer.from('LIST')] };
 

@@ -1,6 +1,6 @@
 /** Commands that a session answers itself, in a pipeline behind open commands (rules S14 and S17). */
 import { expect, test } from '@jest/globals';
-import { WAITING_REPLIES_MAX } from '../../../../src/redis/clients/reply-queue.ts';
+import { WAITING_REPLIES_MAX } from '../../../../src/redis/sessions/reply-queue.ts';
 import { arrayReply, NULL_ARRAY, OK } from '../../../../src/base/reply.ts';
 import { Conversation, replied } from './scripted-service.ts';
 

@@ -8,7 +8,7 @@ import type { Ran, RunOptions } from '../../support/command-line.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
-import { startClientServer } from './local-client-server.ts';
+import { startClientServer } from '../redis/local-client-server.ts';
 
 export interface Server {
   readonly port: number;

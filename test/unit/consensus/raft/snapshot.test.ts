@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { AssertionError } from '../../../src/base/assert.ts';
-import type { LogBase } from '../../../src/consensus/core.ts';
-import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember } from '../../support/raft-member.ts';
+import { AssertionError } from '../../../../src/base/assert.ts';
+import type { LogBase } from '../../../../src/consensus/core.ts';
+import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember } from '../../../support/raft-member.ts';
 
 function baseAt(index: number, term: number): LogBase {
   return { index, term, configuration: configurationOf([1, 2, 3], [4], 2) };

@@ -1,15 +1,15 @@
 /** The formats of the S3 API. The signatures are the examples in the documentation of Amazon S3. */
 import { Readable } from 'node:stream';
 import { describe, expect, test } from '@jest/globals';
-import { RequestBody } from '../../../src/s3/http/body.ts';
-import { CrcCombiner, digesterOf } from '../../../src/s3/http/checksums.ts';
-import type { Algorithm, CrcAlgorithm } from '../../../src/s3/http/checksums.ts';
-import { FORM_FIELDS_BYTES_MAX, readForm } from '../../../src/s3/http/form.ts';
-import { checkPolicy } from '../../../src/s3/http/form-policy.ts';
-import { parseRequest } from '../../../src/s3/http/request.ts';
-import { claimOf, verify } from '../../../src/s3/http/signature.ts';
-import { claimV2Of, verifyV2 } from '../../../src/s3/http/signature-v2.ts';
-import { parseXml, xmlDocument } from '../../../src/s3/http/xml.ts';
+import { RequestBody } from '../../../../src/s3/http/body.ts';
+import { CrcCombiner, digesterOf } from '../../../../src/s3/http/checksums.ts';
+import type { Algorithm, CrcAlgorithm } from '../../../../src/s3/http/checksums.ts';
+import { FORM_FIELDS_BYTES_MAX, readForm } from '../../../../src/s3/http/form.ts';
+import { checkPolicy } from '../../../../src/s3/http/form-policy.ts';
+import { parseRequest } from '../../../../src/s3/http/request.ts';
+import { claimOf, verify } from '../../../../src/s3/http/signature.ts';
+import { claimV2Of, verifyV2 } from '../../../../src/s3/http/signature-v2.ts';
+import { parseXml, xmlDocument } from '../../../../src/s3/http/xml.ts';
 
 const SECRET = 'wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY';
 const CREDENTIAL = 'AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request';

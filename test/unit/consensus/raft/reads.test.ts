@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { configurationOf, idOf, member, OPTIONS, RaftMember, refusal } from '../../support/raft-member.ts';
+import { configurationOf, idOf, member, OPTIONS, RaftMember, refusal } from '../../../support/raft-member.ts';
 
 describe('linearizable reads (thesis §6.4)', () => {
   test('a read gets the commit index once a majority has confirmed the term after the read arrived', () => {

@@ -6,10 +6,10 @@ import type { Halt } from '../../../../src/api/node-status.ts';
 import type { Command, CommandArguments } from '../../../../src/store/command.ts';
 import { REPLY_BYTES_MAX } from '../../../../src/store/limits.ts';
 import type { Key } from '../../../../src/store/key.ts';
-import { ClientRegistry } from '../../../../src/redis/clients/client-state.ts';
+import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
 import type { SessionLimits } from '../../../../src/redis/server-commands/local-command.ts';
-import { ClientSession } from '../../../../src/redis/clients/session.ts';
-import type { DisconnectReason } from '../../../../src/redis/clients/session.ts';
+import { ClientSession } from '../../../../src/redis/sessions/session.ts';
+import type { DisconnectReason } from '../../../../src/redis/sessions/session.ts';
 import type {
   CommandService,
   NodeFacts,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { DataLimit } from '../../../src/member/writes/data-limit.ts';
+import { DataLimit } from '../../../../src/member/writes/data-limit.ts';
 
 const MIB = 1024 * 1024;
 

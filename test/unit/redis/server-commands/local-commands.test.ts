@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { commandNameOf } from '../../../../src/redis/command-name.ts';
 import { errorReply, OK } from '../../../../src/base/reply.ts';
-import { CommandStatistics } from '../../../../src/redis/clients/command-statistics.ts';
+import { CommandStatistics } from '../../../../src/redis/sessions/command-statistics.ts';
 import { catalogue } from '../../../../src/redis/server-commands/local-commands.ts';
-import { Conversation } from './scripted-service.ts';
-import { UNAUTHENTICATED_COMMANDS_MAX } from '../../../../src/redis/clients/access.ts';
+import { Conversation } from '../sessions/scripted-service.ts';
+import { UNAUTHENTICATED_COMMANDS_MAX } from '../../../../src/redis/sessions/access.ts';
 
 const NOAUTH = '-NOAUTH Authentication required.';
 const WRONGPASS = '-WRONGPASS invalid username-password pair or user is disabled.';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { configurationOf, entriesOf, entry, idOf, OPTIONS, RaftMember } from '../../support/raft-member.ts';
-import { encodeConfiguration } from '../../../src/consensus/configuration.ts';
+import { configurationOf, entriesOf, entry, idOf, OPTIONS, RaftMember } from '../../../support/raft-member.ts';
+import { encodeConfiguration } from '../../../../src/consensus/configuration.ts';
 
 const AT_THE_START = { term: 0, index: 0 };
 

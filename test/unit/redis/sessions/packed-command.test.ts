@@ -2,8 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
 import { prepareCommand } from '../../../../src/redis/command-table.ts';
-import { keepCommand } from '../../../../src/redis/clients/packed-command.ts';
-import { Transaction } from '../../../../src/redis/clients/transaction.ts';
+import { keepCommand } from '../../../../src/redis/sessions/packed-command.ts';
+import { Transaction } from '../../../../src/redis/sessions/transaction.ts';
 
 test('a command that had to wait has the same arguments, keys and database', () => {
   const words = ['MGET', 'a', '', 'long key'].map((word) => Buffer.from(word));

@@ -5,10 +5,10 @@ import { helpReply } from '../../../../src/redis/command-row.ts';
 import { XGROUP_SUBCOMMANDS } from '../../../../src/redis/commands/stream-groups.ts';
 import { argumentsOf } from '../../../../src/redis/server-commands/command-syntax.ts';
 import { documentation } from '../../../../src/redis/server-commands/command-documentation.ts';
-import { quotedCommand } from '../../../../src/redis/clients/shown-command.ts';
+import { quotedCommand } from '../../../../src/redis/sessions/shown-command.ts';
 import { summaryOf } from '../../../../src/redis/server-commands/slow-log.ts';
 import { arrayReply, OK } from '../../../../src/base/reply.ts';
-import { Conversation } from './scripted-service.ts';
+import { Conversation } from '../sessions/scripted-service.ts';
 
 const words = (text: string): Buffer[] => text.split(' ').map((word) => Buffer.from(word));
 

@@ -1,7 +1,7 @@
 /** If writes outpace a member that is catching up, the leader slows writers down, but only as long as that helps. */
 import { describe, expect, test } from '@jest/globals';
-import { ENTRIES_PER_APPEND_MAX } from '../../../src/consensus/common/log.ts';
-import { idOf, OPTIONS, RaftMember } from '../../support/raft-member.ts';
+import { ENTRIES_PER_APPEND_MAX } from '../../../../src/consensus/common/log.ts';
+import { idOf, OPTIONS, RaftMember } from '../../../support/raft-member.ts';
 
 const TRANSFER_TICKS = 40;
 /** Each transfer allows for half of the log in memory. */

@@ -4,7 +4,7 @@
  * (§5.3), so does the member.
  */
 import { describe, expect, test } from '@jest/globals';
-import { entriesOf, entry, idOf, RaftMember } from '../../support/raft-member.ts';
+import { entriesOf, entry, idOf, RaftMember } from '../../../support/raft-member.ts';
 
 /** The disk had entries up to term 4 and lost those after index 2. The member has since left term 4. */
 function healing(): RaftMember {

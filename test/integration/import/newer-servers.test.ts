@@ -7,13 +7,13 @@ import { describe, expect, test } from '@jest/globals';
 import { RdbParser } from '../../../src/redis/rdb/parser.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
-import { startQuorate } from '../redis/import-servers.ts';
-import type { Server } from '../redis/import-servers.ts';
+import { startQuorate } from './import-servers.ts';
+import type { Server } from './import-servers.ts';
 
 /** The signature, the end, and no checksum. */
 const EMPTY_SNAPSHOT = Buffer.concat([Buffer.from('VALKEY080'), Buffer.from([255]), Buffer.alloc(8)]);
 
-const fileOf = (name: string): string => `test/integration/cli/newer-servers/${name}`;
+const fileOf = (name: string): string => `test/integration/import/newer-servers/${name}`;
 
 async function importLive(commands: Buffer, target: Server, ...options: readonly string[]): Promise<Ran> {
   let hasVersion = false;

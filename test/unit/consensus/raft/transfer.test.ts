@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { configurationOf, entry, idOf, OPTIONS, RaftMember, refusal } from '../../support/raft-member.ts';
+import { configurationOf, entry, idOf, OPTIONS, RaftMember, refusal } from '../../../support/raft-member.ts';
 
 describe('leadership transfer (thesis §3.10)', () => {
   test('a target that is up to date is told to campaign immediately', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { bulkReply, errorReply, integerReply } from '../../../../src/base/reply.ts';
-import { ClientRegistry } from '../../../../src/redis/clients/client-state.ts';
-import { LOCAL_REPLY_BYTES_MAX } from '../../../../src/redis/clients/transaction.ts';
+import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
+import { LOCAL_REPLY_BYTES_MAX } from '../../../../src/redis/sessions/transaction.ts';
 import { Conversation, replied, stillClock, touches } from './scripted-service.ts';
 
 const value = (text: string): ReturnType<typeof replied> => replied(bulkReply(text));

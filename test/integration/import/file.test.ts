@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { runQuorate } from '../../support/command-line.ts';
-import { startQuorate } from '../redis/import-servers.ts';
+import { startQuorate } from './import-servers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-import-'));
 const file = join(folder, 'dump');

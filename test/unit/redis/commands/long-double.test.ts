@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { addLongDoubles, formatLongDouble, parseLongDouble } from '../../../src/redis/commands/long-double.ts';
+import { addLongDoubles, formatLongDouble, parseLongDouble } from '../../../../src/redis/commands/long-double.ts';
 
 function sum(left: string, right: string): string | null {
   const [first, second] = [parseLongDouble(left), parseLongDouble(right)];

@@ -1,7 +1,7 @@
 /** S17: the total size of replies that clients have not read is limited. */
 import { expect, test } from '@jest/globals';
-import { ClientRegistry } from '../../../../src/redis/clients/client-state.ts';
-import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/clients/unread-replies.ts';
+import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
+import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/sessions/unread-replies.ts';
 import { arrayReply, bulkReply } from '../../../../src/base/reply.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { Conversation, replied } from './scripted-service.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import { SocketOutput } from '../../../../src/redis/clients/socket-output.ts';
+import { SocketOutput } from '../../../../src/redis/sessions/socket-output.ts';
 import { decodeForwardAnswers, encodeForwardAnswers } from '../../../../src/member/writes/forwarding.ts';
 import { arrayReply, bulkReply, integerReply, materialize, OK } from '../../../../src/base/reply.ts';
 import type { LazyReply, Reply } from '../../../../src/base/reply.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { distance, distanceWithin, positionAt, rangesAround, scoreOf } from '../../../src/redis/commands/geohash.ts';
-import { arcsine, cosine, sine } from '../../../src/redis/commands/trigonometry.ts';
+import { distance, distanceWithin, positionAt, rangesAround, scoreOf } from '../../../../src/redis/commands/geohash.ts';
+import { arcsine, cosine, sine } from '../../../../src/redis/commands/trigonometry.ts';
 
 test('sine, cosine and arcsine are exact to the last digits', () => {
   let worst = 0;

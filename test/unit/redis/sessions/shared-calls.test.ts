@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SharedCalls } from '../../../../src/redis/clients/shared-calls.ts';
+import { SharedCalls } from '../../../../src/redis/sessions/shared-calls.ts';
 
 test('further callers get another call if one has as many as allowed', () => {
   const calls = new SharedCalls<number>(2);

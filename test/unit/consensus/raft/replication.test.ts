@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { AssertionError } from '../../../src/base/assert.ts';
-import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember, refusal } from '../../support/raft-member.ts';
+import { AssertionError } from '../../../../src/base/assert.ts';
+import { configurationOf, entriesOf, entry, idOf, member, OPTIONS, RaftMember, refusal } from '../../../support/raft-member.ts';
 
 describe('a follower’s log (Raft paper §5.3)', () => {
   test('an append is accepted only if the entry before it matches', () => {

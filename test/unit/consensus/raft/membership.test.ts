@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeConfiguration } from '../../../src/consensus/configuration.ts';
-import type { Configuration } from '../../../src/consensus/core.ts';
-import { configurationOf, entriesOf, entry, idOf, OPTIONS, RaftMember, refusal } from '../../support/raft-member.ts';
+import { encodeConfiguration } from '../../../../src/consensus/configuration.ts';
+import type { Configuration } from '../../../../src/consensus/core.ts';
+import { configurationOf, entriesOf, entry, idOf, OPTIONS, RaftMember, refusal } from '../../../support/raft-member.ts';
 
 function configurationEntry(index: number, term: number, configuration: Configuration) {
   return { ...entry(index, term, '', 'configuration'), payload: encodeConfiguration(configuration) };
