@@ -94,12 +94,12 @@ suite.etcd = build go
 suite.s3 = build go python
 bench suite: export TMPDIR := $(or $(DISK),/var/tmp)
 
-bench: install node $(bench.$(NAME)) ## run a benchmark: NAME=redis; without NAME, list them
-	@exec node --expose-gc --max-old-space-size=4096 test/bench/run.ts $(NAME)
+bench: install node $(bench.$(or $(NAME),redis)) ## compare with Redis and etcd, or run another benchmark: NAME=list
+	@exec node --expose-gc --max-old-space-size=4096 test/bench/run.ts $(or $(NAME),redis)
 
 # JuiceFS is used through the file system, so Node.js needs a thread for each call that waits.
-suite: install node $(suite.$(NAME)) ## run other projects' tests and clients: NAME=redis; without NAME, list them
-	@$(if $(filter juicefs,$(NAME)),UV_THREADPOOL_SIZE=32) exec node test/suites/run.ts $(NAME)
+suite: install node $(suite.$(NAME)) ## run other projects' tests and clients: NAME=list
+	@$(if $(filter juicefs,$(NAME)),UV_THREADPOOL_SIZE=32) exec node test/suites/run.ts $(or $(NAME),list)
 
 release: install release-tools ## build the files of a release: VERSION=0.3.0; REGISTRY=HOST/PATH also pushes them
 	scripts/release.sh $(or $(VERSION),$(error VERSION= is missing)) $(or $(OUT),dist/release)
@@ -126,7 +126,8 @@ long: install node
 processes: install node redis go python s3-servers $(if $(PATHS),,chromium release-tools)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
-	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) $(call report,processes)
+	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \
+	  $(if $(EXCEPT),--testPathIgnorePatterns '$(EXCEPT)') $(call report,processes)
 
 # The scenarios of `make e2e` on the development cluster, without Docker.
 scenarios: install node redis go python s3-servers
@@ -223,3 +224,7 @@ operator-mutants: ; @$(MAKE) mutants NAME=operator
 bench-protocols bench-shards bench-scale bench-memory bench-keyspace bench-operator bench-growth failover: ; @$(MAKE) bench NAME=$(@:bench-%=%)
 redis-suite bullmq-suite etcd-suite apps clients shard-clients juicefs s3 endurance: ; @$(MAKE) suite NAME=$(@:%-suite=%)
 e2e-features: ; @$(MAKE) suite NAME=features
+unit integration: ; @$(MAKE) only FILES=test/$@/
+bench-run: ; time $(MAKE) run ARGS=--once
+bench-stages: ; @$(MAKE) bench NAME=keyspace
+lua client-programs: build

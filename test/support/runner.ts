@@ -117,18 +117,18 @@ export class Run {
 
 /** Runs the job that the first argument names, and exits. Without an argument, lists the jobs. */
 export async function runNamed(target: string, jobs: Readonly<Record<string, Job>>): Promise<never> {
-  const [name] = process.argv.slice(2);
+  const [name = 'list'] = process.argv.slice(2);
   const job = Object.entries(jobs).find(([each]) => each === name)?.[1];
   if (job === undefined) {
-    if (name !== undefined) console.error(`NAME must be one of these (got ${name}):`);
+    if (name !== 'list') console.error(`NAME must be one of these (got ${name}):`);
     for (const [each, { about }] of Object.entries(jobs)) console.log(`  make ${target} NAME=${each.padEnd(14)} ${about}`);
-    process.exit(name === undefined ? 0 : 2);
+    process.exit(name === 'list' ? 0 : 2);
   }
   const machine = `${availableParallelism()} × ${cpus()[0]?.model.trim()}, Node.js ${process.versions.node}`;
   // MAKEFLAGS ends with the variables of the command line.
   const variables = /(?:^| )-- (.*)/.exec(process.env['MAKEFLAGS'] ?? '')?.[1] ?? `NAME=${name}`;
   const heading = `# make ${target} ${variables}\n\nCommit ${commit()}, ${new Date().toISOString().slice(0, 10)}, ${machine}.`;
-  const run = new Run(`.cache/reports/${target}-${name}.md`, heading);
+  const run = new Run(process.env['REPORT'] || `.cache/reports/${target}-${name}.md`, heading);
   const interruption = new Promise<number>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
       process.on(signal, () => resolve(128 + constants.signals[signal]));
