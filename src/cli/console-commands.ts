@@ -11,7 +11,7 @@ import { systemClock } from '../system/clock.ts';
 import { UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
 import { userKubeConfig } from '../inspect/user-config.ts';
-import { withAccess } from '../inspect/with-access.ts';
+import { withAccess } from '../inspect/access.ts';
 import { portNumber } from './option-values.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { openLog, stopOnSignal } from './process.ts';

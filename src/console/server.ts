@@ -1,8 +1,7 @@
 /** The HTTP server of the console: a few static files, and read-only queries below `/api/`. */
-import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Server as HttpsServer } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import { CONSOLE_FILES } from '../base/build.ts';
 import { createHttpServer, createHttpsServer } from '../system/http-server.ts';
@@ -11,6 +10,7 @@ import { HttpError, httpErrorOf } from './http-error.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
 import { answerQuery } from './queries.ts';
 import type { SignIn } from './sign-in.ts';
+import { listen } from '../system/listen.ts';
 
 export interface ConsoleServerOptions {
   readonly signIn: SignIn;
@@ -52,10 +52,8 @@ export class ConsoleServer {
   }
 
   /** Resolves with the open port. Without TLS, it listens on the loopback address only, so no token crosses a network unencrypted. */
-  async listen(port: number): Promise<number> {
-    this.#server.listen(this.#options.tls ? { port } : { port, host: '127.0.0.1' });
-    await once(this.#server, 'listening');
-    return (this.#server.address() as AddressInfo).port;
+  listen(port: number): Promise<number> {
+    return listen(this.#server, this.#options.tls ? { port } : { port, host: '127.0.0.1' });
   }
 
   /** @throws if the certificate is invalid; the previous one then stays in use */

@@ -14,7 +14,7 @@ import { ApiHttpServer } from './http/server.ts';
 import { API_HOST, Identity } from './identity/identity.ts';
 import { ModelCluster } from './model/cluster.ts';
 import { collectionAt, VOLUMES } from './model/controllers/kind-places.ts';
-import { stringAt } from './model/json.ts';
+import { stringAt } from '../base/json.ts';
 import type { Pod } from './model/kinds.ts';
 import type { NodeDescription } from './model/kubelet/kubelet.ts';
 import { ADMIN } from './model/request.ts';

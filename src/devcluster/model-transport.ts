@@ -6,7 +6,7 @@ import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest }
 import { KubernetesApiError, errorOfResponse } from '../kubernetes/errors.ts';
 import type { ModelApi } from './model/api.ts';
 import { ApiFailure } from './model/failure.ts';
-import { numberAt } from './model/json.ts';
+import { numberAt } from '../base/json.ts';
 import type { User } from './model/request.ts';
 import { errorMessage } from '../base/error-message.ts';
 

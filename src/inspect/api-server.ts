@@ -14,17 +14,13 @@ import { DeadlineExceededError, deadline } from '../base/timing.ts';
 import { systemRandom } from '../system/random.ts';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { PermissionsTransport } from './rights.ts';
+import type { OpenCall } from '../kubernetes/http-transport.ts';
+import { jsonOrText } from '../base/json.ts';
 
 /** Field manager for changes that users make with our commands. */
 export const USER_FIELD_MANAGER = 'kubectl-quorate';
 
-export interface RawRequest {
-  readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
-  /** URL path with encoded segments. */
-  readonly path: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: object;
+export interface RawRequest extends Omit<OpenCall, 'signal'> {
   readonly deadlineMs: number;
 }
 
@@ -58,7 +54,7 @@ export class ApiServer {
     const limit = deadline(this.#clock, call.deadlineMs, `${call.method} ${call.path}`);
     try {
       const answer = await this.#transport.open({ ...call, signal: limit.signal });
-      return succeed({ status: answer.statusCode, body: parsedOrText(await answer.body.text()) });
+      return succeed({ status: answer.statusCode, body: jsonOrText(await answer.body.text()) });
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       const isLate = limit.signal.aborted && limit.signal.reason instanceof DeadlineExceededError;
@@ -93,12 +89,4 @@ export class ApiServer {
 /** Whether the API server could not be reached at all. */
 export function isUnreachable(error: unknown): boolean {
   return isKubernetesApiError(error, 'unreachable') || isKubernetesApiError(error, 'timeout');
-}
-
-function parsedOrText(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return text;
-  }
 }

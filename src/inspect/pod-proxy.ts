@@ -16,7 +16,7 @@ import type { FolderReport } from '../backup/recovery/folder-report.ts';
 import type { Recovered } from '../backup/recovery/recover.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import type { ApiServer } from './api-server.ts';
+import type { ApiServer, RawRequest } from './api-server.ts';
 import { folderReport, recovered } from './recovery-reader.ts';
 import { MissingPermissionError, permissionFor, UnknownUserError } from './rights.ts';
 
@@ -28,15 +28,6 @@ export const PROXY_LIMITS = {
   /** A member reads its log from disk, or replays it. */
   recoveryMs: 600_000,
 } as const;
-
-interface ProxyCall {
-  readonly method: 'GET' | 'POST';
-  readonly path: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: object;
-  readonly deadlineMs: number;
-}
 
 export class PodProxy {
   readonly #server: ApiServer;
@@ -82,7 +73,7 @@ export class PodProxy {
     return read(recovered, await this.#call(pod, { ...call, deadlineMs: PROXY_LIMITS.recoveryMs }));
   }
 
-  async #call(pod: string, call: ProxyCall): Promise<Result<unknown, NodeFailure>> {
+  async #call(pod: string, call: RawRequest): Promise<Result<unknown, NodeFailure>> {
     const namespace = encodeURIComponent(this.#namespace);
     // Members accept TLS in every mode, so the token never travels in plain text.
     const scheme = call.headers?.[ADMIN_TOKEN_HEADER] === undefined ? '' : 'https:';

@@ -1,10 +1,11 @@
 /** Forwards a local port. Each connection chooses its target, so the port survives the loss of a member. */
 import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../base/error-message.ts';
 import { startsLikeTls } from '../net/tls/gate.ts';
+import { listen } from '../system/listen.ts';
 
 const HOST = '127.0.0.1';
 
@@ -38,7 +39,7 @@ export async function forwardPort(port: number, open: OpenTarget, note: (message
       open(startsLikeTls(first)).then(join).catch(fail);
     });
   });
-  const opened = await listening(server, port);
+  const opened = await listen(server, { host: HOST, port });
   return {
     port: opened,
     close: async () => {
@@ -53,14 +54,4 @@ export async function forwardPort(port: number, open: OpenTarget, note: (message
 function isNormalClose(error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? error.code : '';
   return code === 'ERR_STREAM_PREMATURE_CLOSE' || code === 'ECONNRESET' || code === 'EPIPE';
-}
-
-function listening(server: Server, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, HOST, () => {
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
-  });
 }

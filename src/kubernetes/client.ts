@@ -22,8 +22,9 @@ import type {
   ObjectList,
   Resource,
 } from './api.ts';
-import { KubernetesApiError, isKubernetesApiError } from './errors.ts';
+import { KubernetesApiError, isKubernetesApiError, malformed } from './errors.ts';
 import { PODS } from './resources.ts';
+import { stringAt, valueAt, isJsonObject } from '../base/json.ts';
 
 export const CALL_LIMITS = {
   attemptsMax: 4,
@@ -242,31 +243,19 @@ function mayRepeat(call: Call, error: KubernetesApiError): boolean {
 }
 
 function objectOf<Kind extends KubernetesObject>(resource: Resource<Kind>, answer: unknown): Kind {
-  if (!hasName(answer)) throw malformed(`the response is not a ${resource.kind}`);
+  if (stringAt(answer, 'metadata', 'name') === undefined) throw malformed(`the response is not a ${resource.kind}`);
   return answer as Kind;
-}
-
-function hasName(answer: unknown): answer is KubernetesObject {
-  if (typeof answer !== 'object' || answer === null || !('metadata' in answer)) return false;
-  const metadata = answer.metadata;
-  return typeof metadata === 'object' && metadata !== null && 'name' in metadata && typeof metadata.name === 'string';
 }
 
 /** The API server omits `apiVersion` and `kind` from objects in a list; this adds them back. */
 function listOf<Kind extends KubernetesObject>(resource: Resource<Kind>, answer: unknown): ObjectList<Kind> {
-  if (typeof answer !== 'object' || answer === null || !('items' in answer)) throw malformed('the response is not a list');
-  const metadata = 'metadata' in answer && typeof answer.metadata === 'object' ? answer.metadata : null;
-  if (!Array.isArray(answer.items) || metadata === null) throw malformed('the response is not a list');
-  const resourceVersion = 'resourceVersion' in metadata ? metadata.resourceVersion : undefined;
-  const token = 'continue' in metadata ? metadata.continue : undefined;
+  const [items, metadata] = [valueAt(answer, 'items'), valueAt(answer, 'metadata')];
+  if (!Array.isArray(items) || !isJsonObject(metadata)) throw malformed('the response is not a list');
+  const { resourceVersion, continue: token } = metadata;
   if (typeof resourceVersion !== 'string') throw malformed('the list has no resourceVersion');
   return {
-    items: answer.items.map((item) => ({ apiVersion: apiVersionOf(resource), kind: resource.kind, ...objectOf(resource, item) })),
+    items: items.map((item) => ({ apiVersion: apiVersionOf(resource), kind: resource.kind, ...objectOf(resource, item) })),
     resourceVersion,
     continueToken: typeof token === 'string' && token !== '' ? token : null,
   };
-}
-
-function malformed(message: string): KubernetesApiError {
-  return new KubernetesApiError({ kind: 'other', status: 200, reason: 'Malformed', message });
 }

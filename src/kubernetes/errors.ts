@@ -1,20 +1,15 @@
-/**
- * Errors from the API server, grouped by what a caller can do about them. The API server's `Status` documents contain the reason.
- * The response of a load balancer or a broken connection does not, so we fall back to the HTTP status, then to the cause.
- */
-export const KUBERNETES_API_ERROR_KINDS = [
-  'not-found',
-  'conflict',
-  'already-exists',
-  'invalid',
-  'forbidden',
-  'throttled',
-  'gone',
-  'timeout',
-  'unreachable',
-  'other',
-] as const;
-export type KubernetesApiErrorKind = (typeof KUBERNETES_API_ERROR_KINDS)[number];
+import { stringAt, listAt } from '../base/json.ts';
+export type KubernetesApiErrorKind =
+  | 'not-found'
+  | 'conflict'
+  | 'already-exists'
+  | 'invalid'
+  | 'forbidden'
+  | 'throttled'
+  | 'gone'
+  | 'timeout'
+  | 'unreachable'
+  | 'other';
 
 export interface KubernetesApiErrorFields {
   readonly kind: KubernetesApiErrorKind;
@@ -86,42 +81,25 @@ const kindByStatus: Readonly<Partial<Record<number, KubernetesApiErrorKind>>> = 
 
 /** The error for a response other than 2xx. `body` is the parsed JSON, or the text if it isn't JSON. */
 export function errorOfResponse(what: string, status: number, body: unknown, retryAfterMs: number | null): KubernetesApiError {
-  const document = statusDocumentOf(body);
-  const kind = refersToEarlierObject(document) ? 'conflict' : kindOfResponse(status, document.reason);
-  const detail = document.message === '' ? `HTTP ${status}` : document.message;
-  return new KubernetesApiError({ kind, status, reason: document.reason, message: `${what}: ${detail}`, retryAfterMs });
+  const reason = stringAt(body, 'reason') ?? '';
+  const kind = refersToEarlierObject(reason, body) ? 'conflict' : kindOfResponse(status, reason);
+  const text = typeof body === 'string' ? body : (stringAt(body, 'message') ?? '');
+  const detail = text === '' ? `HTTP ${status}` : text.slice(0, statusMessageCharactersMax);
+  return new KubernetesApiError({ kind, status, reason, message: `${what}: ${detail}`, retryAfterMs });
 }
 
 const statusMessageCharactersMax = 2_000;
-
-interface StatusDocument {
-  readonly reason: string;
-  readonly message: string;
-  /** Paths of the invalid fields. */
-  readonly fields: readonly string[];
-}
 
 /**
  * For a patch or an apply with the UID of an earlier object, the API server (1.34) reports an invalid change of an immutable
  * field (422), although a deletion with the same precondition gets a conflict. We treat both as a conflict: the caller must read
  * the object again, and any other reported error concerned the earlier object.
  */
-function refersToEarlierObject({ reason, fields }: StatusDocument): boolean {
-  return reason === 'Invalid' && fields.includes('metadata.uid');
+function refersToEarlierObject(reason: string, body: unknown): boolean {
+  return reason === 'Invalid' && listAt(body, 'details', 'causes').some((cause) => stringAt(cause, 'field') === 'metadata.uid');
 }
 
-function statusDocumentOf(body: unknown): StatusDocument {
-  if (typeof body === 'string') return { reason: '', message: body.slice(0, statusMessageCharactersMax), fields: [] };
-  if (typeof body !== 'object' || body === null) return { reason: '', message: '', fields: [] };
-  const reason = 'reason' in body && typeof body.reason === 'string' ? body.reason : '';
-  const message = 'message' in body && typeof body.message === 'string' ? body.message : '';
-  return { reason, message: message.slice(0, statusMessageCharactersMax), fields: fieldsOf(body) };
-}
-
-function fieldsOf(body: object): readonly string[] {
-  const details = 'details' in body ? body.details : null;
-  const causes: unknown = typeof details === 'object' && details !== null && 'causes' in details ? details.causes : [];
-  return (Array.isArray(causes) ? causes : []).map((cause: unknown) =>
-    typeof cause === 'object' && cause !== null && 'field' in cause ? String(cause.field) : '',
-  );
+/** The error for a successful response whose body we can't use. */
+export function malformed(message: string): KubernetesApiError {
+  return new KubernetesApiError({ kind: 'other', status: 200, reason: 'Malformed', message });
 }

@@ -8,7 +8,7 @@ import type { Random } from '../base/random.ts';
 import { BoundedQueue } from '../base/bounded-queue.ts';
 import type { KubernetesApi } from './api.ts';
 import type { KubernetesLog } from './log.ts';
-import { microTime } from './micro-time.ts';
+import { microTime } from './time.ts';
 import type { KubernetesEvent, KubernetesObject, ObjectReference } from './objects.ts';
 import { EVENTS } from './resources.ts';
 

@@ -10,7 +10,8 @@ import { agentThrough } from '../system/proxy.ts';
 import type { KubernetesObject } from './objects.ts';
 import type { KubernetesRequest, KubernetesTransport, RequestVerb, Resource, WatchEvent, WatchRequest } from './api.ts';
 import type { CredentialSource, Credentials, TlsIdentity } from './credentials.ts';
-import { KubernetesApiError, errorOfResponse } from './errors.ts';
+import { KubernetesApiError, errorOfResponse, malformed } from './errors.ts';
+import { jsonOrText } from '../base/json.ts';
 
 export const HTTP_LIMITS = {
   callConnectionsMax: 8,
@@ -125,7 +126,7 @@ export class HttpTransport implements KubernetesTransport {
 
   /** Converts a response other than 2xx into an error. */
   async errorOf(what: string, answer: Dispatcher.ResponseData): Promise<KubernetesApiError> {
-    const body = parsedOrText(await answer.body.text());
+    const body = jsonOrText(await answer.body.text());
     return errorOfResponse(what, answer.statusCode, body, retryAfterMsOf(answer.headers['retry-after'], this.#options.clock));
   }
 
@@ -151,19 +152,12 @@ export class HttpTransport implements KubernetesTransport {
   }
 
   async #read(what: string, answer: Dispatcher.ResponseData): Promise<unknown> {
-    const text = await answer.body.text();
-    const body = parsedOrText(text);
-    if (answer.statusCode >= 200 && answer.statusCode < 300) {
-      if (typeof body === 'object') return body;
-      throw new KubernetesApiError({
-        kind: 'other',
-        status: answer.statusCode,
-        reason: '',
-        message: `${what}: the response is not JSON`,
-      });
-    }
-    if (answer.statusCode === 401) this.#options.credentials.forget();
-    throw errorOfResponse(what, answer.statusCode, body, retryAfterMsOf(answer.headers['retry-after'], this.#options.clock));
+    const status = answer.statusCode;
+    if (status === 401) this.#options.credentials.forget();
+    if (status < 200 || status >= 300) throw await this.errorOf(what, answer);
+    const body = jsonOrText(await answer.body.text());
+    if (typeof body === 'object') return body;
+    throw new KubernetesApiError({ kind: 'other', status, reason: '', message: `${what}: the response is not JSON` });
   }
 
   #headers(credentials: Credentials, contentType: string | null): Record<string, string | string[]> {
@@ -253,14 +247,6 @@ function urlOf(server: URL, path: string, query: Readonly<Record<string, string>
   return url;
 }
 
-function parsedOrText(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return text;
-  }
-}
-
 /** RFC 9110, section 10.2.3: seconds, or a date. */
 function retryAfterMsOf(header: string | string[] | undefined, clock: Clock): number | null {
   if (typeof header !== 'string') return null;
@@ -291,27 +277,23 @@ async function* watchEvents(what: string, body: AsyncIterable<Buffer>, signal: A
       }
       pieces.push(rest);
       piecesBytes += rest.length;
-      if (piecesBytes > HTTP_LIMITS.watchLineBytesMax) throw malformed(what, 'an event exceeds the maximum object size');
+      if (piecesBytes > HTTP_LIMITS.watchLineBytesMax) throw malformed(`${what}: an event exceeds the maximum object size`);
     }
   } catch (error) {
     throw errorOfConnection(what, error, signal);
   }
-  if (piecesBytes > 0) throw malformed(what, 'the stream ended in the middle of an event');
+  if (piecesBytes > 0) throw malformed(`${what}: the stream ended in the middle of an event`);
 }
 
 const newline = 0x0a;
 const watchEventTypes = ['ADDED', 'MODIFIED', 'DELETED', 'BOOKMARK', 'ERROR'] as const;
 
 function watchEventOf(what: string, line: string): WatchEvent {
-  const value = parsedOrText(line);
+  const value = jsonOrText(line);
   if (typeof value !== 'object' || value === null || !('type' in value) || !('object' in value)) {
-    throw malformed(what, 'a line of the stream is not an event');
+    throw malformed(`${what}: a line of the stream is not an event`);
   }
   const type = watchEventTypes.find((known) => known === value.type);
-  if (type === undefined) throw malformed(what, `an event of an unknown type: ${String(value.type)}`);
+  if (type === undefined) throw malformed(`${what}: an event of an unknown type: ${String(value.type)}`);
   return { type, object: value.object };
-}
-
-function malformed(what: string, message: string): KubernetesApiError {
-  return new KubernetesApiError({ kind: 'other', status: 200, reason: 'Malformed', message: `${what}: ${message}` });
 }

@@ -11,7 +11,7 @@ import type { Random } from '../base/random.ts';
 import type { KubernetesApi, Lease, ObjectKey } from './api.ts';
 import { isKubernetesApiError } from './errors.ts';
 import type { KubernetesLog } from './log.ts';
-import { microTime } from './micro-time.ts';
+import { microTime } from './time.ts';
 import { LEASES } from './resources.ts';
 import { deadline, pause } from '../base/timing.ts';
 import type { Deadline } from '../base/timing.ts';

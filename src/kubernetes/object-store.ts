@@ -3,7 +3,21 @@
  * change by one reader would affect every later reconcile.
  */
 import { LABELS } from '../api/constants.ts';
-import type { ObjectCache, StoredObject } from './cache.ts';
+import type { KubernetesObject, StoredMetadata } from './objects.ts';
+import { deepFreeze } from '../base/json.ts';
+
+export type StoredObject = KubernetesObject & { readonly metadata: StoredMetadata };
+
+/** The objects of one kind as the reflector last saw them, for reconciles to read. Frozen, and possibly stale. */
+export interface ObjectCache<Kind extends KubernetesObject> {
+  /** True after the first complete list. Before that, a missing object may still exist. */
+  readonly synced: boolean;
+  get(namespace: string, name: string): Kind | null;
+  /** Objects whose label `quorate.io/cluster` has this value, sorted by name. */
+  ofCluster(namespace: string, clusterName: string): readonly Kind[];
+  /** All of them, in no order. */
+  all(): readonly Kind[];
+}
 
 /** A change of an object. A new object with the same name is reported as `deleted`, then `added`. */
 export type ObjectChange<Kind> =
@@ -64,7 +78,7 @@ export class ObjectStore<Kind extends StoredObject> {
 
   #store(key: string, object: Kind, previous: Kind | undefined): void {
     if (previous !== undefined) this.#unindex(key, previous);
-    this.#byKey.set(key, deepFrozen(object));
+    this.#byKey.set(key, deepFreeze(object));
     const clusterKey = clusterKeyOf(object);
     if (clusterKey === null) return;
     const keys = this.#keysByCluster.get(clusterKey);
@@ -110,13 +124,4 @@ function keyOfObject(object: StoredObject): string {
 function clusterKeyOf(object: StoredObject): string | null {
   const clusterName = object.metadata.labels?.[LABELS.cluster];
   return clusterName === undefined ? null : keyOf(object.metadata.namespace ?? '', clusterName);
-}
-
-/** JSON has no cycles, and the API server bounds its depth. */
-function deepFrozen<Value>(value: Value): Value {
-  if (typeof value === 'object' && value !== null && !Object.isFrozen(value)) {
-    Object.freeze(value);
-    for (const part of Object.values(value)) deepFrozen(part);
-  }
-  return value;
 }

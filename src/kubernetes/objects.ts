@@ -60,14 +60,6 @@ export interface ScheduledBackup extends KubernetesObject {
   readonly status?: ScheduledBackupStatus | undefined;
 }
 
-export interface ObjectCondition {
-  readonly type: string;
-  readonly status: string;
-  readonly reason?: string | undefined;
-  readonly message?: string | undefined;
-  readonly lastTransitionTime?: string | undefined;
-}
-
 export type Deployment = Stored<V1Deployment>;
 export type Pod = Stored<V1Pod>;
 export type PodTemplateSpec = Json<V1StatefulSetSpec>['template'];

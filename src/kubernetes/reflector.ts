@@ -8,11 +8,11 @@ import type { Random } from '../base/random.ts';
 import { backoffMs, deadline, pause } from '../base/timing.ts';
 import type { Deadline } from '../base/timing.ts';
 import type { KubernetesApi, KubernetesTransport, Resource, WatchEvent } from './api.ts';
-import type { ObjectCache, StoredObject } from './cache.ts';
+import type { ObjectCache, StoredObject, ObjectChange } from './object-store.ts';
 import { KubernetesApiError, errorOfResponse, isKubernetesApiError } from './errors.ts';
 import type { KubernetesLog } from './log.ts';
 import { ObjectStore } from './object-store.ts';
-import type { ObjectChange } from './object-store.ts';
+import { stringAt, numberAt } from '../base/json.ts';
 
 export const REFLECTOR_LIMITS = {
   listPageObjects: 500,
@@ -235,8 +235,8 @@ export class Reflector<Kind extends StoredObject> implements ObjectCache<Kind> {
     this.#lastEventAtMs = this.#options.clock.monotonicMs();
     this.#failuresInARow = 0;
     this.counters.events += 1;
-    const resourceVersion = resourceVersionOf(event.object);
-    if (resourceVersion !== null) this.#resourceVersion = resourceVersion;
+    const resourceVersion = stringAt(event.object, 'metadata', 'resourceVersion');
+    if (resourceVersion) this.#resourceVersion = resourceVersion;
     if (event.type === 'BOOKMARK' || !this.#isWellFormed(event.object)) return;
     const changes = event.type === 'DELETED' ? this.#store.remove(event.object) : this.#store.put(event.object);
     for (const change of changes) this.#notify(change);
@@ -256,31 +256,14 @@ export class Reflector<Kind extends StoredObject> implements ObjectCache<Kind> {
   }
 
   #isWellFormed(object: unknown): object is Kind {
-    if (isStoredObject(object)) return true;
+    const field = (name: string): string | undefined => stringAt(object, 'metadata', name);
+    if (field('resourceVersion') && field('name') !== undefined && field('uid') !== undefined) return true;
     this.counters.malformed += 1;
     return false;
   }
 }
 
-function metadataOf(object: unknown): object | null {
-  if (typeof object !== 'object' || object === null || !('metadata' in object)) return null;
-  return typeof object.metadata === 'object' ? object.metadata : null;
-}
-
-function resourceVersionOf(object: unknown): string | null {
-  const metadata = metadataOf(object);
-  if (metadata === null || !('resourceVersion' in metadata)) return null;
-  return typeof metadata.resourceVersion === 'string' && metadata.resourceVersion !== '' ? metadata.resourceVersion : null;
-}
-
-function isStoredObject(object: unknown): boolean {
-  const metadata = metadataOf(object);
-  if (metadata === null || resourceVersionOf(object) === null || !('name' in metadata) || !('uid' in metadata)) return false;
-  return typeof metadata.name === 'string' && typeof metadata.uid === 'string';
-}
-
 /** An `ERROR` event contains a Status document, like the response to a failed call. */
 function errorOfWatch(plural: string, document: unknown): KubernetesApiError {
-  const code = typeof document === 'object' && document !== null && 'code' in document ? document.code : null;
-  return errorOfResponse(`watch ${plural}`, typeof code === 'number' ? code : 500, document, null);
+  return errorOfResponse(`watch ${plural}`, numberAt(document, 'code') ?? 500, document, null);
 }

@@ -22,7 +22,7 @@ import type {
   StoredStorageCluster,
 } from './objects.ts';
 import type { Resource } from './api.ts';
-import type { StoredObject } from './cache.ts';
+import type { StoredObject } from './object-store.ts';
 
 function kind<Kind extends KubernetesObject>(
   group: string,

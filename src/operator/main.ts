@@ -6,7 +6,7 @@
 import { collectDefaultMetrics } from 'prom-client';
 import type { Registry } from 'prom-client';
 import { GROUP, LABELS } from '../api/constants.ts';
-import { parseStorageCluster } from '../api/storage-cluster.ts';
+import { parseStorageCluster, parseSpec } from '../api/storage-cluster.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
 import { BUILD_VERSION } from '../base/build.ts';
@@ -16,14 +16,13 @@ import { giveVolumesBack } from './execute/volumes.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
 import type { KubernetesApi, KubernetesTransport, Resource } from '../kubernetes/api.ts';
-import type { ObjectCache, StoredObject } from '../kubernetes/cache.ts';
+import type { ObjectCache, StoredObject, ObjectChange } from '../kubernetes/object-store.ts';
 import { KubernetesClient } from '../kubernetes/client.ts';
 import { kubeConfigCredentials } from '../kubernetes/credentials.ts';
 import { loadKubeConfig } from '../kubernetes/load-kube-config.ts';
 import { ApiEventRecorder } from '../kubernetes/events.ts';
 import { HttpTransport } from '../kubernetes/http-transport.ts';
 import { joinedCache } from '../kubernetes/object-store.ts';
-import type { ObjectChange } from '../kubernetes/object-store.ts';
 import { Reflector } from '../kubernetes/reflector.ts';
 import type { PersistentVolumeClaim, StorageShard, StoredStorageCluster } from '../kubernetes/objects.ts';
 import {
@@ -48,16 +47,16 @@ import type { ClusterKey, OperatorCaches } from './observe/objects.ts';
 import { createReconciler } from './reconcile.ts';
 import type { Reconciler } from './reconcile.ts';
 import { ReconcileCounters } from './reconcile-counters.ts';
-import { OperatorServer } from './server.ts';
 import type { HealthCheck } from './server.ts';
 import type { OperatorSettings } from './settings.ts';
 import { WorkQueue } from '../kubernetes/work-queue.ts';
-import type { WorkQueueOptions } from '../kubernetes/work-queue.ts';
-import { parseSpec } from '../api/storage-cluster.ts';
+import type { WorkQueueOptions, WorkOutcome } from '../kubernetes/work-queue.ts';
 import { reconcileBackups } from './backups/reconcile-backups.ts';
 import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';
 import { shardViews } from './shards/views.ts';
+import { operatorServer } from './server.ts';
+import { listen } from '../system/listen.ts';
 
 export interface OperatorParts {
   readonly settings: OperatorSettings;
@@ -98,9 +97,10 @@ export async function runOperator(options: RunOperatorOptions): Promise<void> {
   const { registry } = options;
   // Memory and event loop lag: a blocked event loop cannot renew the lease.
   collectDefaultMetrics({ register: registry });
-  const server = new OperatorServer({ registry, health: () => operator.health(), readiness: () => operator.readiness() });
+  const server = operatorServer({ registry, health: () => operator.health(), readiness: () => operator.readiness() });
   try {
-    const port = await listen(server, settings, addresses);
+    const { host, port: wanted } = settings;
+    const port = await listen(server, host === null ? { port: wanted } : addresses({ host, port: wanted }));
     log.info(
       { event: 'started', port, version: BUILD_VERSION, namespaces: settings.watchNamespaces ?? 'all' },
       'operator started',
@@ -109,14 +109,9 @@ export async function runOperator(options: RunOperatorOptions): Promise<void> {
     await operator.run(signal);
     log.info({ event: 'stopped' }, 'operator stopped');
   } finally {
-    await Promise.all([server.close(), nodes.close(), archivers.close(), transport.close()]);
+    server.close().closeAllConnections();
+    await Promise.all([nodes.close(), archivers.close(), transport.close()]);
   }
-}
-
-function listen(server: OperatorServer, { host, port }: OperatorSettings, addresses: ResolveAddress): Promise<number> {
-  if (host === null) return server.listen(null, port);
-  const address = addresses({ host, port });
-  return server.listen(address.host, address.port);
 }
 
 const WATCHED_CHILDREN: readonly Resource<StoredObject>[] = [SERVICES, NETWORK_POLICIES, DISRUPTION_BUDGETS];
@@ -320,7 +315,7 @@ export class Operator {
     if (isNew && name !== null && this.isLeader) this.#claimDeletions.add(`${namespace}/${name}`);
   }
 
-  async #work(key: string, signal: AbortSignal): Promise<{ readonly requeueAfterMs: number | null }> {
+  async #work(key: string, signal: AbortSignal): Promise<WorkOutcome> {
     const { namespace, name } = clusterKeyOf(key);
     const { requeueAfterMs } = await this.#reconciler.reconcile({ namespace, name }, signal);
     // A deleted cluster is not reconciled again unless one of its objects changes.

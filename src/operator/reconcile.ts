@@ -33,19 +33,20 @@ import { statusPatch } from './status/difference.ts';
 import { unseenStatus } from './status/unreadable.ts';
 import type { Unobserved } from './status/unreadable.ts';
 import type { ReconcilerParts, ReconcileContext } from './world.ts';
+import type { WorkOutcome } from '../kubernetes/work-queue.ts';
 
 export interface Reconciler {
   /**
    * Rejects with a KubernetesApiError when the cluster could not be observed. `requeueAfterMs` null: there is no such cluster.
    */
-  reconcile(key: ClusterKey, signal: AbortSignal): Promise<{ readonly requeueAfterMs: number | null }>;
+  reconcile(key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome>;
   /**
    * Sets the volumes of deleted claims to Retain, as a reconcile does, but without asking the members first: one that is stopping
    * takes a second to time out, and Kubernetes may have deleted the volume by then (S9). This matters for volumes that don't have
    * this policy all the time: with `whenDeleted: Delete`, and before the operator has protected those of a new member
    * (plan/protection.ts).
    */
-  retainVolumes(key: ClusterKey, signal: AbortSignal): Promise<{ readonly requeueAfterMs: number | null }>;
+  retainVolumes(key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome>;
 }
 
 /** A volume could not be kept, for example because a reconcile wrote the status at the same time. */
@@ -67,11 +68,7 @@ export function createReconciler(parts: ReconcilerParts): Reconciler {
   };
 }
 
-async function reconcile(
-  world: ReconcileContext,
-  key: ClusterKey,
-  signal: AbortSignal,
-): Promise<{ requeueAfterMs: number | null }> {
+async function reconcile(world: ReconcileContext, key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome> {
   // Every call in progress listens to it, so many listeners are not a leak.
   setMaxListeners(0, signal);
   const cached = objectsFromCaches(world.caches, key);
@@ -99,7 +96,7 @@ async function reconcileCluster(
   key: ClusterKey,
   cached: ClusterObjects,
   signal: AbortSignal,
-): Promise<{ requeueAfterMs: number | null }> {
+): Promise<WorkOutcome> {
   let objects: ClusterObjects | null = cached;
   while (objects !== null) {
     const cluster = await parseOrReport(world, objects.cluster, signal);
@@ -125,11 +122,7 @@ async function reconcileCluster(
   return { requeueAfterMs: null };
 }
 
-async function retainVolumes(
-  world: ReconcileContext,
-  key: ClusterKey,
-  signal: AbortSignal,
-): Promise<{ requeueAfterMs: number | null }> {
+async function retainVolumes(world: ReconcileContext, key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome> {
   const objects = await objectsLive(world.api, key, signal);
   const parsed = objects === null ? null : parseStorageCluster(objects.cluster);
   if (objects === null || parsed?.ok !== true) return { requeueAfterMs: null };

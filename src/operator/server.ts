@@ -23,34 +23,7 @@ export interface OperatorServerOptions {
 /** Timeout for receiving the request headers. */
 const headersMs = 5_000;
 
-export class OperatorServer {
-  readonly #server: Server;
-
-  constructor(options: OperatorServerOptions) {
-    this.#server = createHttpServer({ headersTimeout: headersMs, requestTimeout: headersMs }, operatorApp(options));
-  }
-
-  /** `host` null: every address of the machine. Resolves with the port that is open. @throws when it cannot be opened. */
-  async listen(host: string | null, port: number): Promise<number> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ port, ...(host === null ? {} : { host }) }, () => {
-        this.#server.off('error', reject);
-        resolve();
-      });
-    });
-    const address = this.#server.address();
-    return typeof address === 'object' && address !== null ? address.port : port;
-  }
-
-  async close(): Promise<void> {
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.#server.closeAllConnections();
-    await closed;
-  }
-}
-
-function operatorApp({ registry, health, readiness }: OperatorServerOptions): express.Express {
+export function operatorServer({ registry, health, readiness }: OperatorServerOptions): Server {
   const app = express();
   app.disable('x-powered-by');
   const answer = (response: Response, verdict: HealthCheck): void => {
@@ -70,5 +43,5 @@ function operatorApp({ registry, health, readiness }: OperatorServerOptions): ex
   app.use((_error: unknown, _request: Request, response: Response, _next: NextFunction) => {
     response.status(500).type('text/plain').send('the request failed\n');
   });
-  return app;
+  return createHttpServer({ headersTimeout: headersMs, requestTimeout: headersMs }, app);
 }

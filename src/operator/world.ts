@@ -15,7 +15,7 @@ import type { RenderSettings } from './render/settings.ts';
 import type { OperatorLog } from './log.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
-import type { ObjectCache, StoredObject } from '../kubernetes/cache.ts';
+import type { ObjectCache, StoredObject } from '../kubernetes/object-store.ts';
 import type { StorageShard } from '../kubernetes/objects.ts';
 import type { ShardingStep } from './plan/sharding.ts';
 

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { addressText } from '../base/address-book.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { errnoOf } from '../disk/errno.ts';
+import { listen } from '../system/listen.ts';
 
 const port = z.int().min(1).max(65_535);
 export const memberPorts = z.object({
@@ -52,16 +53,12 @@ export async function availablePorts(host: string, { client, s3, etcd }: ChosenP
   };
 }
 
-function available(host: string, wanted: number, flag: string): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', (error) => {
-      const why = errnoOf(error) === 'EADDRINUSE' ? `the port is in use; choose another ${flag}` : errorMessage(error);
-      reject(new Error(`cannot listen on ${addressText({ host, port: wanted })}: ${why}`, { cause: error }));
-    });
-    server.listen(wanted, host, () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' && address ? address.port : wanted));
-    });
+async function available(host: string, wanted: number, flag: string): Promise<number> {
+  const server = createServer();
+  const opened = await listen(server, { host, port: wanted }).catch((error: unknown) => {
+    const why = errnoOf(error) === 'EADDRINUSE' ? `the port is in use; choose another ${flag}` : errorMessage(error);
+    throw new Error(`cannot listen on ${addressText({ host, port: wanted })}: ${why}`, { cause: error });
   });
+  await new Promise((resolve) => server.close(resolve));
+  return opened;
 }

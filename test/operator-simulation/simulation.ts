@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { ModelCluster } from '../../src/devcluster/model/cluster.ts';
-import type { JsonObject } from '../../src/devcluster/model/json.ts';
+import type { JsonObject } from '../../src/base/json.ts';
 import { SimulatedRuntime } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';

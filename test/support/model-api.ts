@@ -1,7 +1,7 @@
 /** Calls the model's API with paths and JSON, on virtual time and with a fixed seed. */
 import { ModelApi } from '../../src/devcluster/model/api.ts';
 import type { ModelApiOptions } from '../../src/devcluster/model/api.ts';
-import type { JsonObject } from '../../src/devcluster/model/json.ts';
+import type { JsonObject } from '../../src/base/json.ts';
 import { parseResourcePath, verbOf } from '../../src/devcluster/model/path.ts';
 import { ADMIN, PATCH_TYPES } from '../../src/devcluster/model/request.ts';
 import type { ApiResponse, ApiRequest } from '../../src/devcluster/model/request.ts';

@@ -15,7 +15,7 @@ import type {
   Pod,
   StatefulSet,
 } from '../../src/kubernetes/objects.ts';
-import type { ObjectCache } from '../../src/kubernetes/cache.ts';
+import type { ObjectCache } from '../../src/kubernetes/object-store.ts';
 import type { Resource } from '../../src/kubernetes/api.ts';
 import {
   CLAIMS,

@@ -9,7 +9,7 @@ import type { RecoveredObjects } from '../../backup/recovery/surviving-chunks.ts
 import type { Result } from '../../base/result.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from '../plugin/plugin-options.ts';
 import { remainingFolders } from './recover-folders.ts';
 import { remainingMembers } from './recover-members.ts';

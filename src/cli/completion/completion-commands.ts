@@ -2,13 +2,13 @@ import { Argument } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import type { AccessOptions } from '../../inspect/access.ts';
-import { NAMESPACES } from '../../inspect/resources.ts';
 import { userKubeConfig } from '../../inspect/user-config.ts';
 import { completionOf } from './candidates.ts';
 import type { Candidate, Lookup } from './candidates.ts';
 import { COMPLETION_SCRIPTS, SHELLS } from './scripts.ts';
+import { NAMESPACES } from '../../kubernetes/resources.ts';
 
 export function addCompletionCommands(program: CommandUnknownOpts, context: CommandContext): void {
   const name = program.name();

@@ -10,7 +10,7 @@ import { BUILD_VERSION, CHART_SCRIPT } from '../../base/build.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { CommandError, EXIT_FAILED, UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { byteCount, duration, wholeNumber } from '../option-values.ts';
 import { adviceText, improvementText, reasonFor } from '../../inspect/view/advice-text.ts';
 import type { Advice } from '../../inspect/view/advice-text.ts';

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';
 import { forwardPort } from '../../inspect/port-forwarder.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { UsageError, CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import { portNumber } from '../option-values.ts';
 import { runSession, NO_RAW, PASSWORD, RAW, RESP3, sessionOptionsOf, USER } from '../redis/cli-command.ts';

@@ -1,7 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { EVENTS } from '../../kubernetes/resources.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { eventRows, eventsTable } from '../../inspect/view/events-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 

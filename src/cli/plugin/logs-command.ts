@@ -5,7 +5,7 @@ import { PODS } from '../../kubernetes/resources.ts';
 import { CONTAINER } from '../../operator/render/pod-template.ts';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { permissionFor, withPermission } from '../../inspect/rights.ts';
 import { logLine, timeOfLine } from '../../inspect/view/log-line.ts';

@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { membersTable } from '../../inspect/view/members-table.ts';
 import { CLUSTER_SUMMARY, CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 import { membersOf } from '../../inspect/look.ts';

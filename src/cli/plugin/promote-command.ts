@@ -3,7 +3,7 @@ import type { ConfirmedLeader } from '../../operator/plan/observation.ts';
 import type { NodeFailure } from '../../operator/observe/node-client.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, EXIT_UNREACHABLE, UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';

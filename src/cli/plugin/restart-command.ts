@@ -7,7 +7,7 @@ import { pause } from '../../base/timing.ts';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { wholeNumber } from '../option-values.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, WATCH_INTERVAL_MS } from './plugin-options.ts';

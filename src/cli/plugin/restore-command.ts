@@ -3,7 +3,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { systemClock } from '../../system/clock.ts';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
 import { loadKeys } from '../redis/load.ts';

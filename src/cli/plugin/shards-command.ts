@@ -4,7 +4,7 @@ import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { CommandContext } from '../../system/command.ts';
 import type { Access } from '../../inspect/access.ts';
 import { queryShards } from '../../inspect/look.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { shardRow, shardsTable, shardsView } from '../../inspect/view/shards-table.ts';
 import type { ShardsView } from '../../inspect/view/shards-table.ts';

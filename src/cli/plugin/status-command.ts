@@ -2,7 +2,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { CommandError, EXIT_NOT_FOUND, UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { withAccess } from '../../inspect/with-access.ts';
+import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { statusTrees } from '../../inspect/view/status-tree.ts';

@@ -2,8 +2,8 @@
  * Defines the columns of `kubectl get`, which the server provides. Built-in kinds have theirs here, and custom kinds in their
  * CustomResourceDefinition.
  */
-import { listAt, numberAt, objectAt, stringAt, valueAt } from '../model/json.ts';
-import type { JsonObject } from '../model/json.ts';
+import { listAt, numberAt, objectAt, stringAt, valueAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from '../model/objects.ts';
 import { DEFINITIONS } from '../model/registry.ts';
 import type { ResourceType } from '../model/resource-type.ts';

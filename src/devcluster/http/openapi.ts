@@ -3,8 +3,8 @@
  * whether the server validates fields. Built-in kinds come from the type table, and custom kinds from their own schema.
  */
 import { apiVersionOf } from '../../api/api-version.ts';
-import { listAt, objectAt, stringAt } from '../model/json.ts';
-import type { JsonObject } from '../model/json.ts';
+import { listAt, objectAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { DEFINITIONS } from '../model/registry.ts';
 import type { Registry } from '../model/registry.ts';
 import type { ResourceType } from '../model/resource-type.ts';

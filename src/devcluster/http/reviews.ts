@@ -1,7 +1,7 @@
 /** Answers reviews, which clients use to find out who they are and what a user may do. Reviews are never stored. */
 import { attributesOfReview, isAllowed, rulesOf } from '../model/authorization.ts';
-import { listAt, objectAt, stringAt } from '../model/json.ts';
-import type { JsonObject } from '../model/json.ts';
+import { listAt, objectAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { User } from '../model/request.ts';
 import type { Store } from '../model/store.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Serves the model's API over HTTP for real clients: discovery, OpenAPI, calls, tables for `kubectl get`, and watches as lines
- * of JSON. By default, it listens on loopback. Without `userOf`, every client is an administrator.
+ * of JSON. It listens on loopback. Without `userOf`, every client is an administrator.
  */
 import { createServer, STATUS_CODES } from 'node:http';
 import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http';
@@ -12,8 +12,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { ModelApi } from '../model/api.ts';
 import { ADMINISTRATORS, isAllowed, notAllowed } from '../model/authorization.ts';
 import { ApiFailure, badRequest, noSuchPath, unauthorized } from '../model/failure.ts';
-import { isJsonObject, listAt, numberAt, objectAt, stringAt } from '../model/json.ts';
-import type { JsonObject } from '../model/json.ts';
+import { isJsonObject, listAt, numberAt, objectAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from '../model/objects.ts';
 import { parseResourcePath, verbOf } from '../model/path.ts';
 import { ADMIN } from '../model/request.ts';
@@ -27,6 +27,7 @@ import { openApiAt } from './openapi.ts';
 import type { PodAccess } from './pods/pod-access.ts';
 import { PodCalls } from './pods/pod-calls.ts';
 import { answerReview, reviewKindAt } from './reviews.ts';
+import { listen } from '../../system/listen.ts';
 
 /**
  * An empty OpenAPI v2 document. kubectl requests it for kinds that OpenAPI v3 does not contain. In protobuf, it is field 1 with
@@ -40,7 +41,7 @@ const HEALTH_PATHS: ReadonlySet<string> = new Set(['/healthz', '/readyz', '/live
 export interface ApiHttpServerOptions {
   readonly api: ModelApi;
   readonly clock: Clock;
-  readonly host?: string | undefined;
+
   /** Certificate and key in PEM format. By default, the server uses plain HTTP. */
   readonly secure?: { readonly certificate: string; readonly key: string } | undefined;
   /** Provides the logs, ports and commands of pods. Without it, they are unavailable. */
@@ -79,13 +80,8 @@ export class ApiHttpServer {
   }
 
   /** Returns the port. Rejects if the port cannot be opened. */
-  async listen(port: number): Promise<number> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(port, this.#options.host ?? '127.0.0.1', resolve);
-    });
-    const address = this.#server.address();
-    return typeof address === 'object' && address !== null ? address.port : port;
+  listen(port: number): Promise<number> {
+    return listen(this.#server, { host: '127.0.0.1', port });
   }
 
   async close(): Promise<void> {

@@ -6,7 +6,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { equalsInConstantTime } from '../../system/constant-time.ts';
-import { stringAt } from '../model/json.ts';
+import { stringAt } from '../../base/json.ts';
 import type { Pod } from '../model/kinds.ts';
 import { ADMIN } from '../model/request.ts';
 import type { User } from '../model/request.ts';

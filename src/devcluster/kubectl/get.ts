@@ -12,6 +12,7 @@ import type { ApiType } from './api-types.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
 import { ask, call, targetsOf } from './session.ts';
 import type { InSession, KubectlSession, StoredObject, Target } from './session.ts';
+import { canonicalJson } from '../../base/json.ts';
 
 const OUTPUTS = ['json', 'yaml', 'wide', 'name'] as const;
 type Output = (typeof OUTPUTS)[number];
@@ -185,17 +186,10 @@ function withoutManagedFields(object: StoredObject): StoredObject {
 
 /** Sorts fields by name, like kubectl. */
 function objectText(value: unknown, output: 'json' | 'yaml'): string {
-  const ordered = sortKeys(value);
+  const ordered: unknown = JSON.parse(canonicalJson(value));
   return output === 'json'
     ? `${JSON.stringify(ordered, null, 4)}\n`
     : dump(ordered, { lineWidth: -1, noRefs: true, seqNoIndent: true, quoteStyle: 'double' });
-}
-
-function sortKeys(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortKeys);
-  if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, inner]) => [key, sortKeys(inner)]));
 }
 
 interface WatchLine {

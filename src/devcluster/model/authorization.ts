@@ -3,8 +3,8 @@
  * group `system:masters` may do everything.
  */
 import { ApiFailure } from './failure.ts';
-import { isJsonObject, listAt, objectAt, stringAt } from './json.ts';
-import type { JsonObject } from './json.ts';
+import { isJsonObject, listAt, objectAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import type { User } from './request.ts';
 import type { Store } from './store.ts';

@@ -5,9 +5,9 @@
  */
 import { conflict } from './failure.ts';
 import { CLEANUP } from './kinds/custom-definition.ts';
-import { isJsonObject, numberAt, objectAt, stringAt } from './json.ts';
-import type { JsonObject } from './json.ts';
-import { isTerminating, timeText } from './objects.ts';
+import { isJsonObject, numberAt, objectAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { isTerminating } from './objects.ts';
 import type { ObjectKey, StoredObject } from './objects.ts';
 import { collectionOf } from './resource-type.ts';
 import type { ResourceType } from './resource-type.ts';
@@ -15,6 +15,7 @@ import type { ApiResponse, User } from './request.ts';
 import { isFree, newObject, asServed } from './writes.ts';
 import type { Writes } from './writes.ts';
 import type { World } from './world.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 
@@ -109,7 +110,7 @@ export class Deletion {
       ...live.metadata,
       ...(finalizers.length === 0 ? {} : { finalizers }),
       deletionGracePeriodSeconds: isShorter ? grace : graceBefore,
-      deletionTimestamp: isShorter ? timeText(this.#world.nowMs + grace * 1_000) : before,
+      deletionTimestamp: isShorter ? timestampOf(this.#world.nowMs + grace * 1_000) : before,
       // A deletion increments the generation, except for CustomResourceDefinitions.
       ...(generation === undefined || before !== undefined || live.kind === 'CustomResourceDefinition'
         ? {}

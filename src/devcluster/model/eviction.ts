@@ -3,12 +3,13 @@
  * immediately, even before the budget's controller has noticed it.
  */
 import { ApiFailure, badRequest, conflict, forbidden, tooManyRequests } from './failure.ts';
-import { listAt, numberAt, objectAt, stringAt, withFieldAt } from './json.ts';
-import type { JsonObject } from './json.ts';
-import { isTerminating, timeText } from './objects.ts';
+import { listAt, numberAt, objectAt, stringAt, withFieldAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { isTerminating } from './objects.ts';
 import type { ObjectKey, StoredObject } from './objects.ts';
 import { labelSelectorOf, selects } from './selectors.ts';
 import type { Store } from './store.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 const BUDGETS = 'policy/poddisruptionbudgets';
 const POD = { group: '', plural: 'pods' };
@@ -34,7 +35,7 @@ export function evict(world: EvictionWorld, key: ObjectKey, pod: StoredObject, b
   // Like the API server, check the UID only now. An eviction with an outdated UID has therefore already used up some of the
   // budget.
   const uid = stringAt(body, 'deleteOptions', 'preconditions', 'uid') ?? pod.metadata.uid;
-  if (uid === pod.metadata.uid) world.patchPodStatus(key, (status) => withDisruptionTarget(status, timeText(world.nowMs)));
+  if (uid === pod.metadata.uid) world.patchPodStatus(key, (status) => withDisruptionTarget(status, timestampOf(world.nowMs)));
   world.deletePod(key, objectAt(body, 'deleteOptions'));
 }
 
@@ -61,7 +62,7 @@ function consumeBudget(world: EvictionWorld, key: ObjectKey, pod: StoredObject, 
   world.patchBudgetStatus({ namespace: key.namespace, name: budget.metadata.name }, (status) => ({
     ...status,
     disruptionsAllowed: (numberAt(status, 'disruptionsAllowed') ?? 0) - 1,
-    disruptedPods: { ...objectAt(status, 'disruptedPods'), [key.name]: timeText(world.nowMs) },
+    disruptedPods: { ...objectAt(status, 'disruptedPods'), [key.name]: timestampOf(world.nowMs) },
   }));
 }
 

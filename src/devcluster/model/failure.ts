@@ -2,7 +2,7 @@
  * Creates the errors of the API: Status documents with the same reasons, codes, causes and messages as those of the API server.
  * Clients use them to tell errors apart (k8s.io/apimachinery, api/errors).
  */
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 
 export interface StatusCause {
   readonly reason: string;

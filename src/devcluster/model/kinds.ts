@@ -2,7 +2,7 @@
  * Types of built-in objects, with the fields that the model's controllers read. The API validates each object against the
  * schema of its kind before it stores it, so the objects of a collection can safely be cast to its type.
  */
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 
 export interface Condition {

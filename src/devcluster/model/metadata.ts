@@ -1,8 +1,8 @@
 /** Validates metadata, which has the same rules for every kind: names, labels and immutable fields. */
 import { fieldError } from './failure.ts';
 import type { FieldError } from './failure.ts';
-import { listAt, objectAt, sameJson, stringAt, valueAt } from './json.ts';
-import type { JsonObject } from './json.ts';
+import { listAt, objectAt, sameJson, stringAt, valueAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { DNS_LABEL_ADVICE } from './kinds/pod-spec.ts';
 import type { StoredObject } from './objects.ts';
 import type { NameRule, ResourceType } from './resource-type.ts';

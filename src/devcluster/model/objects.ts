@@ -1,5 +1,5 @@
 /** Stored objects and their metadata. */
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -72,14 +72,4 @@ export function controllerOf({ metadata }: { readonly metadata: Pick<Metadata, '
 
 export function isTerminating({ metadata }: { readonly metadata: Pick<Metadata, 'deletionTimestamp'> }): boolean {
   return metadata.deletionTimestamp !== undefined;
-}
-
-/** Formats a time as RFC 3339 in seconds, like Kubernetes' `Time`. */
-export function timeText(wallMs: number): string {
-  return new Date(Math.floor(wallMs / 1_000) * 1_000).toISOString().replace('.000Z', 'Z');
-}
-
-/** Formats a time as RFC 3339 in microseconds, like Kubernetes' `MicroTime`. */
-export function microTimeText(wallMs: number): string {
-  return new Date(wallMs).toISOString().replace('Z', '000Z');
 }

@@ -1,8 +1,8 @@
 /** Lists objects in pages that all show the same revision. */
 import { apiVersionOf } from '../../api/api-version.ts';
 import { ApiFailure, badRequest, expired } from './failure.ts';
-import { numberAt, stringAt } from './json.ts';
-import type { JsonObject } from './json.ts';
+import { numberAt, stringAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import { collectionOf } from './resource-type.ts';
 import type { ResourceType } from './resource-type.ts';

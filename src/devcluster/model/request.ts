@@ -1,5 +1,5 @@
 /** The calls to the API and its responses, independent of the transport. */
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 
 export type Verb = 'get' | 'list' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
 

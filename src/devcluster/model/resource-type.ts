@@ -1,6 +1,6 @@
 /** Describes a kind that the API serves: its names, its schema and its rules. */
 import type { FieldError } from './failure.ts';
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import type { Store } from './store.ts';
 import type { Shape } from './types/shape.ts';

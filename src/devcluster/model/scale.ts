@@ -1,7 +1,7 @@
 /** Implements the scale subresource, which shows the number of replicas in the same format for every scalable kind. */
 import { badRequest, fieldError, invalid } from './failure.ts';
-import { isJsonObject, numberAt, stringAt, valueAt, withFieldAt } from './json.ts';
-import type { JsonObject } from './json.ts';
+import { isJsonObject, numberAt, stringAt, valueAt, withFieldAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import type { ScalePaths } from './resource-type.ts';
 import { labelSelectorOf, selectorText } from './selectors.ts';

@@ -1,6 +1,6 @@
 /** Parses label selectors from queries and specs, and field selectors. */
 import { badRequest } from './failure.ts';
-import { isJsonObject, listAt, objectAt, stringAt, valueAt } from './json.ts';
+import { isJsonObject, listAt, objectAt, stringAt, valueAt } from '../../base/json.ts';
 import type { ResourceType } from './resource-type.ts';
 
 export type Labels = Readonly<Record<string, string>> | undefined;

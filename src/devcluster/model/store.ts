@@ -3,7 +3,7 @@
  * are dropped by compaction, or when there are too many. The store does not validate objects.
  */
 import { assert, present } from '../../base/assert.ts';
-import { deepFreeze } from './json.ts';
+import { deepFreeze } from '../../base/json.ts';
 import { keyText } from './objects.ts';
 import type { Metadata, ObjectKey, StoredObject } from './objects.ts';
 

@@ -6,7 +6,7 @@
 import { apiVersionOf } from '../../api/api-version.ts';
 import type { Clock } from '../../base/clock.ts';
 import { expired } from './failure.ts';
-import type { JsonObject } from './json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import { isSelected, revisionOf, selectionOf, tooOld } from './reads.ts';
 import type { Query, Selection } from './reads.ts';

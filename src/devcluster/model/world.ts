@@ -2,10 +2,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { ApiFailure } from './failure.ts';
-import { listAt, numberAt, stringAt } from './json.ts';
-import { timeText } from './objects.ts';
+import { listAt, numberAt, stringAt } from '../../base/json.ts';
 import type { KindWorld } from './resource-type.ts';
 import type { Store } from './store.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 /** Kubernetes' alphabet for generated names. It has no vowels, so that names do not contain real words. */
 const SUFFIX_LETTERS = 'bcdfghjklmnpqrstvwxz2456789';
@@ -46,7 +46,7 @@ export class World implements KindWorld {
   }
 
   get nowText(): string {
-    return timeText(this.nowMs);
+    return timestampOf(this.nowMs);
   }
 
   /** Returns a UUID (RFC 4122, version 4). */

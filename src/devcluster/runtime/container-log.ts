@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { microTimeText } from '../model/objects.ts';
+import { microTime } from '../../kubernetes/time.ts';
 
 export const LOG_LIMITS = {
   /** Maximum size of each of the two files. */
@@ -81,7 +81,7 @@ export class ContainerLog {
 
   #append(text: string): void {
     if (this.#isClosed) return;
-    const line = { time: microTimeText(this.#clock.wallMs()), text };
+    const line = { time: microTime(this.#clock.wallMs()), text };
     this.#bytes += writeSync(this.#file, `${line.time} ${text}\n`);
     if (this.#bytes >= LOG_LIMITS.fileBytesMax) this.#rotate();
     for (const follower of [...this.#followers]) follower.line(line);

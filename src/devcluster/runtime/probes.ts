@@ -3,7 +3,7 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import type { Address } from '../../base/address-book.ts';
-import { listAt, stringAt } from '../model/json.ts';
+import { listAt, stringAt } from '../../base/json.ts';
 import type { Container, Probe } from '../model/kinds.ts';
 import type { ProbeOutcome } from '../model/kubelet/runtime.ts';
 

@@ -4,7 +4,7 @@ import type { AddressBook } from '../../base/address-book.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ModelClient } from '../model/controllers/client.ts';
 import { collectionAt, SERVICES, SLICES } from '../model/controllers/kind-places.ts';
-import { sameJson } from '../model/json.ts';
+import { sameJson } from '../../base/json.ts';
 import type { PodNetwork } from '../runtime/pod-network.ts';
 import { clusterNames } from './names.ts';
 import { ServiceProxy } from './service-proxy.ts';

@@ -2,7 +2,7 @@
  * Implements Kubernetes' DNS specification (1.1). The name of a Service resolves to its address or, if it is headless, to its
  * endpoints. An endpoint with a host name also has its own name below that of the Service.
  */
-import { listAt, stringAt, valueAt } from '../model/json.ts';
+import { listAt, stringAt, valueAt } from '../../base/json.ts';
 import type { ModelClient } from '../model/controllers/client.ts';
 import { SERVICES, SLICES } from '../model/controllers/kind-places.ts';
 import { keyText } from '../model/objects.ts';

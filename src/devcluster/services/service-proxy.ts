@@ -5,7 +5,7 @@
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import type { Address } from '../../base/address-book.ts';
-import { listAt, numberAt, stringAt, valueAt } from '../model/json.ts';
+import { listAt, numberAt, stringAt, valueAt } from '../../base/json.ts';
 import type { Service } from '../model/kinds.ts';
 import type { ModelClient } from '../model/controllers/client.ts';
 import { PODS, SERVICES } from '../model/controllers/kind-places.ts';

@@ -2,8 +2,8 @@
  * Adjusts stored objects after a restart of the machine. Pods are still bound to their nodes, but none of them is running.
  * Services keep their addresses, unless another cluster has taken the network in the meantime.
  */
-import { isJsonObject, listAt, objectAt, stringAt, withFieldAt } from '../model/json.ts';
-import type { JsonObject } from '../model/json.ts';
+import { isJsonObject, listAt, objectAt, stringAt, withFieldAt } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from '../model/objects.ts';
 import type { StoredEntry } from '../model/store.ts';
 

@@ -5,7 +5,7 @@
  */
 import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { isJsonObject, numberAt, stringAt } from '../model/json.ts';
+import { isJsonObject, numberAt, stringAt } from '../../base/json.ts';
 import { keyText } from '../model/objects.ts';
 import type { StoredObject } from '../model/objects.ts';
 import { Store } from '../model/store.ts';

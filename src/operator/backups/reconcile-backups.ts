@@ -4,7 +4,7 @@ import { SCHEDULE_LABEL } from '../../api/backup.ts';
 import { API_VERSION, LABELS, parseStorageCluster } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Resource } from '../../kubernetes/api.ts';
-import type { ObjectCache } from '../../kubernetes/cache.ts';
+import type { ObjectCache } from '../../kubernetes/object-store.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { Backup, Deployment, ScheduledBackup } from '../../kubernetes/objects.ts';
 import { BACKUPS, SCHEDULED_BACKUPS } from '../../kubernetes/resources.ts';
@@ -19,6 +19,7 @@ import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
 import { reconcileArchiver } from './reconcile-archiver.ts';
 import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
+import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
 
 export interface BackupsWorld extends Pick<ReconcilerParts, 'api' | 'caches' | 'clock' | 'events' | 'operatorName'> {
   readonly archivers: Pick<ArchiverClient, 'report'>;
@@ -31,7 +32,7 @@ export async function reconcileBackups(
   world: BackupsWorld,
   { namespace, name }: ClusterKey,
   signal: AbortSignal,
-): Promise<{ readonly requeueAfterMs: number | null }> {
+): Promise<WorkOutcome> {
   if (![world.backups, world.schedules, world.deployments].every(({ synced }) => synced))
     return { requeueAfterMs: BUSY_REQUEUE_MS };
   const stored = world.caches.clusters.get(namespace, name);

@@ -5,13 +5,14 @@ import * as z from 'zod';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { KubernetesApiError } from '../../kubernetes/errors.ts';
 import type { StatefulSet } from '../../kubernetes/objects.ts';
 import { CONTROLLER_REVISIONS } from '../../kubernetes/resources.ts';
 import type { RolledBack } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
-import type { JsonObject } from '../render/applied.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
+import { jsonOrText } from '../../base/json.ts';
+import { malformed } from '../../kubernetes/errors.ts';
 
 const noteSchema = z.object({ generation: z.int().min(0), member: z.string(), reason: z.string(), template: z.string() });
 
@@ -26,7 +27,7 @@ export function rolledBackOf(stored: StatefulSet | null, wanted: JsonObject): Ro
 }
 
 function readNote(text: string | undefined, wanted: JsonObject): RolledBack | null {
-  const note = noteSchema.safeParse(parseAnnotation(text));
+  const note = noteSchema.safeParse(jsonOrText(text ?? ''));
   if (!note.success || note.data.template !== hashOf(wanted)) return null;
   const { generation, member, reason } = note.data;
   return { generation, member, reason };
@@ -42,7 +43,7 @@ export function keptTemplateOf(stored: StatefulSet | null, wanted: JsonObject): 
 /** The same for a StatefulSet that no longer exists, from status: otherwise, all members would start with the template that failed. */
 export function lastKeptTemplateOf({ status }: StorageCluster, wanted: JsonObject): KeptTemplate | null {
   const { note, template } = status?.rolledBack ?? {};
-  const read = templateSchema.safeParse(parseAnnotation(template));
+  const read = templateSchema.safeParse(jsonOrText(template ?? ''));
   return note === undefined || !read.success || readNote(note, wanted) === null ? null : { template: read.data, note };
 }
 
@@ -55,12 +56,7 @@ export async function templateOfRevision(
   const { data } = await api.get(CONTROLLER_REVISIONS, key, { signal });
   const read = revisionSchema.safeParse(data);
   if (read.success) return withoutRevisionFields(read.data.spec.template);
-  throw new KubernetesApiError({
-    kind: 'other',
-    status: 200,
-    reason: 'Malformed',
-    message: `revision ${key.name} contains no template`,
-  });
+  throw malformed(`revision ${key.name} contains no template`);
 }
 
 const templateSchema = z.record(z.string(), z.unknown());
@@ -74,13 +70,4 @@ function withoutRevisionFields(template: JsonObject & { readonly metadata?: Json
   const entries = Object.entries(template).filter(([name]) => name !== '$patch');
   const metadata = Object.fromEntries(Object.entries(template.metadata ?? {}).filter(([name]) => name !== 'creationTimestamp'));
   return { ...Object.fromEntries(entries), metadata };
-}
-
-function parseAnnotation(text: string | undefined): unknown {
-  try {
-    return JSON.parse(text ?? 'null');
-  } catch {
-    // The annotation was edited and is no longer valid.
-    return null;
-  }
 }

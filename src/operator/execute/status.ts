@@ -1,7 +1,7 @@
 /** Writes the status of a StorageCluster, or that of a further shard to its StorageShard. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Resource } from '../../kubernetes/api.ts';
-import type { StoredObject } from '../../kubernetes/cache.ts';
+import type { StoredObject } from '../../kubernetes/object-store.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
 import { statefulSetName } from '../render/names.ts';

@@ -6,7 +6,7 @@ import { FIRST_GENERATION } from '../../base/ids.ts';
 import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
-import type { ObjectCache } from '../../kubernetes/cache.ts';
+import type { ObjectCache } from '../../kubernetes/object-store.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';

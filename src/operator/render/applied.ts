@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { OwnerReference } from '../../kubernetes/objects.ts';
 import { APPLIED_ANNOTATION, childLabels, ownerReference } from './names.ts';
-
-export type JsonObject = Readonly<Record<string, unknown>>;
+import type { JsonObject } from '../../base/json.ts';
+import { canonicalJson } from '../../base/json.ts';
 
 export interface RenderedObject {
   readonly apiVersion: string;
@@ -50,13 +50,4 @@ export function renderedObject(
 /** Hash of a value as JSON, independent of the order of its fields: 16 hex digits. */
 export function hashOf(value: unknown): string {
   return createHash('sha256').update(canonicalJson(value)).digest('hex').slice(0, 16);
-}
-
-function canonicalJson(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);
-  const fields = Object.entries(value)
-    .filter(([, field]) => field !== undefined)
-    .sort(([left], [right]) => (left < right ? -1 : 1));
-  return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonicalJson(field)}`).join(',')}}`;
 }

@@ -7,7 +7,8 @@ import type { NetworkPeer } from '../../api/network.ts';
 import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { renderedObject } from './applied.ts';
-import type { JsonObject, RenderedObject } from './applied.ts';
+import type { RenderedObject } from './applied.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { membersServiceName, memberLabels } from './names.ts';
 
 export const NETWORK_POLICY_TYPE = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' } as const;

@@ -10,7 +10,7 @@ import { dataBytesMaxOf, environmentOfMemory, PORTS } from '../../api/storage-cl
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { isAsynchronous } from '../../base/protocol-name.ts';
-import type { JsonObject } from './applied.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { interfacePortsOf } from './interfaces.ts';
 import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
 import type { SecretPurpose } from './names.ts';

@@ -8,7 +8,8 @@ import type { Exposure } from '../../api/network.ts';
 import { LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { renderedObject } from './applied.ts';
-import type { JsonObject, RenderedObject } from './applied.ts';
+import type { RenderedObject } from './applied.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { leaderServiceName, membersServiceName, memberLabels } from './names.ts';
 
 const clientPort = { name: 'client', port: PORTS.client, targetPort: 'client', protocol: 'TCP' } as const;

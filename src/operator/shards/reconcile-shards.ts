@@ -26,6 +26,7 @@ import { executeSharding } from './execute-sharding.ts';
 import { objectsByShard, survey } from './survey.ts';
 import type { ShardedObjects, Survey, SurveyedShard } from './survey.ts';
 import { shardViews } from './views.ts';
+import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
 
 /** Maximum number of shards that execute steps in one reconcile, besides shard 0 and those that have a turn. */
 const ACTING_SHARDS_MAX = 32;
@@ -47,7 +48,7 @@ export async function reconcileShards(
   cached: ClusterObjects,
   cluster: StorageCluster,
   signal: AbortSignal,
-): Promise<{ requeueAfterMs: number | null }> {
+): Promise<WorkOutcome> {
   const { namespace, name } = cluster.metadata;
   const cache = world.shards();
   const shards = cache.synced ? cache.ofCluster(namespace, name) : await shardsLive(world, cluster.metadata, signal);

@@ -6,8 +6,9 @@ import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
 import type { Plan } from '../plan/plan.ts';
-import { timestampOf, truncate } from './text.ts';
+import { truncate } from './text.ts';
 import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
 export const ARCHIVER_SILENT_MS_MAX = 120_000;

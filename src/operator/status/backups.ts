@@ -7,7 +7,8 @@ import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { timestampOf, truncate } from './text.ts';
+import { truncate } from './text.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
 const CONDITION_TYPES = ['Ready', 'Reconciling', 'Stalled'] as const;

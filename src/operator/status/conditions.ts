@@ -25,10 +25,11 @@ import { convergence } from './convergence.ts';
 import { degraded } from './degraded.ts';
 import { lackingText } from './interfaces.ts';
 import type { Outcome } from './outcome.ts';
-import { listOf, truncate, timestampOf } from './text.ts';
+import { listOf, truncate } from './text.ts';
 import { unfinishedTlsChange } from './tls.ts';
 import { archiveFailure, ARCHIVER_SILENT_MS_MAX } from './archive.ts';
 import type { ArchiveStatuses } from './archive.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 export interface Finding<Type extends ConditionType> {
   readonly status: ConditionStatus;

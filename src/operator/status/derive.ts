@@ -21,11 +21,12 @@ import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesSta
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
 import { placementWarningOf } from './placement.ts';
-import { truncate, timestampOf } from './text.ts';
+import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
 import { crossSlotWarningOf } from './cross-slot.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
 export const OBSERVED_AT_REFRESH_MS = 285_000;

@@ -4,7 +4,7 @@ import { sameModes } from '../../api/tls.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { Observation } from '../plan/observation.ts';
 import { membersBehind } from '../plan/tls.ts';
-import { timestampOf } from './text.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 /** New settings appear only after every running member has loaded them (S20). */
 export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus, 'tls'> {

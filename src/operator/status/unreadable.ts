@@ -14,7 +14,8 @@ import type {
   StorageClusterStatus,
 } from '../../api/storage-cluster.ts';
 import { condition } from './conditions.ts';
-import { truncate, timestampOf } from './text.ts';
+import { truncate } from './text.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 export interface Unobserved {
   readonly reason: 'InvalidSpec' | 'ReconcileFailed' | 'UpgradeRequired';

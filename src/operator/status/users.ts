@@ -8,7 +8,8 @@ import type { MemberObservation, Observation } from '../plan/observation.ts';
 import { mayDiffer, previousPasswordMs, userFactsOf } from '../plan/user-facts.ts';
 import type { UserFacts } from '../plan/user-facts.ts';
 import { bindingName } from '../render/users.ts';
-import { listOf, timestampOf, truncate } from './text.ts';
+import { listOf, truncate } from './text.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 

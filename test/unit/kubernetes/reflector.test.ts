@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { StoredObject } from '../../../src/kubernetes/cache.ts';
+import type { StoredObject } from '../../../src/kubernetes/object-store.ts';
 import { ObjectStore, joinedCache } from '../../../src/kubernetes/object-store.ts';
 import { REFLECTOR_LIMITS, Reflector } from '../../../src/kubernetes/reflector.ts';
 import { PODS } from '../../../src/kubernetes/resources.ts';

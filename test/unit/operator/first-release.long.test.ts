@@ -1,6 +1,6 @@
 /** Manifests and clusters of version 0.1.0. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { JsonObject } from '../../../src/devcluster/model/json.ts';
+import type { JsonObject } from '../../../src/base/json.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { Address } from '../../../base/address-book.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure, badRequest, notFound } from '../../model/failure.ts';
-import { numberAt, stringAt } from '../../model/json.ts';
+import { numberAt, stringAt } from '../../../base/json.ts';
 import type { Pod, Service } from '../../model/kinds.ts';
 import type { ResourcePath } from '../../model/request.ts';
 import type { Store } from '../../model/store.ts';

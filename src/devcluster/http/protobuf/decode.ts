@@ -4,11 +4,11 @@
  * clients also accept.
  */
 import * as z from 'zod';
-import type { JsonObject } from '../../model/json.ts';
-import { microTimeText, timeText } from '../../model/objects.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import table from './protobuf-types.json' with { type: 'json' };
 import { bytesAt, fieldsOf, numberOf } from './wire.ts';
 import type { WireField } from './wire.ts';
+import { microTime, timestampOf } from '../../../kubernetes/time.ts';
 
 const MAGIC = Buffer.from('k8s\0', 'latin1');
 const types = z
@@ -101,9 +101,9 @@ function valueOf(type: string, wire: WireField): unknown {
     case 'uint64':
       return numberOf(wire);
     case '!Time':
-      return timeOf(asBytes(wire), timeText);
+      return timeOf(asBytes(wire), timestampOf);
     case '!MicroTime':
-      return timeOf(asBytes(wire), microTimeText);
+      return timeOf(asBytes(wire), microTime);
     case '!Quantity':
       return bytesAt(fieldsOf(asBytes(wire)), 1).toString('utf8');
     case '!IntOrString':

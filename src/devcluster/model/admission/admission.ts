@@ -2,7 +2,7 @@
  * Admission plugins process each write after it is decoded and before it is stored. They can change the object and, once all
  * plugins have done so, reject it.
  */
-import type { JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { User } from '../request.ts';
 import type { ResourceType } from '../resource-type.ts';

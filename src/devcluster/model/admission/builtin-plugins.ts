@@ -3,8 +3,8 @@
  * omitted.
  */
 import { ApiFailure, forbidden, notFound } from '../failure.ts';
-import { listAt, objectAt, stringAt, valueAt, withFieldAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, stringAt, valueAt, withFieldAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { isTerminating } from '../objects.ts';
 import { collectionOf } from '../resource-type.ts';
 import { compareQuantities } from '../../../api/quantity.ts';

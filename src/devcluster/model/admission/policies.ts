@@ -1,8 +1,8 @@
 /** Enforces ValidatingAdmissionPolicies: CEL rules that an administrator writes, and bindings that define where they apply. */
 import { ApiFailure } from '../failure.ts';
 import type { StatusCause } from '../failure.ts';
-import { listAt, objectAt, stringAt, valueAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, stringAt, valueAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import { celValue, compiled } from '../schema/cel.ts';
 import type { CelOutcome } from '../schema/cel.ts';

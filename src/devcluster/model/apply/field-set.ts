@@ -3,8 +3,8 @@
  * a field, `k:{…}` a list item identified by its keys, and `v:…` an item of a set. A node without children is a member of the
  * set. A node with children is a member only if it contains `.` (sigs.k8s.io/structured-merge-diff, fieldpath).
  */
-import { canonicalJson, isJsonObject } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { canonicalJson, isJsonObject } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { resolveShape } from '../types/shape.ts';
 import type { ListType, ResolvedShape, Shape } from '../types/shape.ts';
 

@@ -5,8 +5,8 @@
  */
 import { ApiFailure } from '../failure.ts';
 import type { StatusCause } from '../failure.ts';
-import { isJsonObject, withField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, withField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { ManagedFieldsEntry, StoredObject } from '../objects.ts';
 import type { Shape } from '../types/shape.ts';
 import {

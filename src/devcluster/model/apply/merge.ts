@@ -1,6 +1,6 @@
 /** Merges and removes fields for server-side apply, in values of a known shape. */
-import { isJsonObject, setField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, setField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { resolveShape, shapeOfField } from '../types/shape.ts';
 import type { ListType, Shape } from '../types/shape.ts';
 import { fieldElement, itemElement, isLeaf } from './field-set.ts';

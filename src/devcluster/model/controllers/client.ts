@@ -1,9 +1,8 @@
 /** Gives controllers access to the API: typed reads come directly from the store, and writes are regular API calls. */
 import type { ModelApi } from '../api.ts';
 import { ApiFailure } from '../failure.ts';
-import type { JsonObject } from '../json.ts';
-import { numberAt, stringAt } from '../json.ts';
-import { microTimeText, timeText } from '../objects.ts';
+import type { JsonObject } from '../../../base/json.ts';
+import { numberAt, stringAt } from '../../../base/json.ts';
 import type { ObjectKey, StoredObject } from '../objects.ts';
 import { PATCH_TYPES } from '../request.ts';
 import type { ApiRequest, Verb } from '../request.ts';
@@ -11,6 +10,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { collectionOf } from '../resource-type.ts';
 import { collectionAt, EVENTS } from './kind-places.ts';
 import type { ResourceRef } from './kind-places.ts';
+import { timestampOf } from '../../../kubernetes/time.ts';
 
 export interface ClientDeleteOptions {
   readonly uid?: string | undefined;
@@ -50,11 +50,7 @@ export class ModelClient {
   }
 
   get nowText(): string {
-    return timeText(this.nowMs);
-  }
-
-  get nowMicroText(): string {
-    return microTimeText(this.nowMs);
+    return timestampOf(this.nowMs);
   }
 
   find<Kind extends StoredObject>(place: ResourceRef<Kind>, key: ObjectKey): Kind | null {

@@ -2,7 +2,7 @@
  * The Deployment controller. It keeps one ReplicaSet per template, and performs rolling updates within the limits of the
  * strategy.
  */
-import { objectAt, sameJson, withField } from '../json.ts';
+import { objectAt, sameJson, withField } from '../../../base/json.ts';
 import type { Condition, Deployment, ReplicaSet } from '../kinds.ts';
 import { conditionOf, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';

@@ -1,5 +1,5 @@
 /** Updates the status of PodDisruptionBudgets: how many pods are desired and healthy, and how many may be evicted now. */
-import { sameJson } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
 import type { Condition, DisruptionBudget, Pod } from '../kinds.ts';
 import { isPodReady, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOfText, keyText } from '../objects.ts';

@@ -2,8 +2,8 @@
  * Maintains EndpointSlices, which list the addresses of the pods behind each Service and whether they are ready. Each Service
  * has one slice.
  */
-import { sameJson } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { Container, Pod, Service, ServicePort } from '../kinds.ts';
 import { isPodReady } from '../kinds.ts';
 import { isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';

@@ -2,7 +2,7 @@
  * Creates the default objects in new namespaces, and empties deleted ones. CustomResourceDefinitions are deleted in the same
  * way: first all objects of the kind, then the definition.
  */
-import { listAt, objectAt, sameJson, withField } from '../json.ts';
+import { listAt, objectAt, sameJson, withField } from '../../../base/json.ts';
 import { CLEANUP } from '../kinds/custom-definition.ts';
 import { isTerminating, keyOf, keyText } from '../objects.ts';
 import type { StoredObject } from '../objects.ts';

@@ -3,8 +3,8 @@
  * same checks.
  */
 import { parseQuantity } from '../../../api/quantity.ts';
-import { listAt, objectAt, stringAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, stringAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { Node, Pod, Taint, Toleration } from '../kinds.ts';
 import { labelSelectorOf, requirementsOf, selects } from '../selectors.ts';
 

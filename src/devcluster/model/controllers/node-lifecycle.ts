@@ -3,7 +3,7 @@
  * when their tolerations expire. The pods of a deleted node are deleted (kubernetes, pkg/controller/nodelifecycle,
  * tainteviction, podgc).
  */
-import { sameJson } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
 import type { Node, Pod, Taint } from '../kinds.ts';
 import { conditionOf, isPodReady, withCondition } from '../kinds.ts';
 import { isTerminating, keyOf } from '../objects.ts';

@@ -1,5 +1,5 @@
 /** Creates pods from a template, and counts them for controllers. */
-import type { JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { Pod, PodTemplate } from '../kinds.ts';
 import { conditionOf, isPodReady } from '../kinds.ts';
 import { controllerOf, isTerminating } from '../objects.ts';

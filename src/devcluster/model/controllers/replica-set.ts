@@ -1,5 +1,5 @@
 /** The ReplicaSet controller. It keeps a given number of interchangeable pods running. */
-import { sameJson } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
 import type { Pod, ReplicaSet } from '../kinds.ts';
 import { isPodReady } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';

@@ -1,6 +1,6 @@
 /** Hashes text for the names of revisions and ReplicaSets. Like Kubernetes, it uses an alphabet without vowels. */
 import { createHash } from 'node:crypto';
-import { canonicalJson } from '../json.ts';
+import { canonicalJson } from '../../../base/json.ts';
 
 const LETTERS = 'bcdfghjklmnpqrstvwxz2456789';
 const LENGTH = 10;

@@ -3,7 +3,7 @@
  * resources, anti-affinity and spread constraints. From the remaining nodes, it chooses the one with the highest score. Ties
  * are broken by the number of pods and then by name.
  */
-import { listAt, numberAt, objectAt, stringAt } from '../json.ts';
+import { listAt, numberAt, objectAt, stringAt } from '../../../base/json.ts';
 import type { Claim, Node, Pod } from '../kinds.ts';
 import { conditionOf, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';

@@ -1,6 +1,6 @@
 /** Defines the identity of each StatefulSet ordinal: its name, its DNS name, its claims, and the revision of its template. */
-import type { JsonObject } from '../json.ts';
-import { isJsonObject, sameJson } from '../json.ts';
+import type { JsonObject } from '../../../base/json.ts';
+import { isJsonObject, sameJson } from '../../../base/json.ts';
 import type { Claim, ClaimTemplate, ControllerRevision, Pod, PodTemplate, StatefulSet, Volume } from '../kinds.ts';
 import type { OwnerReference } from '../objects.ts';
 import { labelSelectorOf } from '../selectors.ts';

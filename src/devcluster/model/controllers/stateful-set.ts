@@ -5,7 +5,7 @@
  */
 import { present } from '../../../base/assert.ts';
 import { ApiFailure } from '../failure.ts';
-import { sameJson } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
 import type { ControllerRevision, Pod, StatefulSet } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
 import { labelSelectorOf, selects } from '../selectors.ts';

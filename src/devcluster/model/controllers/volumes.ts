@@ -4,7 +4,7 @@
  * external-provisioner; external-resizer).
  */
 import { compareQuantities } from '../../../api/quantity.ts';
-import { withField } from '../json.ts';
+import { withField } from '../../../base/json.ts';
 import type { Claim, Node, PersistentVolume, Pod, StorageClass } from '../kinds.ts';
 import { conditionOf, withCondition } from '../kinds.ts';
 import { isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';

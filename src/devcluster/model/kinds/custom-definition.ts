@@ -1,8 +1,8 @@
 /** CustomResourceDefinitions, and the kinds that they define. */
 import { fieldError } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { isJsonObject, listAt, objectAt, sameJson, stringAt, valueAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, listAt, objectAt, sameJson, stringAt, valueAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { KindRules, ResourceType, ScalePaths } from '../resource-type.ts';
 import { compiled } from '../schema/cel.ts';

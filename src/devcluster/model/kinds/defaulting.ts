@@ -1,6 +1,6 @@
 /** Sets missing fields and leaves existing ones unchanged. */
-import { isJsonObject, objectAt, setField, valueAt, withFieldAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, objectAt, setField, valueAt, withFieldAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 
 /** Sets each field that is missing from the object. Paths are separated by dots. */
 export function withDefaultsAt(object: JsonObject, defaults: Readonly<Record<string, unknown>>): JsonObject {

@@ -1,6 +1,6 @@
 /** Events are stored once, but served in two formats: `v1`, and `events.k8s.io/v1`, which has different field names. */
-import { withField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { withField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { View } from '../resource-type.ts';
 
 /** Pairs of field names: first in `events.k8s.io/v1`, then in `v1`. */

@@ -1,8 +1,8 @@
 /** The rules of kinds that need only a few. */
 import { fieldError } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { isJsonObject, listAt, objectAt, sameJson, stringAt, valueAt, withField, withFieldAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, listAt, objectAt, sameJson, stringAt, valueAt, withField, withFieldAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { KindRules } from '../resource-type.ts';
 import { mapItems, withDefaultsAt, withEntries } from './defaulting.ts';
 

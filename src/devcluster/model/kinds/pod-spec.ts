@@ -1,8 +1,8 @@
 /** Sets the defaults of a pod spec and validates it, for pods and for pod templates. */
 import { fieldError, notSupported } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { listAt, numberAt, objectAt, stringAt, valueAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, numberAt, objectAt, stringAt, valueAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
 import { mapField, mapItems, withDefaultsAt } from './defaulting.ts';
 

@@ -1,8 +1,8 @@
 /** Defines the rules for pods: their defaults, their initial status, and the few fields that can be updated. */
 import { fieldError } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { listAt, objectAt, sameJson, valueAt, withField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, sameJson, valueAt, withField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { KindRules } from '../resource-type.ts';
 import { mapField, mapItems, withDefaultsAt } from './defaulting.ts';

@@ -1,8 +1,8 @@
 /** Defines the rules for Services, including the allocation of their addresses. */
 import { fieldError, notSupported } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { listAt, numberAt, stringAt, valueAt, withFieldAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, numberAt, stringAt, valueAt, withFieldAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { KindRules } from '../resource-type.ts';
 import { mapItems, withDefaultsAt } from './defaulting.ts';
 

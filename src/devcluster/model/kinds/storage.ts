@@ -2,8 +2,8 @@
 import { compareQuantities } from '../../../api/quantity.ts';
 import { fieldError, notSupported } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { listAt, objectAt, sameJson, stringAt, valueAt, withField, withFieldAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, sameJson, stringAt, valueAt, withField, withFieldAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { KindRules } from '../resource-type.ts';
 import { withDefaultsAt } from './defaulting.ts';

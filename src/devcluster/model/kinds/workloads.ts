@@ -1,8 +1,8 @@
 /** Defines the rules for StatefulSets, Deployments, ReplicaSets and ControllerRevisions. */
 import { fieldError, notSupported } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { isJsonObject, numberAt, objectAt, sameJson, stringAt, valueAt, withField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, numberAt, objectAt, sameJson, stringAt, valueAt, withField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { KindRules } from '../resource-type.ts';
 import { labelSelectorOf, selects } from '../selectors.ts';

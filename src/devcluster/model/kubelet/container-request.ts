@@ -1,7 +1,7 @@
 /** Collects everything that a container needs to start: its environment, its arguments and its files. */
 import { quantityToInteger } from '../../../api/quantity.ts';
-import { listAt, objectAt, stringAt, valueAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { listAt, objectAt, stringAt, valueAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { Container, Pod, Volume } from '../kinds.ts';
 import { isTerminating } from '../objects.ts';
 import type { ModelClient } from '../controllers/client.ts';

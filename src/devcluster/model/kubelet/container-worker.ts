@@ -2,10 +2,10 @@
 import { assert } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Container, ContainerState, ContainerStatus, Probe } from '../kinds.ts';
-import { timeText } from '../objects.ts';
 import { MissingDependencyError } from './container-request.ts';
 import { Prober } from './prober.ts';
 import type { ContainerExit, ContainerRequest, ContainerRuntime, RunningContainer } from './runtime.ts';
+import { timestampOf } from '../../../kubernetes/time.ts';
 
 export const CONTAINER_LIMITS = {
   backoffFirstMs: 10_000,
@@ -197,7 +197,7 @@ export class ContainerWorker {
     }
     this.#phase = 'running';
     this.#startedAtMs = clock.wallMs();
-    this.#state = { running: { startedAt: timeText(this.#startedAtMs) } };
+    this.#state = { running: { startedAt: timestampOf(this.#startedAtMs) } };
     let running: RunningContainer | null = null;
     running = runtime.start(request, (exit) => this.#exited(running, exit));
     this.#running = running;
@@ -255,8 +255,8 @@ export class ContainerWorker {
       exitCode,
       reason,
       ...(message === undefined ? {} : { message }),
-      startedAt: timeText(this.#startedAtMs),
-      finishedAt: timeText(nowMs),
+      startedAt: timestampOf(this.#startedAtMs),
+      finishedAt: timestampOf(nowMs),
       containerID,
     };
     this.#running = null;

@@ -4,10 +4,10 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure } from '../failure.ts';
-import { objectAt } from '../json.ts';
+import { objectAt } from '../../../base/json.ts';
 import type { Condition, Node, Pod } from '../kinds.ts';
 import { withCondition } from '../kinds.ts';
-import { keyOf, microTimeText } from '../objects.ts';
+import { keyOf } from '../objects.ts';
 import type { ObjectKey, StoredObject } from '../objects.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from '../controllers/client.ts';
@@ -18,6 +18,7 @@ import { plainToken } from './container-request.ts';
 import type { TokenOf } from './container-request.ts';
 import { PodWorker } from './pod-worker.ts';
 import type { ContainerRuntime } from './runtime.ts';
+import { microTime } from '../../../kubernetes/time.ts';
 
 export const NODE_LEASES = 'kube-node-lease';
 export const LEASE_SECONDS = 40;
@@ -153,7 +154,7 @@ export class Kubelet {
   #renew(): void {
     const { clock } = this.#options;
     const key = { namespace: NODE_LEASES, name: this.name };
-    const spec = { holderIdentity: this.name, leaseDurationSeconds: LEASE_SECONDS, renewTime: microTimeText(clock.wallMs()) };
+    const spec = { holderIdentity: this.name, leaseDurationSeconds: LEASE_SECONDS, renewTime: microTime(clock.wallMs()) };
     try {
       if (this.#client.find(LEASES, key) === null) this.#client.create(LEASES, { metadata: { ...key }, spec });
       else this.#client.merge(LEASES, key, { spec });

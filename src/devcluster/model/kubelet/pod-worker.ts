@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure } from '../failure.ts';
-import { sameJson } from '../json.ts';
+import { sameJson } from '../../../base/json.ts';
 import type { Container, ContainerStatus, Pod } from '../kinds.ts';
 import { isTerminating, keyOf } from '../objects.ts';
 import type { ModelClient } from '../controllers/client.ts';

@@ -1,6 +1,6 @@
 /** Implements JSON patch (RFC 6902) with JSON pointers (RFC 6901). If one operation fails, none takes effect. */
 import { ApiFailure, badRequest } from '../failure.ts';
-import { isJsonObject, sameJson, setField, withField } from '../json.ts';
+import { isJsonObject, sameJson, setField, withField } from '../../../base/json.ts';
 
 interface Operation {
   readonly op: string;

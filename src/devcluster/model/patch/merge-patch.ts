@@ -1,5 +1,5 @@
 /** Implements JSON merge patch (RFC 7386). */
-import { isJsonObject, setField } from '../json.ts';
+import { isJsonObject, setField } from '../../../base/json.ts';
 
 export function mergePatched(target: unknown, patch: unknown): unknown {
   if (!isJsonObject(patch)) return patch;

@@ -4,8 +4,8 @@
  * `$setElementOrder/…`) control the details (kubernetes/community, sig-api-machinery/strategic-merge-patch.md).
  */
 import { badRequest } from '../failure.ts';
-import { isJsonObject, sameJson, setField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, sameJson, setField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { resolveShape, shapeOfField } from '../types/shape.ts';
 import type { PatchMerge, Shape } from '../types/shape.ts';
 

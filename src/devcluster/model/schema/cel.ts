@@ -4,8 +4,8 @@
  */
 import { Environment } from '@marcbachmann/cel-js';
 import { parseQuantity } from '../../../api/quantity.ts';
-import { isJsonObject } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { SchemaNode } from './schema-node.ts';
 import { errorMessage } from '../../../base/error-message.ts';
 

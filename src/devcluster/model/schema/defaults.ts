@@ -1,6 +1,6 @@
 /** Removes unknown fields from custom objects and sets defaults, before the objects are validated. */
-import { isJsonObject, setField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, setField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import type { SchemaNode } from './schema-node.ts';
 
 /**

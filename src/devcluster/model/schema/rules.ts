@@ -4,7 +4,7 @@
  */
 import { fieldError } from '../failure.ts';
 import type { FieldError, FieldErrorType } from '../failure.ts';
-import { isJsonObject, sameJson, valueAt } from '../json.ts';
+import { isJsonObject, sameJson, valueAt } from '../../../base/json.ts';
 import { itemElement } from '../apply/field-set.ts';
 import { celValue, compiled } from './cel.ts';
 import type { SchemaNode, ValidationRule } from './schema-node.ts';

@@ -1,6 +1,6 @@
 /** Parses the schema of a CustomResourceDefinition, and derives the shape of its objects. */
-import { isJsonObject, listAt, numberAt, objectAt, stringAt } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, listAt, numberAt, objectAt, stringAt } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { ANY } from '../types/shape.ts';
 import type { ListType, Shape } from '../types/shape.ts';
 

@@ -4,7 +4,7 @@
  */
 import { fieldError, notSupported } from '../failure.ts';
 import type { FieldError } from '../failure.ts';
-import { isJsonObject, sameJson, valueAt } from '../json.ts';
+import { isJsonObject, sameJson, valueAt } from '../../../base/json.ts';
 import { itemElement } from '../apply/field-set.ts';
 import type { SchemaNode } from './schema-node.ts';
 

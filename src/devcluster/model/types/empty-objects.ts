@@ -3,7 +3,7 @@
  * the zero value of its kind, so its creator owns the fields in these structs, but not the structs themselves (k8s.io/api, from
  * marshalling `T{}`).
  */
-import type { JsonObject } from '../json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 
 const podSpec = { containers: [] };
 const template = { metadata: {}, spec: podSpec };

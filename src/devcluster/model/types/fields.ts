@@ -3,8 +3,8 @@
  * the whole object if a value has the wrong type.
  */
 import { badRequest } from '../failure.ts';
-import { isJsonObject, setField } from '../json.ts';
-import type { JsonObject } from '../json.ts';
+import { isJsonObject, setField } from '../../../base/json.ts';
+import type { JsonObject } from '../../../base/json.ts';
 import { resolveShape } from './shape.ts';
 import type { ScalarType, Shape, StructShape } from './shape.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { microTime } from '../../../../src/kubernetes/micro-time.ts';
+import { microTime } from '../../../../src/kubernetes/time.ts';
 import { LEASES } from '../../../../src/kubernetes/resources.ts';
 import { LEASE_ABANDONED_AFTER_MS, OPERATOR_GONE_AFTER_MS } from '../../../../src/operator/observe/other-operator.ts';
 import { failure } from '../../../support/operator-store.ts';

@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../../src/api/storage-cluster.ts';
 import type { MemberObservation, Observation, PodObservation } from '../../../../src/operator/plan/observation.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
-import { timestampOf } from '../../../../src/operator/status/text.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
 import {
   answered,
@@ -19,6 +18,7 @@ import {
   stepsOf,
   voters,
 } from '../../../support/operator-observation.ts';
+import { timestampOf } from '../../../../src/kubernetes/time.ts';
 
 const SECOND_MS = 1000;
 

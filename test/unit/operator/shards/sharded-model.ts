@@ -2,7 +2,7 @@
 import { expect } from '@jest/globals';
 import { parseStatus } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
-import type { JsonObject } from '../../../../src/devcluster/model/json.ts';
+import type { JsonObject } from '../../../../src/base/json.ts';
 import { countSlots } from '../../../../src/base/slots.ts';
 import { field } from '../../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../../support/operator-model.ts';

@@ -105,3 +105,12 @@ export function deepFreeze<Value>(value: Value): Value {
   }
   return value;
 }
+
+/** Returns the parsed value, or the text itself if it is not JSON. */
+export function jsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return text;
+  }
+}

@@ -2,3 +2,8 @@
 export function microTime(wallMs: number): string {
   return new Date(wallMs).toISOString().replace('Z', '000Z');
 }
+
+/** RFC 3339 in whole seconds, as Kubernetes formats times. */
+export function timestampOf(wallMs: number): string {
+  return `${new Date(wallMs).toISOString().slice(0, 19)}Z`;
+}
