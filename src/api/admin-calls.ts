@@ -107,7 +107,6 @@ export type ChangeConfigurationRequest = DeepReadonly<z.output<typeof changeConf
 
 /** `index` is the index of the committed configuration. */
 export const changeConfigurationAnswer = z.object({ index: z.int().min(0) });
-export type ChangeConfigurationAnswer = DeepReadonly<z.output<typeof changeConfigurationAnswer>>;
 
 /** Sent to the leader, which responds when another member has taken over. `to: null` selects the most up-to-date voter. */
 export const transferLeadershipRequest = z.object({ to: memberId().nullable() });

@@ -39,7 +39,7 @@ import {
   STORAGE_SHARDS,
 } from '../kubernetes/resources.ts';
 import { LeaseElector, LeaseLostError } from '../kubernetes/lease.ts';
-import type { OperatorLog } from './log.ts';
+import type { OperatorLog } from './world.ts';
 import { registerOperatorMetrics, registerPartMetrics } from './metrics.ts';
 import type { MeasuredReflector, OperatorMetrics } from './metrics.ts';
 import type { NodeClient } from './observe/node-client.ts';

@@ -1,6 +1,5 @@
 /** The second half of a reconcile, for one shard: execute its plan, derive its status, and write that if it differs. */
-import type { StorageCluster, StorageClusterStatus } from '../api/storage-cluster.ts';
-import { announcementOf } from './execute/announcement.ts';
+import type { StorageCluster, StorageClusterStatus, EventReason } from '../api/storage-cluster.ts';
 import { eventSubject, execute } from './execute/execute.ts';
 import type { Executed } from './execute/execute.ts';
 import { patchStatus, statusHolderOf } from './execute/status.ts';
@@ -8,13 +7,15 @@ import { VolumeLostError } from './execute/step-failure.ts';
 import type { ClusterObjects } from './observe/objects.ts';
 import type { Observed } from './observe/observe.ts';
 import type { Plan } from './plan/plan.ts';
-import { isExclusive } from './plan/step.ts';
-import type { Step } from './plan/step.ts';
+import { isExclusive, isDisruptive } from './plan/step.ts';
+import type { Step, Action, ActionType } from './plan/step.ts';
 import { deriveStatus } from './status/derive.ts';
 import { statusPatch } from './status/difference.ts';
 import { chunkWarnings } from './status/interfaces.ts';
 import type { Outcome } from './status/outcome.ts';
 import type { ReconcileContext } from './world.ts';
+import { EVENT_REASONS } from '../api/storage-cluster.ts';
+import { present } from '../base/assert.ts';
 
 /** While something is in progress. */
 export const BUSY_REQUEUE_MS = 1_000;
@@ -119,4 +120,33 @@ export function requeueAfterMs({ observation, plan }: Planned, executed: Execute
   if (executed.done.length > 0 || executed.failed.length > 0 || plan.activity !== null) return BUSY_REQUEUE_MS;
   const isRunning = leader !== undefined && !observation.cluster.spec.paused;
   return isRunning && users.some(({ state }) => state === 'Pending' || state === 'Removing') ? USERS_REQUEUE_MS : IDLE_REQUEUE_MS;
+}
+
+/** In addition to all disruptive steps. */
+const alsoAnnounced: ReadonlySet<ActionType> = new Set([
+  'create-secret',
+  'add-learner',
+  'promote',
+  'delete-claim',
+  'accept-replacement',
+  'retain-volume',
+  'restore-claim',
+  'release-volume',
+  'grow-claim',
+  'issue-authority',
+  'update-tls',
+  'recreate-stateful-set',
+]);
+
+/**
+ * The steps that create a Kubernetes event, and its reason; docs/reference/events.md lists them.
+ * Null: this step creates no event.
+ */
+export function announcementOf(step: Action): EventReason | null {
+  if (!isDisruptive(step) && !alsoAnnounced.has(step.type)) return null;
+  const name = step.type.replace(/(^|-)([a-z])/g, (_match, _dash, letter: string) => letter.toUpperCase());
+  return present(
+    EVENT_REASONS.find((reason) => reason === name),
+    'every step that is announced has its reason in the API',
+  );
 }

@@ -12,12 +12,13 @@ import type { VolumesCache } from './observe/volumes.ts';
 import type { ZonesCache } from './observe/zones.ts';
 import type { ActionType } from './plan/step.ts';
 import type { RenderSettings } from './render/settings.ts';
-import type { OperatorLog } from './log.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
 import type { ObjectCache, StoredObject } from '../kubernetes/object-store.ts';
 import type { StorageShard } from '../kubernetes/objects.ts';
 import type { ShardingStep } from './plan/sharding.ts';
+import type { KubernetesLogEvent } from '../kubernetes/log.ts';
+import type { StructuredLog } from '../base/structured-log.ts';
 
 export interface ReconcilerParts {
   readonly api: KubernetesApi;
@@ -62,3 +63,19 @@ export interface ReconcileMetrics {
   clusterSeen(key: ClusterKey, status: StorageClusterStatus): void;
   clusterDeleted(key: ClusterKey): void;
 }
+
+export type OperatorLog = StructuredLog<KubernetesLogEvent | OperatorLogEvent>;
+
+type OperatorLogEvent =
+  | 'events-unreadable'
+  | 'pod-gone-reported'
+  | 'pod-gone-unreported'
+  | 'queue-full'
+  | 'resource-invalid'
+  | 'started'
+  | 'status-conflict'
+  | 'status-not-written'
+  | 'step-done'
+  | 'step-failed'
+  | 'stopped'
+  | 'volumes-not-released';

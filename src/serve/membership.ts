@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { ConfigurationChange } from '../api/admin-calls.ts';
 import type { NodeConfiguration, NodeStatus } from '../api/node-status.ts';
 import { HttpNodeClient } from '../operator/observe/http-node-client.ts';
-import type { NodeAddress } from '../operator/observe/node-client.ts';
+import type { NodeAddress, AdminCall } from '../operator/observe/node-client.ts';
 import { present } from '../base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../base/ids.ts';
 import type { MemberId } from '../base/ids.ts';
@@ -53,8 +53,7 @@ export class Membership {
   async bootstrap({ address, status }: SeenMember): Promise<string | null> {
     const clusterId = present(parseClusterId(randomUUID()), 'a UUID is a cluster ID');
     const request = { clusterId, generation: FIRST_GENERATION, epoch: 1, members: [{ id: status.memberId, name: status.name }] };
-    const done = await this.#client.bootstrap(address, request, this.#options);
-    return done.ok ? null : done.reason.message;
+    return this.#admin(address, { type: 'bootstrap', request });
   }
 
   /** Takes the next step that makes the member a voter. */
@@ -63,8 +62,7 @@ export class Membership {
     const { clusterId, generation } = leader.status;
     if (status.state === 'awaiting-membership' && clusterId !== null && generation !== null) {
       const request = { clusterId, generation, leader: { id: leader.status.memberId, name: leader.status.name } };
-      const joined = await this.#client.join(address, request, this.#options);
-      return joined.ok ? null : joined.reason.message;
+      return this.#admin(address, { type: 'join', request });
     }
     const known = leader.configuration.members.find((member) => member.name === name);
     if (known === undefined) return this.#change(leader, { type: 'add-learner', id, name });
@@ -76,12 +74,15 @@ export class Membership {
   async dismiss(id: MemberId, leader: Leader): Promise<string | null> {
     const hasOtherVoters = leader.configuration.members.some((member) => member.role === 'voter' && member.id !== id);
     if (leader.status.memberId !== id || !hasOtherVoters) return this.#change(leader, { type: 'remove', id });
-    const done = await this.#client.transferLeadership(leader.address, { to: null }, this.#options);
-    return done.ok ? null : done.reason.message;
+    return this.#admin(leader.address, { type: 'transfer-leadership', request: { to: null } });
   }
 
   async #change({ address, configuration }: Leader, change: ConfigurationChange): Promise<string | null> {
-    const done = await this.#client.changeConfiguration(address, { change, expectedIndex: configuration.index }, this.#options);
+    return this.#admin(address, { type: 'change-configuration', request: { change, expectedIndex: configuration.index } });
+  }
+
+  async #admin(address: NodeAddress, call: AdminCall): Promise<string | null> {
+    const done = await this.#client.admin(address, call, this.#options);
     return done.ok ? null : done.reason.message;
   }
 

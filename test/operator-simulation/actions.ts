@@ -77,7 +77,7 @@ function actOnStatefulSet(verb: string, body: unknown): Action {
 
 function actOfAdmin(verb: string, body: object): Action {
   switch (verb) {
-    case 'changeConfiguration': {
+    case 'change-configuration': {
       const change = field(body, 'change');
       const id = text(field(change, 'id')) as MemberId;
       const index = field(body, 'expectedIndex');
@@ -86,7 +86,7 @@ function actOfAdmin(verb: string, body: object): Action {
       if (type === 'remove' || type === 'promote') return { type, id, expectedIndex };
       return { type: 'add-learner', id, name: text(field(change, 'name')) ?? '', expectedIndex };
     }
-    case 'transferLeadership':
+    case 'transfer-leadership':
       return { type: 'transfer' };
     case 'bootstrap': {
       const members = field(body, 'members') as readonly { readonly id: string; readonly name: string }[];

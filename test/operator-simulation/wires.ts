@@ -8,7 +8,12 @@ import type { NodeStatus } from '../../src/api/node-status.ts';
 import { KubernetesApiError } from '../../src/kubernetes/errors.ts';
 import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../src/kubernetes/api.ts';
 import { NODE_CALL_LIMITS, refusalFrom } from '../../src/operator/observe/http-node-client.ts';
-import type { NodeCallOptions, NodeClient, NodeFailure } from '../../src/operator/observe/node-client.ts';
+import type {
+  NodeCallOptions,
+  NodeClient,
+  NodeFailure,
+  AdminCall as MemberCall,
+} from '../../src/operator/observe/node-client.ts';
 import { readNodeStatus } from '../../src/api/node-status.ts';
 import { errorMessage } from '../../src/base/error-message.ts';
 import { refuse, succeed } from '../../src/base/result.ts';
@@ -43,7 +48,7 @@ export interface ApiCall {
 export interface AdminCall {
   readonly type: 'admin';
   readonly process: OperatorProcess;
-  readonly verb: Exclude<keyof NodeClient, 'status'>;
+  readonly verb: MemberCall['type'];
   readonly address: string;
   readonly volume: Volume | null;
   readonly body: object;
@@ -252,21 +257,6 @@ export function adminWire(process: OperatorProcess, members: Members, tap: Tap, 
     return heard.finally(giveUp.forget);
   }
 
-  function admin<Value>(
-    verb: AdminCall['verb'],
-    address: string,
-    body: object,
-    options: NodeCallOptions,
-    act: (backend: NodeHttpBackend) => Promise<AdminOutcome>,
-    read: (body: object) => Value,
-  ): Promise<Result<Value, NodeFailure>> {
-    const made: AdminCall = { type: 'admin', process, verb, address, volume: members.at(address), body, isWrite: true };
-    return call(made, options, NODE_CALL_LIMITS.adminMs, act, (answer) => {
-      const outcome = answer as AdminOutcome;
-      return outcome.ok ? succeed(read(outcome.body)) : refuse(refusalFrom(outcome.status, { ...outcome }));
-    });
-  }
-
   return {
     status: ({ host }, options) => {
       const confirm = options.confirm === true;
@@ -283,73 +273,52 @@ export function adminWire(process: OperatorProcess, members: Members, tap: Tap, 
         },
       );
     },
-    bootstrap: ({ host }, request, options) =>
-      admin(
-        'bootstrap',
-        host,
-        request,
+    admin: ({ host }, sent, options) => {
+      const body = 'shard' in sent ? sent : sent.request;
+      const made: AdminCall = {
+        type: 'admin',
+        process,
+        verb: sent.type,
+        address: host,
+        volume: members.at(host),
+        body,
+        isWrite: true,
+      };
+      return call(
+        made,
         options,
-        (backend) => backend.bootstrap(request),
-        () => null,
-      ),
-    join: ({ host }, request, options) =>
-      admin(
-        'join',
-        host,
-        request,
-        options,
-        (backend) => backend.join(request),
-        () => null,
-      ),
-    changeConfiguration: ({ host }, request, options) =>
-      admin(
-        'changeConfiguration',
-        host,
-        request,
-        options,
-        (backend) => backend.changeConfiguration(request),
-        (body) => ({ index: 'index' in body && typeof body.index === 'number' ? body.index : 0 }),
-      ),
-    transferLeadership: ({ host }, request, options) =>
-      admin(
-        'transferLeadership',
-        host,
-        request,
-        options,
-        (backend) => backend.transferLeadership(request),
-        () => null,
-      ),
-    raiseFeatureLevel: ({ host }, request, options) =>
-      admin(
-        'raiseFeatureLevel',
-        host,
-        request,
-        options,
-        (backend) => backend.raiseFeatureLevel(request),
-        () => null,
-      ),
-    changeShard: ({ host }, shardCall, options) =>
-      admin(
-        'changeShard',
-        host,
-        shardCall,
-        options,
-        (backend) => {
-          if (shardCall.type === 'directory') return backend.storeDirectory(shardCall.request);
-          return shardCall.type === 'move-slots' ? backend.moveSlots(shardCall.request) : backend.cancelMove(shardCall.request);
+        NODE_CALL_LIMITS.adminMs,
+        (backend) => deliver(backend, sent),
+        (answer) => {
+          const outcome = answer as AdminOutcome;
+          return outcome.ok ? succeed(null) : refuse(refusalFrom(outcome.status, { ...outcome }));
         },
-        () => null,
-      ),
-    podGone: ({ host }, request, options) =>
-      admin(
-        'podGone',
-        host,
-        request,
-        options,
-        (backend) => backend.podDeleted(request),
-        () => null,
-      ),
+      );
+    },
   };
+}
+
+function deliver(backend: NodeHttpBackend, { type, request }: MemberCall): Promise<AdminOutcome> {
+  switch (type) {
+    case 'bootstrap':
+      return backend.bootstrap(request);
+    case 'join':
+      return backend.join(request);
+    case 'change-configuration':
+      return backend.changeConfiguration(request);
+    case 'transfer-leadership':
+      return backend.transferLeadership(request);
+    case 'raise-feature-level':
+      return backend.raiseFeatureLevel(request);
+    case 'pod-gone':
+      return backend.podDeleted(request);
+    case 'directory':
+      return backend.storeDirectory(request);
+    case 'move-slots':
+      return backend.moveSlots(request);
+    case 'cancel-move':
+      return backend.cancelMove(request);
+  }
 }
 
 function unreachable(code: 'deadline' | 'connection' | 'malformed', message: string): NodeFailure {

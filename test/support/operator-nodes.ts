@@ -310,22 +310,31 @@ export class FakeNodes {
         if (node === null) return refuse({ kind: 'unreachable', code: 'connection', message: 'connection refused' });
         return succeed(this.statusOf(node, confirm));
       },
-      bootstrap: ({ host }, request) => call('bootstrap', host, (node) => this.#bootstrap(node.disk, request)),
-      join: ({ host }, request) => call('join', host, (node) => this.#join(node, request)),
-      changeConfiguration: async ({ host }, request) => {
-        const result = await call(`${request.change.type} by`, host, (node) => this.#change(node.disk, request));
-        return result.ok ? succeed({ index: 0 }) : result;
+      admin: ({ host }, made) => {
+        switch (made.type) {
+          case 'bootstrap':
+            return call('bootstrap', host, (node) => this.#bootstrap(node.disk, made.request));
+          case 'join':
+            return call('join', host, (node) => this.#join(node, made.request));
+          case 'change-configuration':
+            return call(`${made.request.change.type} by`, host, (node) => this.#change(node.disk, made.request));
+          case 'transfer-leadership':
+            return call('transfer from', host, (node) => this.#transfer(node.disk, made.request.to));
+          case 'pod-gone':
+            return call(`${made.request.id} is gone, reported to`, host, () => null);
+          case 'raise-feature-level':
+            return call(`level ${made.request.level} by`, host, (node) => this.#raise(node.disk, made.request.level));
+          case 'directory':
+          case 'move-slots':
+          case 'cancel-move':
+            return call(`${made.type} to`, host, ({ disk, name }) => {
+              const group = this.groupOf(disk);
+              return group?.leader === disk.memberId
+                ? this.slots.receive(this.slots.of(group.clusterId, name), made)
+                : 'not-leader';
+            });
+        }
       },
-      transferLeadership: ({ host }, { to }) => call('transfer from', host, (node) => this.#transfer(node.disk, to)),
-      changeShard: ({ host }, shardCall) =>
-        call(`${shardCall.type} to`, host, ({ disk, name }) => {
-          const group = this.groupOf(disk);
-          return group?.leader === disk.memberId
-            ? this.slots.receive(this.slots.of(group.clusterId, name), shardCall)
-            : 'not-leader';
-        }),
-      podGone: ({ host }, { id }) => call(`${id} is gone, reported to`, host, () => null),
-      raiseFeatureLevel: ({ host }, { level }) => call(`level ${level} by`, host, (node) => this.#raise(node.disk, level)),
     };
   }
 

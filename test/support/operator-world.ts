@@ -137,13 +137,7 @@ export class OperatorWorld {
     };
     return createReconciler({
       api: this.#mortal(objects.api(), ['create', 'apply', 'mergePatch', 'patchStatus', 'delete', 'evict']),
-      nodes: this.#mortal(this.nodes.client(), [
-        'bootstrap',
-        'join',
-        'changeConfiguration',
-        'transferLeadership',
-        'raiseFeatureLevel',
-      ]),
+      nodes: this.#mortal(this.nodes.client(), ['admin']),
       caches: { clusters: cache(STORAGE_CLUSTERS), statefulSets: cache(STATEFUL_SETS), pods: cache(PODS), claims: cache(CLAIMS) },
       shards: () => cache(STORAGE_SHARDS),
       clock,

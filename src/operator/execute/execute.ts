@@ -6,16 +6,13 @@
 import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
-import type { Result } from '../../base/result.ts';
 import { NO_VERSION } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { AppliedObject } from '../../kubernetes/api.ts';
+import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../kubernetes/api.ts';
 import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
-import { PODS, SECRETS, STATEFUL_SETS } from '../../kubernetes/resources.ts';
-import { applyChild } from './apply-child.ts';
+import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
-import type { NodeAddress, NodeCallOptions, NodeFailure } from '../observe/node-client.ts';
 import { claimTemplateOf, resourceOfChild } from '../observe/children.ts';
 import type { Step } from '../plan/step.ts';
 import { renderedChildren } from '../render/children.ts';
@@ -33,6 +30,9 @@ import type { ReconcileContext } from '../world.ts';
 import { carryOutOnTls } from './tls.ts';
 import { carryOutOnUsers } from './users.ts';
 import { statusHolderOf } from './status.ts';
+import type { RenderedObject } from '../render/applied.ts';
+import { portNumberOf } from '../render/services.ts';
+import type { AdminCall } from '../observe/node-client.ts';
 
 export type ExecuteWorld = Pick<
   ReconcileContext,
@@ -172,15 +172,27 @@ class Execution {
       }
       case 'record-identity':
         return this.#record(step, null);
-      case 'bootstrap-node':
-      case 'join-node':
+      case 'bootstrap-node': {
+        const { clusterId, generation, epoch, members, protocol, featureLevel } = step;
+        const request = { clusterId, generation, epoch, members, protocol, featureLevel };
+        return this.#call(step.member, { type: 'bootstrap', request });
+      }
+      case 'join-node': {
+        const { clusterId, generation, leader, protocol } = step;
+        return this.#call(step.member, { type: 'join', request: { clusterId, generation, leader, protocol } });
+      }
       case 'add-learner':
       case 'promote':
       case 'remove-member':
+      case 'switch-protocol': {
+        const override = step.type === 'remove-member' && step.ignoresChunkCopies && { ignoresChunkCopies: true };
+        const request = { change: changeOf(step), expectedIndex: step.expectedIndex, ...override };
+        return this.#call(step.leader, { type: 'change-configuration', request });
+      }
       case 'transfer-leadership':
-      case 'switch-protocol':
+        return this.#call(step.leader, { type: 'transfer-leadership', request: { to: step.id } });
       case 'raise-feature-level':
-        return this.#carryOutOnNodes(step);
+        return this.#call(step.leader, { type: 'raise-feature-level', request: { level: step.level } });
       case 'evict-pod':
         return this.#world.api.evict(this.#key(step.member), { uid: step.uid }, { signal: this.#signal });
       case 'delete-broken-pod':
@@ -338,62 +350,12 @@ class Execution {
     this.#written = { ...this.#written, ...lists };
   }
 
-  async #carryOutOnNodes(
-    step: Extract<
-      Step,
-      {
-        type:
-          | 'bootstrap-node'
-          | 'join-node'
-          | 'add-learner'
-          | 'promote'
-          | 'remove-member'
-          | 'transfer-leadership'
-          | 'switch-protocol'
-          | 'raise-feature-level';
-      }
-    >,
-  ): Promise<void> {
-    const { nodes } = this.#world;
-    switch (step.type) {
-      case 'bootstrap-node': {
-        const { clusterId, generation, epoch, members, protocol, featureLevel } = step;
-        return this.#call(step.member, (address, options) =>
-          nodes.bootstrap(address, { clusterId, generation, epoch, members, protocol, featureLevel }, options),
-        );
-      }
-      case 'join-node': {
-        const { clusterId, generation, leader, protocol } = step;
-        return this.#call(step.member, (address, options) =>
-          nodes.join(address, { clusterId, generation, leader, protocol }, options),
-        );
-      }
-      case 'add-learner':
-      case 'promote':
-      case 'remove-member':
-      case 'switch-protocol': {
-        const override = step.type === 'remove-member' && step.ignoresChunkCopies && { ignoresChunkCopies: true };
-        const request = { change: changeOf(step), expectedIndex: step.expectedIndex, ...override };
-        return this.#call(step.leader, (address, options) => nodes.changeConfiguration(address, request, options));
-      }
-      case 'transfer-leadership':
-        return this.#call(step.leader, (address, options) => nodes.transferLeadership(address, { to: step.id }, options));
-      case 'raise-feature-level':
-        return this.#call(step.leader, (address, options) => nodes.raiseFeatureLevel(address, { level: step.level }, options));
-      default:
-        return assertNever(step);
-    }
-  }
-
   /** @throws NodeCallError */
-  async #call(
-    member: string,
-    call: (address: NodeAddress, options: NodeCallOptions) => Promise<Result<unknown, NodeFailure>>,
-  ): Promise<void> {
+  async #call(member: string, call: AdminCall): Promise<void> {
     const pod = present(this.#target.pods.get(member), 'a node that is called was observed');
     const address = present(addressOfPod(pod, this.#target.ca), 'a node that answered has an address');
     const token = present(this.#target.token, 'nodes are only queried with a token');
-    const answer = await call(address, { token, signal: this.#signal });
+    const answer = await this.#world.nodes.admin(address, call, { token, signal: this.#signal });
     if (!answer.ok) throw new NodeCallError(member, answer.reason);
   }
 
@@ -422,4 +384,27 @@ function changeOf(step: Extract<Step, { type: 'add-learner' | 'promote' | 'remov
 /** The object reference of an event about this resource. */
 export function eventSubject({ metadata }: StorageCluster) {
   return { apiVersion: API_VERSION, kind: KIND, metadata };
+}
+
+/** Applies a child object, also after an edit that an apply alone cannot undo. */
+async function applyChild(api: KubernetesApi, wanted: RenderedObject, signal: AbortSignal): Promise<KubernetesObject> {
+  const resource = resourceOfChild(wanted.kind);
+  try {
+    return await api.apply(resource, wanted, { signal });
+  } catch (error) {
+    const repair = isKubernetesApiError(error, 'invalid') ? await repairOf(api, wanted, signal) : null;
+    if (repair === null) throw error;
+    await api.mergePatch(resource, wanted.metadata, repair, { signal });
+    return api.apply(resource, wanted, { signal });
+  }
+}
+
+/** An apply keeps what others have added. That is invalid for a second port with the same name, and for `minAvailable`. */
+async function repairOf(api: KubernetesApi, { kind, metadata }: RenderedObject, signal: AbortSignal): Promise<object | null> {
+  if (kind === DISRUPTION_BUDGETS.kind) return { spec: { minAvailable: null } };
+  const stored = kind === SERVICES.kind ? await api.find(SERVICES, metadata, { signal }) : null;
+  const before = stored?.spec?.ports ?? [];
+  const ports = before.map((port) => ({ ...port, port: portNumberOf(port.name) ?? port.port }));
+  if (stored === null || ports.every(({ port }, at) => port === before[at]?.port)) return null;
+  return { metadata: { resourceVersion: stored.metadata.resourceVersion }, spec: { ports } };
 }

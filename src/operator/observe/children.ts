@@ -10,8 +10,7 @@ import { CERTIFICATES, DISRUPTION_BUDGETS, NETWORK_POLICIES, SECRETS, SERVICES }
 import type { ChildObservation, ChildState, SecretObservation, StatefulSetObservation, UserSecret } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';
-import { renderedChildren } from '../render/children.ts';
-import { disruptionBudgetName, DISRUPTION_BUDGET_TYPE, needsDisruptionBudget } from '../render/disruption-budget.ts';
+import { renderedChildren, disruptionBudgetName, DISRUPTION_BUDGET_TYPE, needsDisruptionBudget } from '../render/children.ts';
 import { containsFields } from '../render/holds.ts';
 import { NETWORK_POLICY_TYPE, networkPolicyName, wantsNetworkPolicy } from '../render/network-policy.ts';
 import { APPLIED_ANNOTATION, CLAIM_TEMPLATE, SECRET_KEYS, secretName } from '../render/names.ts';

@@ -5,13 +5,13 @@
  */
 import { LABEL_VALUES, LABELS } from '../../api/constants.ts';
 import { parseMemberId } from '../../base/ids.ts';
-import type { OperatorLog } from '../log.ts';
+import type { OperatorLog } from '../world.ts';
 import { adminToken } from './admin-token.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { ObjectCache, ObjectChange } from '../../kubernetes/object-store.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
 import { addressOfPod } from './node-client.ts';
-import type { NodeAddress, NodeClient } from './node-client.ts';
+import type { NodeAddress, NodeClient, AdminCall } from './node-client.ts';
 import { publishedAuthorities } from './tls.ts';
 
 export interface GonePodsParts {
@@ -73,7 +73,8 @@ export class PodDeletionNotifier {
     if (addresses.length === 0) return;
     const token = await adminToken(api, { namespace, name: cluster });
     if (token === null) return;
-    const answers = await Promise.all(addresses.map((address) => this.#parts.nodes.podGone(address, { id }, { token })));
+    const call: AdminCall = { type: 'pod-gone', request: { id } };
+    const answers = await Promise.all(addresses.map((address) => this.#parts.nodes.admin(address, call, { token })));
     const told = answers.filter(({ ok }) => ok).length;
     this.#parts.log.info(
       { event: 'pod-gone-reported', namespace, name: cluster, pod: name, id, told },

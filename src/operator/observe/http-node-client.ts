@@ -2,15 +2,6 @@
 import { createSecureContext } from 'node:tls';
 import { Agent, request as undiciRequest } from 'undici';
 import { ADMIN_PATHS, adminRefusal, changeConfigurationAnswer } from '../../api/admin-calls.ts';
-import type {
-  ChangeConfigurationAnswer,
-  ChangeConfigurationRequest,
-  BootstrapRequest,
-  JoinRequest,
-  PodDeletedRequest,
-  RaiseFeatureLevelRequest,
-  TransferLeadershipRequest,
-} from '../../api/admin-calls.ts';
 import { readNodeStatus } from '../../api/node-status.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { printable } from '../../api/untrusted.ts';
@@ -20,9 +11,17 @@ import type { ResolveAddress } from '../../base/address-book.ts';
 import type { Clock } from '../../base/clock.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { NodeAddress, NodeCallOptions, NodeClient, NodeFailure, NodeRefusal, NodeUnreachable } from './node-client.ts';
+import type {
+  NodeAddress,
+  NodeCallOptions,
+  NodeClient,
+  NodeFailure,
+  NodeRefusal,
+  NodeUnreachable,
+  AdminCall,
+} from './node-client.ts';
 import { DeadlineExceededError, deadline } from '../../base/timing.ts';
-import type { ShardCall } from '../sharding/plan.ts';
+import { jsonOrText } from '../../base/json.ts';
 
 export const NODE_CALL_LIMITS = {
   statusMs: 1_000,
@@ -35,11 +34,17 @@ export const NODE_CALL_LIMITS = {
   answerBytesMax: 256 * 1024,
 } as const;
 
-export const SHARD_CALL_PATHS = {
+const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
+  bootstrap: ADMIN_PATHS.bootstrap,
+  join: ADMIN_PATHS.join,
+  'change-configuration': ADMIN_PATHS.changeConfiguration,
+  'transfer-leadership': ADMIN_PATHS.transferLeadership,
+  'raise-feature-level': ADMIN_PATHS.raiseFeatureLevel,
+  'pod-gone': ADMIN_PATHS.podGone,
   directory: ADMIN_PATHS.directory,
   'move-slots': ADMIN_PATHS.moveSlots,
   'cancel-move': ADMIN_PATHS.cancelMove,
-} as const;
+};
 
 interface NodeCall {
   readonly method: 'GET' | 'POST';
@@ -69,47 +74,12 @@ export class HttpNodeClient implements NodeClient {
     return this.#read(address, { method: 'GET', path, body: null, deadlineMs }, options, readNodeStatus);
   }
 
-  async bootstrap(address: NodeAddress, request: BootstrapRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.bootstrap, request, options, readNothing);
-  }
-
-  async join(address: NodeAddress, request: JoinRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.join, request, options, readNothing);
-  }
-
-  async changeConfiguration(
-    address: NodeAddress,
-    request: ChangeConfigurationRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<ChangeConfigurationAnswer, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.changeConfiguration, request, options, (body) => {
-      const parseJson = changeConfigurationAnswer.safeParse(body);
-      return parseJson.success ? succeed(parseJson.data) : refuse('no index of the committed configuration');
+  async admin(address: NodeAddress, { type, request }: AdminCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
+    const call: NodeCall = { method: 'POST', path: CALL_PATHS[type], body: request, deadlineMs: NODE_CALL_LIMITS.adminMs };
+    return this.#read(address, call, options, (body) => {
+      const lacksIndex = type === 'change-configuration' && !changeConfigurationAnswer.safeParse(body).success;
+      return lacksIndex ? refuse('no index of the committed configuration') : succeed(null);
     });
-  }
-
-  async transferLeadership(
-    address: NodeAddress,
-    request: TransferLeadershipRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.transferLeadership, request, options, readNothing);
-  }
-
-  async raiseFeatureLevel(
-    address: NodeAddress,
-    request: RaiseFeatureLevelRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.raiseFeatureLevel, request, options, readNothing);
-  }
-
-  async changeShard(address: NodeAddress, call: ShardCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, SHARD_CALL_PATHS[call.type], call.request, options, readNothing);
-  }
-
-  async podGone(address: NodeAddress, request: PodDeletedRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>> {
-    return this.#admin(address, ADMIN_PATHS.podGone, request, options, readNothing);
   }
 
   async close(): Promise<void> {
@@ -135,16 +105,6 @@ export class HttpNodeClient implements NodeClient {
     return agent;
   }
 
-  async #admin<Value>(
-    address: NodeAddress,
-    path: string,
-    body: object,
-    options: NodeCallOptions,
-    read: (body: unknown) => Result<Value, string>,
-  ): Promise<Result<Value, NodeFailure>> {
-    return this.#read(address, { method: 'POST', path, body, deadlineMs: NODE_CALL_LIMITS.adminMs }, options, read);
-  }
-
   async #read<Value>(
     address: NodeAddress,
     call: NodeCall,
@@ -153,8 +113,9 @@ export class HttpNodeClient implements NodeClient {
   ): Promise<Result<Value, NodeFailure>> {
     const answer = await this.#call(address, call, options);
     if (!answer.ok) return answer;
-    if (answer.value.status !== 200) return refuse(refusalOf(answer.value.status, answer.value.text));
-    const value = read(parsed(answer.value.text));
+    const body = jsonOrText(answer.value.text);
+    if (answer.value.status !== 200) return refuse(refusalFrom(answer.value.status, body));
+    const value = read(body);
     return value.ok ? value : refuse(unreachable('malformed', `${call.path}: ${value.reason}`));
   }
 
@@ -192,23 +153,7 @@ function headersOf(call: NodeCall, token: string): Record<string, string> {
   return { accept: 'application/json', 'content-type': 'application/json', authorization: `Bearer ${token}` };
 }
 
-function readNothing(): Result<null, string> {
-  return succeed(null);
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return null;
-  }
-}
-
 const refusalCharactersMax = 500;
-
-function refusalOf(status: number, text: string): NodeRefusal | NodeUnreachable {
-  return refusalFrom(status, parsed(text) ?? text);
-}
 
 /** Converts a rejection by a member. `body` is the parsed JSON, or the text if it is not JSON. */
 export function refusalFrom(status: number, body: unknown): NodeRefusal | NodeUnreachable {

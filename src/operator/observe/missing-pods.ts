@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { KubernetesEvent } from '../../kubernetes/objects.ts';
 import { EVENTS } from '../../kubernetes/resources.ts';
-import type { OperatorLog } from '../log.ts';
+import type { OperatorLog } from '../world.ts';
 import type { ClusterObjects } from './objects.ts';
 import type { ReadOnlyApi } from './volumes.ts';
 import { deadline } from '../../base/timing.ts';

@@ -4,7 +4,6 @@
  */
 import type {
   AdminRefusal,
-  ChangeConfigurationAnswer,
   ChangeConfigurationRequest,
   BootstrapRequest,
   JoinRequest,
@@ -48,32 +47,24 @@ export interface NodeCallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** A `ShardCall` goes to the leader of the shard that it names. */
+export type AdminCall =
+  | { readonly type: 'bootstrap'; readonly request: BootstrapRequest }
+  | { readonly type: 'join'; readonly request: JoinRequest }
+  | { readonly type: 'change-configuration'; readonly request: ChangeConfigurationRequest }
+  | { readonly type: 'transfer-leadership'; readonly request: TransferLeadershipRequest }
+  | { readonly type: 'raise-feature-level'; readonly request: RaiseFeatureLevelRequest }
+  | { readonly type: 'pod-gone'; readonly request: PodDeletedRequest }
+  | ShardCall;
+
 export interface NodeClient {
   /** Timeout: 1 s, or 3 s with `confirm`, for which a leader first confirms itself with a quorum (S1). */
   status(
     address: NodeAddress,
     options: NodeCallOptions & { readonly confirm?: boolean | undefined },
   ): Promise<Result<NodeStatus, NodeFailure>>;
-  bootstrap(address: NodeAddress, request: BootstrapRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
-  join(address: NodeAddress, request: JoinRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
-  changeConfiguration(
-    address: NodeAddress,
-    request: ChangeConfigurationRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<ChangeConfigurationAnswer, NodeFailure>>;
-  transferLeadership(
-    address: NodeAddress,
-    request: TransferLeadershipRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<null, NodeFailure>>;
-  raiseFeatureLevel(
-    address: NodeAddress,
-    request: RaiseFeatureLevelRequest,
-    options: NodeCallOptions,
-  ): Promise<Result<null, NodeFailure>>;
-  /** To the leader of the shard that the call names. */
-  changeShard(address: NodeAddress, call: ShardCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
-  podGone(address: NodeAddress, request: PodDeletedRequest, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
+  /** Timeout: 10 s. */
+  admin(address: NodeAddress, call: AdminCall, options: NodeCallOptions): Promise<Result<null, NodeFailure>>;
 }
 
 /**

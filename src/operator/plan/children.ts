@@ -2,13 +2,13 @@
  * Child objects other than pods: created if missing, updated if they differ, and left alone if another owner has an object of
  * that name.
  */
-import { baseReplicas } from './replicas.ts';
 import type { Facts } from './facts.ts';
-import { isUnmanaged } from './past.ts';
+import { isUnmanaged, foreignVolumes, hasExistingData, olderClaims } from './past.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Activity, Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
 import { statefulSetName } from '../render/names.ts';
+import { mayHibernate } from './claim-deletion.ts';
 
 /** Deleting the StorageCluster deletes what it owns, so this is updated even while the cluster is paused. */
 export function planSecretOwners({ observation }: Facts): Proposal {
@@ -96,4 +96,22 @@ export function nameTaken(kind: string, name: string, what: string): Gate {
     `${kind} ${name} ${what}; it was not changed.`,
     `Delete or rename that ${kind}, or give this StorageCluster another name.`,
   );
+}
+
+/**
+ * Never fewer than exist now, because reducing them requires a membership change (scaling.ts), hibernation or foreign volumes.
+ * Before a cluster is created, if there is no old data, all initial members start together.
+ */
+function baseReplicas(facts: Facts): number {
+  const { cluster, observation, podsMin, target } = facts;
+  const current = observation.statefulSet?.replicas ?? podsLeftInPlace(facts);
+  if (mayHibernate(facts)) return current;
+  if (foreignVolumes(facts).length > 0 || olderClaims(facts).length > 0) return current;
+  const isNew = facts.identity === null && !hasExistingData(facts) && cluster.spec.adoptClusterId === undefined;
+  return Math.max(current, podsMin, isNew ? target : 0);
+}
+
+/** A StatefulSet that is recreated around its pods takes over all of them. */
+function podsLeftInPlace({ observation }: Facts): number {
+  return observation.members.reduce((pods, { pod, ordinal }) => (pod?.orphaned === true ? Math.max(pods, ordinal + 1) : pods), 0);
 }

@@ -16,7 +16,7 @@ import type { ClusterObjects } from '../observe/objects.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import { numberOf } from '../plan/sharding.ts';
 import type { ShardingStep } from '../plan/sharding.ts';
-import { disruptionBudgetName } from '../render/disruption-budget.ts';
+import { disruptionBudgetName } from '../render/children.ts';
 import { memberOfClaim, ownerReference, shardNumber } from '../render/names.ts';
 import { shardIdPrefix, storageShard } from '../render/shards.ts';
 import type { ReconcileContext } from '../world.ts';
@@ -139,7 +139,7 @@ async function callLeader({ nodes }: ReconcileContext, { shards }: Survey, call:
   const { facts, pods, ca, token } = present(shard, 'a call goes to an observed shard');
   const { name } = present(facts.leader, 'a call goes to a shard that has reported').status;
   const address = present(addressOfPod(present(pods.get(name), 'a leader has a pod'), ca), 'a leader has an address');
-  const answer = await nodes.changeShard(address, call, { token: present(token, 'members are only asked with a token'), signal });
+  const answer = await nodes.admin(address, call, { token: present(token, 'members are only asked with a token'), signal });
   if (!answer.ok) throw new NodeCallError(name, answer.reason);
 }
 

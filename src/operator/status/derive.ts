@@ -20,12 +20,11 @@ import { statusPatch } from './difference.ts';
 import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
-import { placementWarningOf } from './placement.ts';
+import { placementWarningOf, crossSlotWarningOf } from './warnings.ts';
 import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
-import { crossSlotWarningOf } from './cross-slot.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */

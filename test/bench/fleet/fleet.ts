@@ -248,12 +248,6 @@ function distant(near: NodeClient, travel: (host: string) => Promise<void>): Nod
     };
   return {
     status: later(near.status.bind(near)),
-    bootstrap: later(near.bootstrap.bind(near)),
-    join: later(near.join.bind(near)),
-    changeConfiguration: later(near.changeConfiguration.bind(near)),
-    transferLeadership: later(near.transferLeadership.bind(near)),
-    raiseFeatureLevel: later(near.raiseFeatureLevel.bind(near)),
-    changeShard: later(near.changeShard.bind(near)),
-    podGone: later(near.podGone.bind(near)),
+    admin: later(near.admin.bind(near)),
   };
 }

@@ -14,7 +14,7 @@ import {
 } from '../../../src/system/command.ts';
 import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
-import { announcementOf } from '../../../src/operator/execute/announcement.ts';
+import { announcementOf } from '../../../src/operator/reconcile-plan.ts';
 import type { Action, ActionType } from '../../../src/operator/plan/step.ts';
 import { NodeHttpServer } from '../../../src/server/http-server.ts';
 import type { HttpBackend } from '../../../src/server/http-server.ts';

@@ -32,21 +32,21 @@ async function toldAfter(change: ObjectChange<Pod>, { leads = true, secret = tru
   const api: Pick<KubernetesApi, 'find'> = {
     find: async () => (secret ? ({ data: { token: Buffer.from('t0ken\n').toString('base64') } } as never) : null),
   };
-  const nodes: Pick<NodeClient, 'podGone' | 'status'> = {
+  const nodes: NodeClient = {
     status: async ({ host }, { token }) => {
       const ordinal = Number(host.at(-1));
       expect(token).toBe('');
       const name = stranger === ordinal ? 'somebody-else' : `orders-${ordinal}`;
       return succeed(nodeStatus(ordinal, { name, memberId: present(parseMemberId(String(ordinal).repeat(16)), 'an id') }));
     },
-    podGone: async ({ host }, { id }, { token }) => {
-      told.push(`${host} ${id} ${token}`);
+    admin: async ({ host }, call, { token }) => {
+      told.push(`${host} ${call.type === 'pod-gone' ? call.request.id : call.type} ${token}`);
       return succeed(null);
     },
   };
   const gone = new PodDeletionNotifier({
     api: api as KubernetesApi,
-    nodes: nodes as NodeClient,
+    nodes,
     pods: () => ({ synced: true, get: () => null, ofCluster: (...key) => store.ofCluster(...key), all: () => store.all() }),
     log: silentLog,
     usesTls: () => true,

@@ -134,15 +134,28 @@ describe('calls to a member', () => {
     respond = answering(200, { index: 12 });
     const bootstrap = { clusterId: 'cluster' as ClusterId, generation: FIRST_GENERATION };
     const change = { change: { type: 'promote' as const, id }, expectedIndex: 11 };
-    expect(await client.changeConfiguration(address, change, options)).toEqual({ ok: true, value: { index: 12 } });
+    expect(await client.admin(address, { type: 'change-configuration', request: change }, options)).toEqual({
+      ok: true,
+      value: null,
+    });
     expect(
-      await client.bootstrap(address, { ...bootstrap, epoch: 1, members: [{ id, name: member.name }] }, options),
+      await client.admin(
+        address,
+        { type: 'bootstrap', request: { ...bootstrap, epoch: 1, members: [{ id, name: member.name }] } },
+        options,
+      ),
     ).toMatchObject({
       ok: true,
     });
-    expect(await client.join(address, { ...bootstrap, leader: { id, name: member.name } }, options)).toMatchObject({ ok: true });
-    expect(await client.transferLeadership(address, { to: null }, options)).toMatchObject({ ok: true });
-    expect(await client.raiseFeatureLevel(address, { level: 2 }, options)).toMatchObject({ ok: true });
+    expect(
+      await client.admin(address, { type: 'join', request: { ...bootstrap, leader: { id, name: member.name } } }, options),
+    ).toMatchObject({ ok: true });
+    expect(await client.admin(address, { type: 'transfer-leadership', request: { to: null } }, options)).toMatchObject({
+      ok: true,
+    });
+    expect(await client.admin(address, { type: 'raise-feature-level', request: { level: 2 } }, options)).toMatchObject({
+      ok: true,
+    });
     expect(seen.map(({ line }) => line)).toEqual([
       'POST /admin/configuration',
       'POST /admin/bootstrap',
@@ -158,7 +171,7 @@ describe('calls to a member', () => {
   test('a committed change without its index is not accepted', async () => {
     respond = answering(200, {});
     const change = { change: { type: 'promote' as const, id }, expectedIndex: 11 };
-    expect(await client.changeConfiguration(address, change, options)).toMatchObject({
+    expect(await client.admin(address, { type: 'change-configuration', request: change }, options)).toMatchObject({
       ok: false,
       reason: { code: 'malformed' },
     });
@@ -166,7 +179,7 @@ describe('calls to a member', () => {
 
   test.each([401, 400, 409, 503])('a rejection with %i returns its code, its message and the leader', async (code) => {
     respond = answering(code, { code: 'not-leader', message: 'ask the leader', leader: member });
-    expect(await client.transferLeadership(address, { to: id }, options)).toEqual({
+    expect(await client.admin(address, { type: 'transfer-leadership', request: { to: id } }, options)).toEqual({
       ok: false,
       reason: { kind: 'refused', status: code, code: 'not-leader', message: 'ask the leader', leader: member },
     });
@@ -176,7 +189,11 @@ describe('calls to a member', () => {
   test.each([
     ['a status', NODE_CALL_LIMITS.statusMs, () => client.status(address, options)],
     ['a confirmed status', NODE_CALL_LIMITS.confirmedStatusMs, () => client.status(address, { ...options, confirm: true })],
-    ['an admin call', NODE_CALL_LIMITS.adminMs, () => client.transferLeadership(address, { to: null }, options)],
+    [
+      'an admin call',
+      NODE_CALL_LIMITS.adminMs,
+      () => client.admin(address, { type: 'transfer-leadership', request: { to: null } }, options),
+    ],
   ] as const)('%s ends at its deadline', async (_name, limitMs, call) => {
     respond = () => undefined;
     let settled = false;

@@ -24,8 +24,10 @@ test.each([1, 2, 3, 5, 8])('1 → 3 → 2 shards succeeds although every operato
     const near = model.nodes.client();
     const nodes: NodeClient = {
       ...near,
-      bootstrap: (...call) => mortal(() => near.bootstrap(...call)),
-      changeShard: (...call) => mortal(() => near.changeShard(...call)),
+      admin: (address, call, options) => {
+        const send = (): ReturnType<NodeClient['admin']> => near.admin(address, call, options);
+        return call.type === 'bootstrap' || 'shard' in call ? mortal(send) : send();
+      },
     };
     const operator = model.run(
       'one',
