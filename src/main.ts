@@ -1,6 +1,5 @@
 /** The entry point of `quorate`. Only this file reads the process's arguments and environment. */
-import { invocationOf } from './cli/invocation.ts';
-import { programFor } from './cli/program-for.ts';
+import { invocationOf, programFor } from './cli/invocation.ts';
 import { runCommandLine } from './cli/run.ts';
 
 // An unhandled rejection or exception is a bug. Exit rather than continue in an unknown state.

@@ -13,29 +13,25 @@ import { withEqualSign } from './option-values.ts';
 import { addAdviseCommand } from './plugin/advise-command.ts';
 import { addBackupCommand } from './plugin/backup-command.ts';
 import { addConnectCommand } from './plugin/connect-command.ts';
-import { addEventsCommand } from './plugin/events-command.ts';
-import { addExplainCommand } from './plugin/explain-command.ts';
 import { addLogsCommand } from './plugin/logs-command.ts';
-import { addMembersCommand } from './plugin/members-command.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { addPromoteCommand } from './plugin/promote-command.ts';
 import { addRestartCommand } from './plugin/restart-command.ts';
 import { addRestoreCommand } from './plugin/restore-command.ts';
-import { addShardsCommand } from './plugin/shards-command.ts';
-import { addStatusCommand } from './plugin/status-command.ts';
 import { addProbeCommand } from './probe-command.ts';
 import { addRecoverCommand } from './backup/recover-command.ts';
 import { addImportCommand } from './import-command.ts';
 import { addCliCommand } from './redis/cli-command.ts';
 import { createProgram } from './run.ts';
-import { addRemoveMemberCommand } from './remove-member-command.ts';
-import { addServeCommand } from './serve-command.ts';
-import { addSnapshotInspectCommand, addSnapshotRestoreCommand } from './backup/snapshot-file-commands.ts';
-import { addSnapshotSaveCommand } from './backup/snapshot-save-command.ts';
-import { addVersionCommand, VERSION_TEXT } from './version-command.ts';
+import { addRemoveMemberCommand, addServeCommand } from './serve-command.ts';
+import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
+import { addViewCommands } from './plugin/view-commands.ts';
+import { addSnapshotCommands } from './backup/snapshot-commands.ts';
 
 /** As `kubectl quorate`, the program has the same commands, but lists only those for a cluster in Kubernetes. */
 export type ProgramName = 'quorate' | 'kubectl quorate';
+
+const VERSION_TEXT = `${BUILD_VERSION} (feature level ${FEATURE_LEVEL_MAX})`;
 
 export function quorateProgram(name: ProgramName, context: CommandContext): CommandUnknownOpts {
   const program = createProgram(name, context)
@@ -44,11 +40,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   for (const { flags } of [NAMESPACE, CONTEXT, KUBECONFIG]) program.addOption(withEqualSign(new Option(flags).hideHelp()));
 
   program.commandsGroup('Commands for a cluster in Kubernetes (also as `kubectl quorate`):');
-  addStatusCommand(program, context);
-  addExplainCommand(program, context);
-  addMembersCommand(program, context);
-  addShardsCommand(program, context);
-  addEventsCommand(program, context);
+  addViewCommands(program, context);
   addLogsCommand(program, context);
   addConsoleCommand(program, context);
   addConnectCommand(program, context);
@@ -62,15 +54,15 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   program.commandsGroup('Other commands:');
   addHelpCommand(program);
   addCompletionCommands(program, context);
-  addVersionCommand(program, context);
+  program
+    .command('version')
+    .description('print the version and feature level of this build')
+    .action(() => void context.stdout.write(`${VERSION_TEXT}\n`));
   if (name === 'kubectl quorate') listOnly(program, new Set(program.commands));
 
   addCliCommand(program, context);
   addImportCommand(program, context);
-  const snapshot = program.command('snapshot').description('save, inspect and restore snapshot files').helpCommand(false);
-  addSnapshotSaveCommand(snapshot, context);
-  addSnapshotInspectCommand(snapshot, context);
-  addSnapshotRestoreCommand(snapshot, context);
+  addSnapshotCommands(program, context);
   addArchiveCommands(program, context);
   addProbeCommand(program, context);
   addDevAliases(program);

@@ -1,6 +1,10 @@
 /** The program is one file with several names: in the PATH as `kubectl-quorate` it is a plugin of kubectl. */
 import { basename } from 'node:path';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { ProgramName } from './commands.ts';
+import type { CommandContext } from '../system/command.ts';
+import { addNodeCommand } from './node-command.ts';
+import { createProgram } from './run.ts';
 
 export interface Invocation {
   readonly program: ProgramName;
@@ -18,4 +22,17 @@ export function invocationOf(file: string, words: readonly string[]): Invocation
     default:
       return { program: 'quorate', words };
   }
+}
+
+/**
+ * Loads the commands that an invocation needs.
+ * A server loads no other command. That saves the memory of their code, their schemas and their libraries.
+ */
+export async function programFor({ program: name, words }: Invocation, context: CommandContext): Promise<CommandUnknownOpts> {
+  const [command] = words;
+  if (command !== 'node' && command !== 'serve') return (await import('./commands.ts')).quorateProgram(name, context);
+  const program = createProgram(name, context);
+  if (command === 'node') addNodeCommand(program, context);
+  else (await import('./serve-command.ts')).addServeCommand(program, context);
+  return program;
 }

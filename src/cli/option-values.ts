@@ -1,9 +1,12 @@
 /** Parsers for the values of options. Commander adds the name of the option and prints the error that they throw. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync } from 'node:fs';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Option } from '@commander-js/extra-typings';
+import { dirname, resolve } from 'node:path';
 import { quantityToInteger } from '../api/quantity.ts';
 import { errorMessage } from '../base/error-message.ts';
+import type { Address } from '../base/address-book.ts';
+import { UsageError } from '../system/command.ts';
 
 export function wholeNumber(least: number, most: number): (text: string) => number {
   return (text) => {
@@ -59,4 +62,32 @@ export function withEqualSign<Spec extends Option>(option: Spec): Spec {
     return (option.variadic ? [...((previous as string[] | undefined) ?? []), value] : value) as Value;
   };
   return option;
+}
+
+/** Returns the absolute path. @throws if the file exists or its folder does not */
+export function outputFile(path: string): string {
+  const out = resolve(path);
+  if (existsSync(out)) throw new Error(`${out} already exists`);
+  if (!existsSync(dirname(out))) throw new Error(`folder not found: ${dirname(out)}`);
+  return out;
+}
+
+export function parseAddress(text: string): Address {
+  const [, host = '', port = ''] = /^(?:http:\/\/)?(.+):(\d{1,5})\/?$/.exec(text) ?? [];
+  if (host === '' || Number(port) > 65_535)
+    throw new UsageError(`--address must be HOST:PORT, for example localhost:8080 (got ${text})`);
+  return { host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };
+}
+
+export function readToken(file: string): string {
+  let token: string;
+  try {
+    token = readFileSync(file, 'utf8').trim();
+  } catch (error) {
+    throw new Error(`failed to read --token-file ${file}: ${errorMessage(error)}`, {
+      cause: error,
+    });
+  }
+  if (token === '') throw new Error(`--token-file ${file} is empty`);
+  return token;
 }

@@ -17,6 +17,7 @@ import { LocalStore } from '../serve/local-store.ts';
 import type { ReadyStore, StoreSettings } from '../serve/local-store.ts';
 import { isLoopback } from '../serve/ports.ts';
 import { StoreFolder } from '../serve/store-folder.ts';
+import { removeMember } from '../serve/membership.ts';
 
 const MIB = 1024 * 1024;
 const MEMBERS_MAX = 7;
@@ -26,7 +27,7 @@ const OWN_MEMORY_BYTES = 64 * MIB;
 
 const port = wholeNumber(1, 65_535 - MEMBERS_MAX);
 
-export const DIR = new Option('--dir <FOLDER>', 'folder for the data').default('quorate-data');
+const DIR = new Option('--dir <FOLDER>', 'folder for the data').default('quorate-data');
 
 const HELP = `
 Every option can also be set in the environment, such as QUORATE_SERVE_REQUIREPASS. There, you can
@@ -78,7 +79,7 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
 }
 
 /** A container in a CI job can't be given arguments. */
-export function readEnvironment(command: CommandUnknownOpts, { env }: CommandContext): void {
+function readEnvironment(command: CommandUnknownOpts, { env }: CommandContext): void {
   for (const option of command.options) {
     const variable = `QUORATE_SERVE_${option.name().toUpperCase().replaceAll('-', '_')}`;
     const text = env[variable] ?? '';
@@ -201,4 +202,18 @@ function redisAddress(text: string): Address {
   const address = addressOf(text) ?? addressOf(`${text}:${PORTS.client}`);
   if (address !== null) return address;
   throw new InvalidArgumentError('Expected an address such as db-1, 192.0.2.1:6379 or [2001:db8::1]:6379.');
+}
+
+export function addRemoveMemberCommand(program: CommandUnknownOpts, context: CommandContext): void {
+  const command = program
+    .command('remove-member')
+    .description('remove a member from a cluster of `quorate serve`')
+    .argument('<MEMBER>', 'name of the member, which `quorate serve` prints')
+    .addOption(DIR)
+    .addHelpText('after', '\nRun it on any machine of the cluster, while a majority of the members is running.')
+    .action(async (name, { dir }) => {
+      await removeMember(name, new StoreFolder(dir));
+      context.stdout.write(`Removed ${name}. Stop it if it still runs, and delete its folder.\n`);
+    });
+  command.hook('preAction', () => readEnvironment(command, context));
 }

@@ -1,9 +1,8 @@
 /** Access to a Kubernetes cluster with the user's permissions, for one command. */
 import type { KubeConfig } from '@kubernetes/client-node';
-import type { KubernetesApi } from '../kubernetes/api.ts';
+import type { KubernetesApi, Resource } from '../kubernetes/api.ts';
 import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { KubernetesObject, Pod, StoredStorageCluster } from '../kubernetes/objects.ts';
-import type { Resource } from '../kubernetes/api.ts';
 import { PODS, SECRETS, STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { systemClock } from '../system/clock.ts';
 import { podsOf } from '../operator/observe/observe.ts';
@@ -17,6 +16,9 @@ import { ApiServer, isUnreachable } from './api-server.ts';
 import { PodProxy } from './pod-proxy.ts';
 import { namespaceOf, userKubeConfig } from './user-config.ts';
 import { byShard } from '../operator/shards/views.ts';
+import { pathOf } from '../kubernetes/http-transport.ts';
+import { linesOf } from '../base/lines.ts';
+import { withPermission, permissionFor } from './rights.ts';
 
 /** Objects per page of a list. */
 const PAGE_OBJECTS = 500;
@@ -110,6 +112,16 @@ export class Access {
       throw new CommandError(EXIT_FAILED, `the Secret ${name} is missing or lacks the key "${key}"`);
     }
     return Buffer.from(encoded, 'base64').toString('utf8').trim();
+  }
+
+  /** The lines of a pod's log. @throws MissingPermissionError */
+  async log(pod: string, query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<AsyncIterable<string>> {
+    const place = { resource: PODS, namespace: this.namespace, name: pod, subresource: 'log' };
+    try {
+      return linesOf(await this.server.stream(pathOf(place), query, signal));
+    } catch (error) {
+      throw withPermission(error, permissionFor('get', place));
+    }
   }
 
   /** Reads all pages of a list. */

@@ -21,7 +21,7 @@ import type { Observation, UsersObservation } from '../operator/plan/observation
 import { selectorLabels, selectorText, secretName, statefulSetName, shardOfMember } from '../operator/render/names.ts';
 import { CONTAINER } from '../operator/render/pod-template.ts';
 import { OPENSHIFT_ANNOTATION } from '../operator/render/settings.ts';
-import { LABELS } from '../api/storage-cluster.ts';
+import { LABELS, parseSpec } from '../api/storage-cluster.ts';
 import { refuse } from '../base/result.ts';
 import type { Access } from './access.ts';
 import type { PodProxy } from './pod-proxy.ts';
@@ -36,6 +36,8 @@ import type { MemberRow } from './view/members-table.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { clusterView } from './view/cluster-view.ts';
 import { memberRow } from './view/members-table.ts';
+import type { ShardsView } from './view/shards-table.ts';
+import { shardRow, shardsView } from './view/shards-table.ts';
 
 export interface ObservedCluster {
   readonly observation: Observation;
@@ -232,4 +234,14 @@ export async function membersOf(
       const node = answers?.nodes.get(member) ?? { kind: 'absent' };
       return { row: memberRow(place, node, answers?.leader ?? null), status: node.kind === 'answered' ? node.status : null };
     });
+}
+
+/** All shards that have a pod or that the spec asks for. */
+export async function shardsOf(access: Access, stored: StoredStorageCluster, nowMs: number): Promise<ShardsView> {
+  const answers = await queryShards(access, stored.metadata.name);
+  const spec = parseSpec(stored.spec);
+  const wanted = Array.from({ length: spec.ok ? spec.value.shards : 1 }, (_, shard) => shard);
+  const numbers = [...new Set([...wanted, ...answers.keys()])].sort((left, right) => left - right);
+  const rows = numbers.map((shard) => shardRow(shard, answers.get(shard)?.leader ?? null));
+  return shardsView(clusterView(stored, nowMs), rows);
 }

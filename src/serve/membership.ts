@@ -1,5 +1,6 @@
 /** Adds and removes members through their admin calls, as the operator does on Kubernetes. */
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConfigurationChange } from '../api/admin-calls.ts';
 import type { NodeConfiguration, NodeStatus } from '../api/node-status.ts';
 import { HttpNodeClient } from '../operator/observe/http-node-client.ts';
@@ -9,6 +10,9 @@ import { FIRST_GENERATION, parseClusterId } from '../base/ids.ts';
 import type { MemberId } from '../base/ids.ts';
 import { systemClock } from '../system/clock.ts';
 import type { MemberAddress } from './store-folder.ts';
+import { readSecret } from '../member/secrets.ts';
+import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../system/command.ts';
+import { StoreFolder } from './store-folder.ts';
 
 export const NO_LEADER = 'no leader is reachable; a majority of the members must be running';
 
@@ -88,5 +92,34 @@ export class Membership {
 
   close(): Promise<void> {
     return this.#client.close();
+  }
+}
+
+const ATTEMPTS_MAX = 20;
+const PAUSE_MS = 250;
+
+/** Repeats `dismiss` until the member is gone. @throws if it stays */
+export async function removeMember(name: string, folder: StoreFolder): Promise<void> {
+  const addresses = folder.addresses();
+  if (addresses.length === 0)
+    throw new CommandError(EXIT_NOT_FOUND, `quorate serve has not run in ${folder.path}; pass its --dir`);
+  const membership = new Membership(readSecret(folder.secretFile));
+  try {
+    let failure: string | null = null;
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+      const leader = await membership.leaderAmong(addresses);
+      const members = leader?.configuration.members ?? [];
+      const id = members.find((member) => member.name === name)?.id;
+      if (leader === null && attempt === 0) throw new CommandError(EXIT_UNREACHABLE, NO_LEADER);
+      if (leader === null) failure = NO_LEADER;
+      else if (id !== undefined) failure = await membership.dismiss(id, leader);
+      else if (attempt > 0) return;
+      else
+        throw new CommandError(EXIT_NOT_FOUND, `no member ${name}; the cluster has ${members.map((one) => one.name).join(', ')}`);
+      await sleep(PAUSE_MS);
+    }
+    throw new Error(`failed to remove ${name}: ${failure ?? 'it is still a member'}`);
+  } finally {
+    await membership.close();
   }
 }

@@ -1,6 +1,10 @@
-/** `quorate archive`: the commands that only read an archive. */
+/** `quorate archive`: `list` and `export` only read an archive; `run` and `seed` are the programs of an archiver's pod. */
 import { rename, writeFile } from 'node:fs/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { readFileSync } from 'node:fs';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import type { Logger } from 'pino';
+import type * as z from 'zod';
 import type { Replay } from '../../backup/archive/replay.ts';
 import { restore } from '../../backup/archive/restore.ts';
 import { periodsOf, timeText } from '../../backup/archive/timeline.ts';
@@ -8,10 +12,29 @@ import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
 import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { outputFile } from './snapshot-save-command.ts';
-import { requireNoObjects, WITHOUT_OBJECTS } from './without-objects.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';
-import { addRunCommand, addSeedCommand } from './archiver-commands.ts';
+import { DAMAGED_OBJECTS, RECOVERY_WINDOW } from '../../api/archive-fields.ts';
+import { clusterId, memberId } from '../../api/identity.ts';
+import { variableOf, wholeNumber } from '../../api/settings.ts';
+import { Archiver } from '../../backup/archive/archiver.ts';
+import { MemberClient } from '../../backup/archive/member-client.ts';
+import { Restorer } from '../../backup/archive/restorer.ts';
+import { ALL_ADDRESSES } from '../../base/address-book.ts';
+import { PROTOCOL_NAMES } from '../../base/protocol-name.ts';
+import { systemClock } from '../../system/clock.ts';
+import { systemRandom } from '../../system/random.ts';
+import { addressesFrom } from '../address-book-file.ts';
+import { openLog, stopOnSignal } from '../process.ts';
+import { outputFile, parseAddress, readToken } from '../option-values.ts';
+import { requireNoObjects } from '../../backup/snapshot-file.ts';
+import { WITHOUT_OBJECTS } from './snapshot-commands.ts';
+
+const HOUR_MS = 3_600_000;
+const TOKEN_FILE = new Option('--token-file <FILE>', 'file with the admin token of the cluster').makeOptionMandatory();
+const CA_FILE = new Option('--cacert <FILE>', 'connect to members with TLS, and trust these certificates');
+const PORT = new Option('--port <PORT>', 'serve /healthz and /readyz, on QUORATE_HOST or all addresses').argParser(
+  parserOf(wholeNumber(0, 65_535), 'a port'),
+);
 
 export function addArchiveCommands(program: CommandUnknownOpts, context: CommandContext): void {
   const parent = program
@@ -66,4 +89,112 @@ async function* savedSnapshot({ backup, state, index, throughMs }: Replay): Asyn
   yield encodeOrigin({ ...backup, takenFrom: 'archive', version: BUILD_VERSION, takenAtMs: throughMs });
   const base = { index, term: 1, configuration: { index: 0, members: [], removed: [] } };
   yield* encodeSnapshot({ base, featureLevel: state.featureLevel }, state.chunks());
+}
+
+interface ConnectionOptions {
+  readonly tokenFile: string;
+  readonly cacert?: string;
+  readonly port?: number;
+}
+
+function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): void {
+  storageCommand(parent, 'run')
+    .description('archive and verify backups and the log until stopped')
+    .requiredOption('--address <HOST:PORT...>', 'HTTP addresses of all members')
+    .addOption(TOKEN_FILE)
+    .addOption(CA_FILE)
+    .addOption(PORT)
+    .addOption(
+      new Option('--recovery-window <AGE>', 'how far back you can restore').argParser(windowMsOf).default(windowMsOf('7d'), '7d'),
+    )
+    .option('--log-interval <SECONDS>', 'time between uploads of the log', parserOf(wholeNumber(1, 300), '1 to 300'), 10)
+    .action(async (location, options) => {
+      const log = openLog('info').child({ role: 'archiver' });
+      const archiver = new Archiver({
+        archive: await openArchive(location, options, context),
+        members: options.address.map((address) => memberAt(address, options, context)),
+        logIntervalMs: options.logInterval * 1000,
+        recoveryWindowMs: options.recoveryWindow,
+        clock: systemClock,
+        random: systemRandom,
+        log,
+      });
+      await serve(archiver, options, log, context);
+    });
+}
+
+function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): void {
+  restoringCommand(parent, 'seed')
+    .description('restore an archive into an empty, running member')
+    .requiredOption('--address <HOST:PORT>', 'HTTP address of the member')
+    .requiredOption('--member-id <ID>', 'its ID, from /status', parserOf(memberId(), '16 hex digits'))
+    .requiredOption(
+      '--new-cluster-id <ID>',
+      'ID of the new cluster',
+      parserOf(clusterId(), '1 to 63 letters, digits, ".", "_" or "-"'),
+    )
+    .addOption(new Option('--protocol <NAME>', 'protocol of the new cluster').choices(PROTOCOL_NAMES))
+    .addOption(
+      new Option('--damaged-objects <ACTION>', 'what to do if the content of an S3 object is damaged')
+        .choices(DAMAGED_OBJECTS)
+        .default('Fail'),
+    )
+    .addOption(TOKEN_FILE)
+    .addOption(CA_FILE)
+    .addOption(PORT)
+    .action(async (location, options) => {
+      const log = openLog('info').child({ role: 'archiver' });
+      const restorer = new Restorer({
+        archive: await openArchive(location, options, context),
+        target: { ...options, timeMs: options.time },
+        member: memberAt(options.address, options, context),
+        cluster: { memberId: options.memberId, clusterId: options.newClusterId, protocol: options.protocol },
+        skipsDamaged: options.damagedObjects === 'Skip',
+        clock: systemClock,
+        log,
+      });
+      await serve(restorer, options, log, context);
+    });
+}
+
+function memberAt(address: string, { tokenFile, cacert }: ConnectionOptions, { env }: CommandContext): MemberClient {
+  return new MemberClient(parseAddress(address), {
+    token: () => readToken(tokenFile),
+    authorities: cacert === undefined ? null : () => readFileSync(cacert, 'utf8'),
+    addresses: addressesFrom(env),
+  });
+}
+
+/** With a port, the process outlives its task, so that the operator can read the result. */
+async function serve(
+  task: Archiver | Restorer,
+  { tokenFile, port }: ConnectionOptions,
+  log: Logger,
+  { env }: CommandContext,
+): Promise<void> {
+  const { serveReports } = await import('../../backup/archive/server.ts');
+  const host = env[variableOf('host')] ?? ALL_ADDRESSES;
+  const server =
+    port === undefined ? null : await serveReports(task, () => readToken(tokenFile), addressesFrom(env)({ host, port }));
+  const aborter = new AbortController();
+  const done = task.run(aborter.signal);
+  const { stopped } = stopOnSignal(async () => {
+    aborter.abort();
+    await done;
+    server?.close().closeAllConnections();
+  }, log);
+  await (server ? stopped : done);
+}
+
+function windowMsOf(text: string): number {
+  if (RECOVERY_WINDOW.test(text)) return Number.parseInt(text) * (text.endsWith('d') ? 24 : 1) * HOUR_MS;
+  throw new InvalidArgumentError('Expected hours or days, such as 36h or 30d.');
+}
+
+function parserOf<Value>(schema: z.ZodType<Value>, expected: string): (text: string) => Value {
+  return (text) => {
+    const parsed = schema.safeParse(text);
+    if (parsed.success) return parsed.data;
+    throw new InvalidArgumentError(`Expected ${expected}.`);
+  };
 }

@@ -6,15 +6,15 @@ import type { Recovered } from '../../backup/recovery/recover.ts';
 import { exclusionsText, folderText, generationText, verdictText } from '../../backup/recovery/report-text.ts';
 import { LOST_OBJECTS_FILE } from '../../backup/recovery/surviving-chunks.ts';
 import type { RecoveredObjects } from '../../backup/recovery/surviving-chunks.ts';
-import type { Result } from '../../base/result.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from '../plugin/plugin-options.ts';
-import { remainingFolders } from './recover-folders.ts';
-import { remainingMembers } from './recover-members.ts';
+import { remainingFolders } from '../../backup/recovery/remaining-folders.ts';
+import { remainingMembers } from '../../inspect/remaining-members.ts';
 import { wholeNumber } from '../option-values.ts';
 import { SHARDS_MAX } from '../../api/constants.ts';
+import type { RemainingMembers, InspectionResult } from '../../backup/recovery/remaining-folders.ts';
 
 export function addRecoverCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -67,21 +67,6 @@ interface RecoverOptions extends ChoiceOptions {
   /** The cluster id; null to ask for it. */
   readonly confirm: string | null;
   readonly json: boolean;
-}
-
-/** What remains of a cluster: members that run, or data folders. */
-export interface RemainingMembers {
-  /** Changes nothing. */
-  inspect(options: ChoiceOptions): Promise<InspectionResult>;
-  /** Recovers only if nothing has changed since `look`. @throws if nothing was changed */
-  recover(verdict: RecoveryChoice, options: ChoiceOptions): Promise<Recovered>;
-  /** What to do afterwards. */
-  readonly next: string;
-}
-
-export interface InspectionResult {
-  readonly reports: readonly FolderReport[];
-  readonly verdict: Result<RecoveryChoice, ChoiceRefusal>;
 }
 
 async function recover(survivors: RemainingMembers, options: RecoverOptions, context: CommandContext): Promise<void> {

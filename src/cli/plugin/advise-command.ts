@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
-import { Option } from '@commander-js/extra-typings';
+import { Option, InvalidArgumentError } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { createInterface } from 'node:readline/promises';
 import { API_VERSION, KIND, REPLICA_COUNTS } from '../../api/storage-cluster.ts';
 import { bestImprovement, choiceOf, rank } from '../../advisor/advice.ts';
 import type { Needs } from '../../advisor/advice.ts';
@@ -15,9 +16,8 @@ import { byteCount, duration, wholeNumber } from '../option-values.ts';
 import { adviceText, improvementText, reasonFor } from '../../inspect/view/advice-text.ts';
 import type { Advice } from '../../inspect/view/advice-text.ts';
 import { chartPage } from '../../inspect/view/chart-page.ts';
-import { measureCluster } from './advise-live.ts';
-import type { LiveCluster } from './advise-live.ts';
-import { ask } from './advise-questions.ts';
+import { measureCluster } from '../../inspect/measure.ts';
+import type { LiveCluster } from '../../inspect/measure.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, OUTPUT, painterOf, show } from './plugin-options.ts';
 
 const perSecond = wholeNumber(0, 10_000_000);
@@ -161,4 +161,42 @@ function writeChart(file: string, { needs: { workload, site }, choices }: Advice
     throw new CommandError(EXIT_FAILED, `--chart ${file}: ${errorMessage(error)}`, { cause: error });
   }
   stdout.write(`wrote ${file}; open it in a browser\n`);
+}
+
+interface Question {
+  readonly option: Option;
+  readonly text: string;
+}
+
+/**
+ * Asks for the most important options, one after the other. An empty answer keeps the default.
+ * Returns the answers by the attribute name of their option.
+ */
+async function ask(
+  questions: readonly Question[],
+  { stdin, stdout }: CommandContext,
+): Promise<Readonly<Record<string, unknown>>> {
+  const answers: Record<string, unknown> = {};
+  const prompt = createInterface({ input: stdin, output: stdout });
+  try {
+    for (const { option, text } of questions) {
+      for (;;) {
+        const answer = (
+          await prompt.question(`${text} [${option.defaultValueDescription ?? String(option.defaultValue)}]: `)
+        ).trim();
+        if (answer === '') break;
+        try {
+          answers[option.attributeName()] = option.parseArg?.<unknown>(answer, undefined);
+          break;
+        } catch (error) {
+          if (!(error instanceof InvalidArgumentError)) throw error;
+          stdout.write(`${error.message}\n`);
+        }
+      }
+    }
+  } finally {
+    prompt.close();
+  }
+  stdout.write('\n');
+  return answers;
 }

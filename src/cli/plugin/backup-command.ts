@@ -5,12 +5,12 @@ import { withAccess } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';
 import { forwardPort } from '../../inspect/port-forwarder.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
-import { outputFile, saveSnapshot } from '../backup/snapshot-save-command.ts';
-import { WITHOUT_OBJECTS } from '../backup/without-objects.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import { hasShards } from '../../operator/render/shards.ts';
 import { sharesSlots } from '../../operator/shards/views.ts';
+import { outputFile } from '../option-values.ts';
+import { saveSnapshot, WITHOUT_OBJECTS } from '../backup/snapshot-commands.ts';
 
 export function addBackupCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program

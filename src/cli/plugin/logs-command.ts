@@ -1,18 +1,14 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import { PODS } from '../../kubernetes/resources.ts';
 import { CONTAINER } from '../../operator/render/pod-template.ts';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
-import { permissionFor, withPermission } from '../../inspect/rights.ts';
 import { logLine, timeOfLine } from '../../inspect/view/log-line.ts';
-import type { Paint } from '../../inspect/view/paint.ts';
-import { linesOf } from './lines.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, painterOf } from './plugin-options.ts';
-import { clusterOfMember } from './promote-command.ts';
+import { clusterOfMember } from '../../inspect/actions.ts';
 
 const TAIL_LINES_DEFAULT = 100;
 
@@ -45,8 +41,7 @@ Examples:
     )
     .action((target, options) =>
       withAccess(options, context, async (access) => {
-        const members = await membersOf(access, target);
-        await (options.follow === true ? follow : print)(access, members, queryOf(options), options, context);
+        await printLogs(access, await membersOf(access, target), options, context);
       }),
     );
 }
@@ -97,89 +92,38 @@ async function membersOf(access: Access, target: string | undefined): Promise<re
   return names;
 }
 
-/** @throws MissingPermissionError */
-async function open(
-  access: Access,
-  member: string,
-  query: Readonly<Record<string, string>>,
-  signal: AbortSignal,
-): Promise<AsyncIterable<string>> {
-  const { namespace } = access;
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(member)}/log`;
-  try {
-    return linesOf(await access.server.stream(path, query, signal));
-  } catch (error) {
-    throw withPermission(error, permissionFor('get', { resource: PODS, namespace, subresource: 'log' }));
-  }
-}
-
-interface Line {
-  readonly member: string;
-  readonly text: string;
-}
-
-type Printer = (line: Line) => void;
-
-function printerOf(members: readonly string[], { raw = false }: LogsOptions, context: CommandContext): Printer {
-  const paint: Paint = painterOf(context);
-  return ({ member, text }) => {
-    const line = raw ? text : logLine(text, paint);
-    context.stdout.write(members.length > 1 && !raw ? `${paint('faint', member)} ${line}\n` : `${line}\n`);
-  };
-}
-
-async function print(
+async function printLogs(
   access: Access,
   members: readonly string[],
-  query: Readonly<Record<string, string>>,
   options: LogsOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { signal } = new AbortController();
+  const { follow = false, raw = false } = options;
+  const paint = painterOf(context);
+  const print = (member: string, text: string): void => {
+    const line = raw ? text : logLine(text, paint);
+    context.stdout.write(members.length > 1 && !raw ? `${paint('faint', member)} ${line}\n` : `${line}\n`);
+  };
+  const signal = (follow ? context.signal : undefined) ?? new AbortController().signal;
   const logs = await Promise.all(
     members.map(async (member) => {
-      const lines: Line[] = [];
-      await orNote(member, context, async () => {
-        for await (const text of await open(access, member, query, signal)) lines.push({ member, text });
-      });
-      return lines;
+      const kept: { readonly member: string; readonly text: string }[] = [];
+      try {
+        for await (const text of await access.log(member, queryOf(options), signal)) {
+          if (follow) print(member, text);
+          else kept.push({ member, text });
+        }
+      } catch (error) {
+        if (signal.aborted) return kept;
+        // If a member has no log, because it is pending or was never restarted, print that and continue with the others.
+        if (!isKubernetesApiError(error, 'invalid') && !isKubernetesApiError(error, 'not-found')) throw error;
+        context.stderr.write(`${member}: ${error.message}\n`);
+      }
+      return kept;
     }),
   );
   // A line without a time stays behind the previous line.
   let atMs = 0;
-  const timed = logs.flatMap((lines) => lines.map((line) => ({ line, atMs: (atMs = timeOfLine(line.text) ?? atMs) })));
-  const printLine = printerOf(members, options, context);
-  for (const { line } of timed.sort((left, right) => left.atMs - right.atMs)) printLine(line);
-}
-
-async function follow(
-  access: Access,
-  members: readonly string[],
-  query: Readonly<Record<string, string>>,
-  options: LogsOptions,
-  context: CommandContext,
-): Promise<void> {
-  const { signal = new AbortController().signal } = context;
-  const printLine = printerOf(members, options, context);
-  await Promise.all(
-    members.map((member) =>
-      orNote(member, context, async () => {
-        try {
-          for await (const text of await open(access, member, query, signal)) printLine({ member, text });
-        } catch (error) {
-          if (!signal.aborted) throw error;
-        }
-      }),
-    ),
-  );
-}
-
-/** If a member has no log, because it is pending or was never restarted, print that and continue with the others. */
-async function orNote(member: string, { stderr }: CommandContext, act: () => Promise<void>): Promise<void> {
-  try {
-    await act();
-  } catch (error) {
-    if (!isKubernetesApiError(error, 'invalid') && !isKubernetesApiError(error, 'not-found')) throw error;
-    stderr.write(`${member}: ${error.message}\n`);
-  }
+  const timed = logs.flat().map((line) => ({ ...line, atMs: (atMs = timeOfLine(line.text) ?? atMs) }));
+  for (const { member, text } of timed.sort((left, right) => left.atMs - right.atMs)) print(member, text);
 }

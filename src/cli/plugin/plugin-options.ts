@@ -1,13 +1,14 @@
 /** Shared options and output of the commands for a cluster in Kubernetes. */
 import { Option } from '@commander-js/extra-typings';
+import { dump } from 'js-yaml';
 import { pause } from '../../base/timing.ts';
 import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { withEqualSign } from '../option-values.ts';
-import { machineText, OUTPUTS } from '../../inspect/view/machine.ts';
-import type { Output } from '../../inspect/view/machine.ts';
 import { paintFor } from '../../inspect/view/paint.ts';
 import type { Paint } from '../../inspect/view/paint.ts';
+
+const OUTPUTS = ['json', 'yaml'] as const;
 
 export const NAMESPACE = withEqualSign(
   new Option('-n, --namespace <NAMESPACE>', "namespace of the StorageCluster (default: the context's)"),
@@ -16,8 +17,6 @@ export const CONTEXT = new Option('--context <CONTEXT>', 'context of the kubecon
 export const KUBECONFIG = new Option('--kubeconfig <FILE>', 'kubeconfig file (default: KUBECONFIG, then ~/.kube/config)');
 export const OUTPUT = withEqualSign(new Option('-o, --output <FORMAT>', 'print machine-readable output').choices(OUTPUTS));
 export const WATCH = new Option('-w, --watch', 'check every 2 seconds and print changes, until Ctrl-C');
-
-export const CLUSTER_SUMMARY = 'name of the StorageCluster; optional if the namespace has only one';
 
 export const WATCH_INTERVAL_MS = 2_000;
 
@@ -30,7 +29,7 @@ export function nowMsOf({ clock = systemClock }: CommandContext): number {
 }
 
 export interface ShowOptions {
-  readonly output?: Output | undefined;
+  readonly output?: (typeof OUTPUTS)[number] | undefined;
   readonly watch?: boolean | undefined;
 }
 
@@ -48,7 +47,10 @@ export async function show(
   context: CommandContext,
   look: () => Promise<Shown>,
 ): Promise<void> {
-  const textOf = ({ value, text }: Shown): string => (output === undefined ? text : machineText(value, output));
+  const textOf = ({ value, text }: Shown): string => {
+    if (output === undefined) return text;
+    return output === 'json' ? `${JSON.stringify(value, null, 2)}\n` : dump(value, { lineWidth: -1, noRefs: true });
+  };
   let last = textOf(await look());
   const isLive = output === undefined && context.stdout.isTTY === true && watch;
   context.stdout.write(isLive ? clearScreen + last : last);

@@ -1,7 +1,4 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { parseStorageCluster } from '../../api/storage-cluster.ts';
-import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import { systemClock } from '../../system/clock.ts';
 import { pause } from '../../base/timing.ts';
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
@@ -11,9 +8,8 @@ import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
 import { clusterView } from '../../inspect/view/cluster-view.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, WATCH_INTERVAL_MS } from './plugin-options.ts';
-
-/** `kubectl rollout restart` sets the same annotation. */
-export const RESTARTED_ANNOTATION = 'kubectl.kubernetes.io/restartedAt';
+import { RESTARTED_ANNOTATION, requestRestart } from '../../inspect/actions.ts';
+import { numberAt } from '../../base/json.ts';
 
 const TIMEOUT_SECONDS_DEFAULT = 900;
 
@@ -44,37 +40,6 @@ Permissions: \`get\` and \`patch\` on \`storageclusters.quorate.io\`.`,
     );
 }
 
-interface RequestedRestart {
-  readonly name: string;
-  /** Generation of the changed spec. */
-  readonly generation: number;
-}
-
-async function requestRestart(access: Access, name: string, nowMs: number): Promise<RequestedRestart> {
-  const stored = await access.resolveCluster(name);
-  const parsed = parseStorageCluster(stored);
-  if (!parsed.ok) throw new CommandError(EXIT_FAILED, `${stored.metadata.name} is invalid: ${parsed.reason}`);
-  const hindrance = blockerOf(parsed.value);
-  if (hindrance !== null) throw new CommandError(EXIT_FAILED, hindrance);
-  const annotations = { [RESTARTED_ANNOTATION]: new Date(nowMs).toISOString() };
-  const patch = { metadata: { uid: stored.metadata.uid }, spec: { podTemplate: { metadata: { annotations } } } };
-  const key = { namespace: access.namespace, name: stored.metadata.name };
-  const changed = await access.api.mergePatch(STORAGE_CLUSTERS, key, patch);
-  return { name: stored.metadata.name, generation: changed.metadata.generation ?? 0 };
-}
-
-/** Why the operator would not restart the members, or null. */
-function blockerOf({ metadata, spec }: StorageCluster): string | null {
-  const { name } = metadata;
-  if (spec.paused) return `spec.paused stops the operator from changing ${name}; unset it first`;
-  if (spec.hibernate) return `${name} is hibernating and has no pods`;
-  if (spec.update.strategy === 'Paused') return `updates of ${name} are paused; set spec.update.strategy to Rolling first`;
-  if (spec.update.strategy === 'OnDelete') {
-    return `${name} has spec.update.strategy OnDelete; delete its pods one by one, the leader last`;
-  }
-  return null;
-}
-
 /** Prints the progress that the operator reports, whenever it changes. */
 async function waitFor(
   access: Access,
@@ -88,7 +53,7 @@ async function waitFor(
   do {
     const stored = await access.cluster(name);
     const view = clusterView(stored, clock.wallMs());
-    const observed = observedGeneration(stored.status);
+    const observed = numberAt(stored.status, 'observedGeneration') ?? 0;
     const isTrue = (type: string): boolean => view.conditions.some((seen) => seen.type === type && seen.status === 'True');
     if (observed >= generation && isTrue('Updated') && isTrue('Ready')) {
       stdout.write(`every member of ${name} has restarted and is ready\n`);
@@ -106,9 +71,4 @@ async function waitFor(
     }
   } while (await pause(clock, WATCH_INTERVAL_MS, signal));
   throw new CommandError(EXIT_FAILED);
-}
-
-function observedGeneration(status: unknown): number {
-  const isThere = typeof status === 'object' && status !== null && 'observedGeneration' in status;
-  return isThere && typeof status.observedGeneration === 'number' ? status.observedGeneration : 0;
 }

@@ -6,11 +6,11 @@ import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
-import { loadKeys } from '../redis/load.ts';
+import { loadKeys } from '../../import/load-keys.ts';
 import { connectAndAuthenticate } from '../../redis/client/server.ts';
-import { readSnapshotFile } from '../backup/snapshot-file-commands.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { passwordOf, podFor } from '../../inspect/connection-target.ts';
+import { readSnapshotFile } from '../../backup/snapshot-file.ts';
 
 export function addRestoreCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program

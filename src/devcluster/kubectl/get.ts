@@ -4,7 +4,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { dump } from 'js-yaml';
 import { apiVersionOf } from '../../api/api-version.ts';
 import { withEqualSign } from '../../cli/option-values.ts';
-import { linesOf } from '../../cli/plugin/lines.ts';
+import { linesOf } from '../../base/lines.ts';
 import { TableText } from '../../inspect/view/server-table.ts';
 import type { ServerTable, TableOptions } from '../../inspect/view/server-table.ts';
 import { pathOf, shownName, shownType } from './api-types.ts';

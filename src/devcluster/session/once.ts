@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { pause } from '../../base/timing.ts';
 import type { CommandContext, ExitCode } from '../../system/command.ts';
 import { EXIT_DONE, EXIT_FAILED } from '../../system/command.ts';
-import { linesOf } from '../../cli/plugin/lines.ts';
+import { linesOf } from '../../base/lines.ts';
 import type { ClusterView } from '../../inspect/view/cluster-view.ts';
 import { countText, shortTime } from '../../inspect/view/time.ts';
 import type { SceneChange } from '../live-view/happenings.ts';

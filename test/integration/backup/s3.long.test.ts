@@ -9,13 +9,13 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { S3Store } from '../../../src/backup/archive/s3-store.ts';
 import type { S3Options } from '../../../src/backup/archive/s3-store.ts';
-import { readSnapshotFile } from '../../../src/cli/backup/snapshot-file-commands.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { BUCKET, S3_CREDENTIALS, S3_ENVIRONMENT, S3_SERVERS, startS3Server } from '../../support/s3-server.ts';
 import type { S3Server } from '../../support/s3-server.ts';
 import { eventually } from '../../support/system.ts';
+import { readSnapshotFile } from '../../../src/backup/snapshot-file.ts';
 
 const program = buildProgram();
 const quorate = (...words: readonly string[]) =>

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RespConnection } from '../../../src/redis/client/connection.ts';
-import { loadKeys } from '../../../src/cli/redis/load.ts';
+import { loadKeys } from '../../../src/import/load-keys.ts';
 import type { KeyContent } from '../../../src/store/state-machine.ts';
 import { connectAndAuthenticate, tcpServer } from '../../../src/redis/client/server.ts';
 import { systemClock } from '../../../src/system/clock.ts';

@@ -1,12 +1,12 @@
 /** The plugin against an API server over HTTP: what it reads and writes, and its errors when something is missing. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { API_VERSION, KIND } from '../../../../src/api/storage-cluster.ts';
-import { RESTARTED_ANNOTATION } from '../../../../src/cli/plugin/restart-command.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { KubeconfigFile, runQuorate } from '../../../support/command-line.ts';
 import type { Ran, RunOptions } from '../../../support/command-line.ts';
 import { FakeApiServer } from '../../../support/fake-api-server.ts';
 import type { FakeRequest } from '../../../support/fake-api-server.ts';
+import { RESTARTED_ANNOTATION } from '../../../../src/inspect/actions.ts';
 
 const CLUSTERS = 'quorate.io/v1alpha1/storageclusters';
 const nowMs = Date.parse('2026-03-01T12:00:00Z');

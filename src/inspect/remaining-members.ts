@@ -1,16 +1,16 @@
 /** Recovers a StorageCluster: its members report their data through the API server, and the best one recovers itself. */
-import { LABELS, parseStatus } from '../../api/storage-cluster.ts';
-import { errorMessage } from '../../base/error-message.ts';
-import { CLAIMS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
-import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../../operator/render/names.ts';
-import type { NodeAnswers } from '../../operator/observe/nodes.ts';
-import type { FolderReport } from '../../backup/recovery/folder-report.ts';
-import { chooseFolder } from '../../backup/recovery/judge.ts';
-import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../../system/command.ts';
-import type { Access } from '../../inspect/access.ts';
-import { queryMembers } from '../../inspect/look.ts';
-import type { RemainingMembers } from './recover-command.ts';
-import { clusterView } from '../../inspect/view/cluster-view.ts';
+import { LABELS, parseStatus } from '../api/storage-cluster.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { CLAIMS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
+import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../operator/render/names.ts';
+import type { NodeAnswers } from '../operator/observe/nodes.ts';
+import type { FolderReport } from '../backup/recovery/folder-report.ts';
+import { chooseFolder } from '../backup/recovery/judge.ts';
+import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../system/command.ts';
+import type { Access } from './access.ts';
+import { queryMembers } from './look.ts';
+import { clusterView } from './view/cluster-view.ts';
+import type { RemainingMembers } from '../backup/recovery/remaining-folders.ts';
 
 /** @throws CommandError if a member leads with a quorum, or if no member answers */
 export async function remainingMembers(access: Access, cluster: string, shard: number): Promise<RemainingMembers> {

@@ -1,12 +1,12 @@
 /** Writes the keys of a backup into a running cluster, as a Redis client. */
-import type { Clock } from '../../base/clock.ts';
-import { pause } from '../../base/timing.ts';
-import type { ReceivedReply } from '../../redis/client/reply-parser.ts';
-import { recreate } from '../../redis/recreate.ts';
-import type { KeyContent } from '../../store/state-machine.ts';
-import { CommandError, EXIT_FAILED } from '../../system/command.ts';
-import { ConnectionLostError } from '../../redis/client/connection.ts';
-import type { RespConnection } from '../../redis/client/connection.ts';
+import type { Clock } from '../base/clock.ts';
+import { pause } from '../base/timing.ts';
+import type { ReceivedReply } from '../redis/client/reply-parser.ts';
+import { recreate } from '../redis/recreate.ts';
+import type { KeyContent } from '../store/state-machine.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
+import { ConnectionLostError } from '../redis/client/connection.ts';
+import type { RespConnection } from '../redis/client/connection.ts';
 
 /** If the outcome of a command is unknown, its batch is written again. This is safe (see `recreate`). */
 const BATCH_KEYS_MAX = 1_000;

@@ -1,16 +1,16 @@
 /** Measures the workload, the network and the disks of a running cluster, from the metrics of its members. */
-import { parseSpec } from '../../api/storage-cluster.ts';
-import type { Pod } from '../../kubernetes/objects.ts';
-import { groupCommit } from '../../advisor/commit.ts';
-import { acknowledgedMs } from '../../advisor/forecast.ts';
-import type { Setup, Site, Workload } from '../../advisor/forecast.ts';
-import { pause } from '../../base/timing.ts';
-import { systemClock } from '../../system/clock.ts';
-import { CommandError, EXIT_FAILED } from '../../system/command.ts';
-import type { CommandContext } from '../../system/command.ts';
-import type { Access } from '../../inspect/access.ts';
-import { queryMembers } from '../../inspect/look.ts';
-import type { Comparison } from '../../inspect/view/advice-text.ts';
+import { parseSpec } from '../api/storage-cluster.ts';
+import type { Pod } from '../kubernetes/objects.ts';
+import { groupCommit } from '../advisor/commit.ts';
+import { acknowledgedMs } from '../advisor/forecast.ts';
+import type { Setup, Site, Workload } from '../advisor/forecast.ts';
+import { pause } from '../base/timing.ts';
+import { systemClock } from '../system/clock.ts';
+import { CommandError, EXIT_FAILED } from '../system/command.ts';
+import type { CommandContext } from '../system/command.ts';
+import type { Access } from './access.ts';
+import { queryMembers } from './look.ts';
+import type { Comparison } from './view/advice-text.ts';
 
 /** The leader is asked this often to measure how long a majority takes to confirm it. */
 const CONFIRMATIONS = 20;

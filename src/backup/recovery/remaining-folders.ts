@@ -2,15 +2,33 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { systemClock } from '../../system/clock.ts';
 import { systemRandom } from '../../system/random.ts';
-import { inspectFolder } from '../../backup/recovery/inspect-folder.ts';
-import type { Inspection } from '../../backup/recovery/inspect-folder.ts';
-import { chooseFolder } from '../../backup/recovery/judge.ts';
-import { recoverFrom } from '../../backup/recovery/recover.ts';
-import { folderSource } from '../../backup/recovery/surviving-chunks.ts';
+import { inspectFolder } from './inspect-folder.ts';
+import type { Inspection } from './inspect-folder.ts';
+import { chooseFolder } from './judge.ts';
+import { recoverFrom } from './recover.ts';
+import { folderSource } from './surviving-chunks.ts';
 import { present } from '../../base/assert.ts';
 import { findLockHolder, lockFolder } from '../../disk/folder-lock.ts';
 import { openNodeDisk, openReadOnlyDisk } from '../../disk/node-disk.ts';
-import type { RemainingMembers } from './recover-command.ts';
+import type { ChoiceOptions, RecoveryChoice, ChoiceRefusal } from './judge.ts';
+import type { Recovered } from './recover.ts';
+import type { FolderReport } from './folder-report.ts';
+import type { Result } from '../../base/result.ts';
+
+/** What remains of a cluster: members that run, or data folders. */
+export interface RemainingMembers {
+  /** Changes nothing. */
+  inspect(options: ChoiceOptions): Promise<InspectionResult>;
+  /** Recovers only if nothing has changed since `look`. @throws if nothing was changed */
+  recover(verdict: RecoveryChoice, options: ChoiceOptions): Promise<Recovered>;
+  /** What to do afterwards. */
+  readonly next: string;
+}
+
+export interface InspectionResult {
+  readonly reports: readonly FolderReport[];
+  readonly verdict: Result<RecoveryChoice, ChoiceRefusal>;
+}
 
 /** @throws if a folder does not exist or was passed more than once */
 export function remainingFolders(named: readonly string[]): RemainingMembers {
