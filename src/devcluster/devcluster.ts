@@ -5,20 +5,18 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { present } from '../base/assert.ts';
 import { systemClock } from '../system/clock.ts';
 import { systemRandom } from '../system/random.ts';
 import type { KubernetesTransport } from '../kubernetes/api.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { ApiHttpServer } from './http/server.ts';
-import { API_HOST, Identity } from './identity/identity.ts';
+import { API_HOST, Identity } from './identity.ts';
 import { ModelCluster } from './model/cluster.ts';
 import { collectionAt, VOLUMES } from './model/controllers/kind-places.ts';
 import { stringAt } from '../base/json.ts';
 import type { Pod } from './model/kinds.ts';
 import type { NodeDescription } from './model/kubelet/kubelet.ts';
 import { ADMIN } from './model/request.ts';
-import type { Store } from './model/store.ts';
 import { ModelTransport } from './model-transport.ts';
 import { ClusterFolders } from './runtime/folders.ts';
 import { PodNetwork } from './runtime/pod-network.ts';
@@ -28,8 +26,8 @@ import type { ImageProgram } from './runtime/process-runtime.ts';
 import { ClusterNetwork } from './services/cluster-network.ts';
 import { afterPowerCut } from './storage/after-power-cut.ts';
 import { ObjectLog } from './storage/object-log.ts';
-import { removeLeftovers } from './supervision/leftovers.ts';
-import { killRecorded, Supervisor } from './supervision/supervisor.ts';
+import { removeLeftovers, killRecorded, Supervisor } from './supervision/supervisor.ts';
+import { counted } from '../inspect/view/time.ts';
 
 export interface DevclusterOptions {
   /**
@@ -79,142 +77,95 @@ const TEMPORARY_PREFIX = 'quorate-devcluster-';
 
 /** @throws FolderInUseError, or an error if the port cannot be opened */
 export async function startDevcluster(options: DevclusterOptions): Promise<Devcluster> {
-  const started = new RunningDevcluster(options);
+  const undo: Undo = [];
+  const undoAll = async (): Promise<void> => {
+    for (let last = undo.pop(); last !== undefined; last = undo.pop()) await last();
+  };
+  let stopping: Promise<void> | null = null;
   try {
-    await started.begin();
-    return started;
+    return { ...(await startParts(options, undo)), stop: () => (stopping ??= undoAll()) };
   } catch (error) {
-    await started.stop();
+    await undoAll();
     throw error;
   }
 }
 
-/** Keeps track of everything that has been started, so that it can be stopped in reverse order. */
-class RunningDevcluster implements Devcluster {
-  readonly #options: DevclusterOptions;
-  readonly #undo: (() => Promise<void> | void)[] = [];
-  #url = '';
-  #kubeconfig = '';
-  #folders: ClusterFolders | null = null;
-  #cluster: ModelCluster | null = null;
-  #runtime: ProcessRuntime | null = null;
-  #transport: KubernetesTransport | null = null;
-  #stopping: Promise<void> | null = null;
+/** Stops everything that has been started, if it is run in reverse order. */
+type Undo = (() => Promise<void> | void)[];
 
-  constructor(options: DevclusterOptions) {
-    this.#options = options;
-  }
+async function startParts(options: DevclusterOptions, undo: Undo): Promise<Omit<Devcluster, 'stop'>> {
+  const { addresses, port, nodes, image, dataFolder, notify } = options;
+  const clock = systemClock;
+  await cleanUp(notify);
+  const folders = await takeFolder(dataFolder, undo);
+  const identity = new Identity(folders.keys, clock.wallMs());
+  let names: ClusterNetwork | null = null;
+  const networkBefore = readIfThere(folders.network);
+  const network = await PodNetwork.open(addresses, networkBefore, () => names?.updateSoon());
+  undo.push(() => network.close());
+  const log =
+    dataFolder === null ? null : new ObjectLog(folders.objects, (place) => afterPowerCut(place, networkBefore, network.prefix));
+  undo.push(() => log?.close());
+  writeFileSync(folders.network, network.prefix, { mode: 0o600 });
+  const supervisor = new Supervisor(folders.processes, dataFolder === null ? folders.root : null);
+  undo.push(() => supervisor.stop());
+  let url = '';
+  const apiAddress = { host: API_HOST, port: 0 };
+  const runtime = new ProcessRuntime({
+    ...{ clock, folders, network, supervisor, image },
+    environment: (pod, address) => environmentOf(folders, pod, address, apiAddress),
+    prepareFolder: (pod, folder) => {
+      const text = identity.kubeconfig(url, pod.metadata.namespace, identity.tokenOf(pod));
+      writeFileSync(join(folder, CREDENTIALS_FILE), text, { mode: 0o600 });
+    },
+  });
+  undo.push(() => runtime.stop());
+  const { serviceAddress, nodePort } = network;
+  const { tokenOf, userOf, server: secure } = identity;
+  const rootCertificate = secure.certificate;
+  const cluster = new ModelCluster({
+    clock,
+    random: systemRandom,
+    store: log?.store,
+    runtime,
+    tokenOf,
+    serviceAddress,
+    nodePort,
+    rootCertificate,
+  });
+  undo.push(() => cluster.halt());
+  undo.push(removeVolumesOf(cluster, folders));
+  names = new ClusterNetwork({ clock, client: cluster.client, network, addressBookFile: folders.addressBook });
+  const clusterNetwork = names;
+  undo.push(() => clusterNetwork.stop());
+  const transport = new ModelTransport({ api: cluster.api, user: ADMIN, userAgent: 'quorate-dev' });
+  const http = new ApiHttpServer({ api: cluster.api, clock, secure, userOf, podAccess: runtime, authorizes: true });
+  apiAddress.port = await http.listen(port);
+  undo.push(() => http.close());
+  url = `https://${API_HOST}:${apiAddress.port}`;
+  const kubeconfig = identity.kubeconfig(url);
+  writeFileSync(folders.kubeconfig, kubeconfig, { mode: 0o600 });
+  undo.push(() => rmSync(folders.kubeconfig, { force: true }));
+  for (let index = 1; index <= nodes; index += 1) cluster.addNode(nodeOf(index));
+  return { url, kubeconfig, kubeconfigFile: folders.kubeconfig, transport, cluster, processes: () => runtime.processes() };
+}
 
-  get url(): string {
-    return this.#url;
-  }
+async function takeFolder(dataFolder: string | null, undo: Undo): Promise<ClusterFolders> {
+  const root = dataFolder ?? mkdtempSync(join(tmpdir(), TEMPORARY_PREFIX));
+  mkdirSync(root, { recursive: true, mode: 0o700 });
+  const lock = await lockFolder(root);
+  if (!lock.ok) throw new FolderInUseError(`cannot use ${root}: ${lock.reason.message}`);
+  undo.push(() => lock.value.release());
+  if (dataFolder === null) undo.push(() => rmSync(root, { recursive: true, force: true, maxRetries: 3 }));
+  const folders = new ClusterFolders(root);
+  await killRecorded(folders.processes);
+  return folders;
+}
 
-  get kubeconfig(): string {
-    return this.#kubeconfig;
-  }
-
-  get kubeconfigFile(): string {
-    return present(this.#folders, 'the devcluster has started').kubeconfig;
-  }
-
-  get transport(): KubernetesTransport {
-    return present(this.#transport, 'the devcluster has started');
-  }
-
-  get cluster(): ModelCluster {
-    return present(this.#cluster, 'the devcluster has started');
-  }
-
-  readonly processes = (): ReturnType<ProcessRuntime['processes']> => this.#runtime?.processes() ?? [];
-
-  readonly stop = (): Promise<void> => (this.#stopping ??= this.#stop());
-
-  async begin(): Promise<void> {
-    const { addresses, port, nodes, image } = this.#options;
-    const clock = systemClock;
-    await this.#cleanUp();
-    const folders = await this.#takeFolder();
-    this.#folders = folders;
-    const identity = new Identity(folders.keys, clock.wallMs());
-    let names: ClusterNetwork | null = null;
-    const networkBefore = readIfThere(folders.network);
-    const network = await PodNetwork.open(addresses, networkBefore, () => names?.updateSoon());
-    this.#undo.push(() => network.close());
-    const store = this.#openStore(folders, networkBefore, network.prefix);
-    writeFileSync(folders.network, network.prefix, { mode: 0o600 });
-    const supervisor = new Supervisor(folders.processes, this.#options.dataFolder === null ? folders.root : null);
-    this.#undo.push(() => supervisor.stop());
-    const apiAddress = { host: API_HOST, port: 0 };
-    const runtime = new ProcessRuntime({
-      ...{ clock, folders, network, supervisor, image },
-      environment: (pod, address) => environmentOf(folders, pod, address, apiAddress),
-      prepareFolder: (pod, folder) => {
-        const text = identity.kubeconfig(this.#url, pod.metadata.namespace, identity.tokenOf(pod));
-        writeFileSync(join(folder, CREDENTIALS_FILE), text, { mode: 0o600 });
-      },
-    });
-    this.#runtime = runtime;
-    this.#undo.push(() => runtime.stop());
-    const { serviceAddress, nodePort } = network;
-    const { tokenOf, userOf, server: secure } = identity;
-    const rootCertificate = secure.certificate;
-    const cluster = new ModelCluster({
-      clock,
-      random: systemRandom,
-      store,
-      runtime,
-      tokenOf,
-      serviceAddress,
-      nodePort,
-      rootCertificate,
-    });
-    this.#cluster = cluster;
-    this.#undo.push(() => cluster.halt());
-    this.#undo.push(removeVolumesOf(cluster, folders));
-    names = new ClusterNetwork({ clock, client: cluster.client, network, addressBookFile: folders.addressBook });
-    const clusterNetwork = names;
-    this.#undo.push(() => clusterNetwork.stop());
-    this.#transport = new ModelTransport({ api: cluster.api, user: ADMIN, userAgent: 'quorate-dev' });
-    const http = new ApiHttpServer({ api: cluster.api, clock, secure, userOf, podAccess: runtime, authorizes: true });
-    apiAddress.port = await http.listen(port);
-    this.#undo.push(() => http.close());
-    this.#url = `https://${API_HOST}:${apiAddress.port}`;
-    this.#kubeconfig = identity.kubeconfig(this.#url);
-    writeFileSync(folders.kubeconfig, this.#kubeconfig, { mode: 0o600 });
-    this.#undo.push(() => rmSync(folders.kubeconfig, { force: true }));
-    for (let index = 1; index <= nodes; index += 1) cluster.addNode(nodeOf(index));
-  }
-
-  async #takeFolder(): Promise<ClusterFolders> {
-    const { dataFolder } = this.#options;
-    const root = dataFolder ?? mkdtempSync(join(tmpdir(), TEMPORARY_PREFIX));
-    mkdirSync(root, { recursive: true, mode: 0o700 });
-    const lock = await lockFolder(root);
-    if (!lock.ok) throw new FolderInUseError(`cannot use ${root}: ${lock.reason.message}`);
-    this.#undo.push(() => lock.value.release());
-    if (dataFolder === null) this.#undo.push(() => rmSync(root, { recursive: true, force: true, maxRetries: 3 }));
-    const folders = new ClusterFolders(root);
-    await killRecorded(folders.processes);
-    return folders;
-  }
-
-  async #cleanUp(): Promise<void> {
-    const { folders, processes } = await removeLeftovers(tmpdir(), TEMPORARY_PREFIX);
-    if (folders === 0) return;
-    this.#options.notify(`cleaned up after a killed devcluster: ${count(folders, 'folder')}, ${count(processes, 'process')}`);
-  }
-
-  /** Returns undefined if the cluster has no data folder. */
-  #openStore(folders: ClusterFolders, networkBefore: string | null, network: string): Store | undefined {
-    if (this.#options.dataFolder === null) return undefined;
-    const log = new ObjectLog(folders.objects, (place) => afterPowerCut(place, networkBefore, network));
-    this.#undo.push(() => log.close());
-    return log.store;
-  }
-
-  async #stop(): Promise<void> {
-    for (let undo = this.#undo.pop(); undo !== undefined; undo = this.#undo.pop()) await undo();
-  }
+async function cleanUp(notify: DevclusterOptions['notify']): Promise<void> {
+  const { folders, processes } = await removeLeftovers(tmpdir(), TEMPORARY_PREFIX);
+  if (folders === 0) return;
+  notify(`cleaned up after a killed devcluster: ${counted(folders, 'folder')}, ${counted(processes, 'process', 'processes')}`);
 }
 
 /** Removes the folder of a deleted volume, unless its policy is `Retain`. */
@@ -228,10 +179,6 @@ function removeVolumesOf(cluster: ModelCluster, folders: ClusterFolders): () => 
 
 function readIfThere(file: string): string | null {
   return existsSync(file) ? readFileSync(file, 'utf8') : null;
-}
-
-function count(number: number, word: string): string {
-  return number === 1 ? `1 ${word}` : `${number} ${word}${word.endsWith('s') ? 'es' : 's'}`;
 }
 
 const CREDENTIALS_FILE = 'kubeconfig';

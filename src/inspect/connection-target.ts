@@ -43,12 +43,17 @@ export async function podFor(
     throw new CommandError(EXIT_NOT_FOUND, `${metadata.name} has no member ${member}; its members are ${names || 'missing'}`);
   }
   const view = clusterView(await access.cluster(metadata.name), (clock ?? access.clock).wallMs());
-  const ready = pods.filter((pod) => isReady(pod) && pod.metadata.deletionTimestamp === undefined);
-  const chosen = ready.find((pod) => pod.metadata.name === view.leader) ?? ready[0];
+  const chosen = readyPod(pods, view.leader);
   if (chosen !== undefined) return chosen;
   throw new CommandError(EXIT_FAILED, `no member of ${metadata.name} is ready; see \`kubectl quorate status ${metadata.name}\``);
 }
 
-function isReady(pod: Pod): boolean {
-  return pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+/** A pod that is ready and not terminating, preferably the leader's. */
+export function readyPod(pods: readonly Pod[], leader: string | null): Pod | undefined {
+  const ready = pods.filter(
+    ({ metadata, status }) =>
+      metadata.deletionTimestamp === undefined &&
+      status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True'),
+  );
+  return ready.find(({ metadata }) => metadata.name === leader) ?? ready[0];
 }

@@ -2,8 +2,7 @@
 import { ModelApi } from '../../src/devcluster/model/api.ts';
 import type { ModelApiOptions } from '../../src/devcluster/model/api.ts';
 import type { JsonObject } from '../../src/base/json.ts';
-import { parseResourcePath, verbOf } from '../../src/devcluster/model/path.ts';
-import { ADMIN, PATCH_TYPES } from '../../src/devcluster/model/request.ts';
+import { parseResourcePath, verbOf, ADMIN, PATCH_TYPES } from '../../src/devcluster/model/request.ts';
 import type { ApiResponse, ApiRequest } from '../../src/devcluster/model/request.ts';
 import type { Metadata, StoredObject } from '../../src/devcluster/model/objects.ts';
 import type { WatchEvent } from '../../src/devcluster/model/watches.ts';

@@ -15,8 +15,7 @@ import { ApiFailure, badRequest, noSuchPath, unauthorized } from '../model/failu
 import { isJsonObject, listAt, numberAt, objectAt, stringAt } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from '../model/objects.ts';
-import { parseResourcePath, verbOf } from '../model/path.ts';
-import { ADMIN } from '../model/request.ts';
+import { parseResourcePath, verbOf, ADMIN } from '../model/request.ts';
 import type { ApiResponse, ApiRequest, ResourcePath, User } from '../model/request.ts';
 import type { ResourceType } from '../model/resource-type.ts';
 import type { WatchEvent } from '../model/watches.ts';

@@ -5,6 +5,7 @@
 import { apiVersionOf } from '../../api/api-version.ts';
 import type { ApiServer } from '../../inspect/api-server.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
+import { pathOf as resourcePath } from '../../kubernetes/http-transport.ts';
 
 export interface ApiType {
   readonly group: string;
@@ -80,7 +81,8 @@ async function typesAt(
   server: ApiServer,
   place: { readonly group: string; readonly version: string },
 ): Promise<readonly ApiType[]> {
-  const { resources = [] } = (await read(server, rootOf(place))) as { readonly resources?: readonly Resource[] };
+  const path = place.group === '' ? `/api/${place.version}` : `/apis/${apiVersionOf(place)}`;
+  const { resources = [] } = (await read(server, path)) as { readonly resources?: readonly Resource[] };
   return resources
     .filter(({ name }) => !name.includes('/'))
     .map(({ name, singularName, kind, namespaced, shortNames = [], categories = [] }) => {
@@ -100,10 +102,6 @@ export function unreachable(message: string): KubectlError {
   return new KubectlError(`Unable to connect to the server: ${message}`);
 }
 
-function rootOf(place: Pick<ApiType, 'group' | 'version'>): string {
-  return place.group === '' ? `/api/${place.version}` : `/apis/${apiVersionOf(place)}`;
-}
-
 export interface Place {
   readonly type: ApiType;
   /** Null for all namespaces. Ignored for cluster-scoped kinds. */
@@ -114,9 +112,7 @@ export interface Place {
 }
 
 export function pathOf({ type, namespace, name, subresource }: Place): string {
-  const inside = type.namespaced && namespace !== null ? ['namespaces', namespace] : [];
-  const tail = [type.plural, name, subresource].filter((part): part is string => typeof part === 'string');
-  return [rootOf(type), ...[...inside, ...tail].map(encodeURIComponent)].join('/');
+  return resourcePath({ resource: type, namespace: type.namespaced ? namespace : null, name, subresource: subresource ?? null });
 }
 
 /** Formats a name like kubectl: `pod/a` or `storagecluster.quorate.io/a`. */

@@ -6,13 +6,13 @@ import { apiVersionOf } from '../../api/api-version.ts';
 import { withEqualSign } from '../../cli/option-values.ts';
 import { linesOf } from '../../base/lines.ts';
 import { TableText } from '../../inspect/view/server-table.ts';
-import type { ServerTable, TableOptions } from '../../inspect/view/server-table.ts';
+import type { ServerTable } from '../../inspect/view/server-table.ts';
 import { pathOf, shownName, shownType } from './api-types.ts';
 import type { ApiType } from './api-types.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
 import { ask, call, targetsOf } from './session.ts';
 import type { InSession, KubectlSession, StoredObject, Target } from './session.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson, stringAt, listAt } from '../../base/json.ts';
 
 const OUTPUTS = ['json', 'yaml', 'wide', 'name'] as const;
 type Output = (typeof OUTPUTS)[number];
@@ -54,11 +54,17 @@ async function get(words: readonly string[], options: GetOptions, session: Kubec
     throw new KubectlError('error: you may only specify a single resource type');
   }
   if (output === undefined || output === 'wide') {
-    return printTables(options, session, targets, namespace, output === 'wide');
+    return printTables(options, session, targets, namespace);
   }
   const found = await Promise.all(targets.map(async (target) => objectsOf(options, session, target, namespace)));
   printObjects(options, session, found.flat(), output, targets.length === 1 && targets[0]?.name !== null);
-  if (watch) await watchObjects(options, session, targets[0], namespace, output);
+  if (!watch) return;
+  const target = requireTarget(targets[0]);
+  const all = { ...target, name: null };
+  const list = await call(session, { ...all, namespace }, { method: 'GET', query: queryOf(options, all) });
+  const from = stringAt(list, 'metadata', 'resourceVersion') ?? '';
+  for await (const { object } of changes(options, session, target, namespace, from, {}))
+    printObjects(options, session, [object], output, true);
 }
 
 /** Returns the query for one object or for a list. */
@@ -68,23 +74,22 @@ function queryOf({ selector }: GetOptions, { name }: Target): Readonly<Record<st
   throw new KubectlError('error: name cannot be provided when a selector is specified');
 }
 
-interface Read {
-  readonly type: ApiType;
-  readonly body: unknown;
-}
-
 async function printTables(
   options: GetOptions,
   session: KubectlSession,
   targets: readonly Target[],
   namespace: string | null,
-  isWide: boolean,
 ): Promise<void> {
   const types = [...new Set(targets.map(({ type }) => type))];
   const printed: string[] = [];
   let failed: KubectlError | null = null;
   for (const type of types) {
-    const table = new TableText(tableOptions(options, type, namespace, isWide, types.length > 1));
+    const table = new TableText({
+      isWide: options.output === 'wide',
+      showsNamespace: namespace === null && type.namespaced,
+      namePrefix: types.length > 1 ? `${shownType(type)}/` : '',
+      hidesHeader: !options.headers,
+    });
     const lines: string[] = [];
     let resourceVersion = '';
     for (const target of targets.filter((one) => one.type === type)) {
@@ -106,7 +111,8 @@ async function printTables(
     if (lines.length > 0) printed.push(lines.map((line) => `${line}\n`).join(''));
     if (options.watch === true && failed === null) {
       session.stdout.write(printed.join(''));
-      await watchTable(options, session, { ...requireTarget(targets[0]), type }, namespace, table, resourceVersion);
+      for await (const { object } of changes(options, session, requireTarget(targets[0]), namespace, resourceVersion, AS_TABLE))
+        for (const line of table.lines(object)) session.stdout.write(`${line}\n`);
       return;
     }
   }
@@ -120,29 +126,9 @@ function requireTarget(target: Target | undefined): Target {
   return target;
 }
 
-function tableOptions(
-  options: GetOptions,
-  type: ApiType,
-  namespace: string | null,
-  isWide: boolean,
-  isOneOfSeveral: boolean,
-): TableOptions {
-  return {
-    isWide,
-    showsNamespace: namespace === null && type.namespaced,
-    namePrefix: isOneOfSeveral ? `${shownType(type)}/` : '',
-    hidesHeader: !options.headers,
-  };
-}
-
 function nothingText(types: readonly ApiType[], namespace: string | null): string {
   const isBelowNamespace = namespace !== null && types.every(({ namespaced }) => namespaced);
   return isBelowNamespace ? `No resources found in ${namespace} namespace.\n` : 'No resources found\n';
-}
-
-interface ObjectList {
-  readonly items?: readonly StoredObject[];
-  readonly metadata?: { readonly resourceVersion?: string };
 }
 
 async function objectsOf(
@@ -154,7 +140,7 @@ async function objectsOf(
   const body = await call(session, { ...target, namespace }, { method: 'GET', query: queryOf(options, target) });
   if (target.name !== null) return [body as StoredObject];
   const head = { apiVersion: apiVersionOf(target.type), kind: target.type.kind };
-  return ((body as ObjectList).items ?? []).map((item) => ({ ...head, ...item }));
+  return listAt(body, 'items').map((item) => ({ ...head, ...(item as StoredObject) }));
 }
 
 function printObjects(
@@ -195,46 +181,6 @@ function objectText(value: unknown, output: 'json' | 'yaml'): string {
 interface WatchLine {
   readonly type: string;
   readonly object: ServerTable & StoredObject;
-}
-
-async function watchTable(
-  options: GetOptions,
-  session: KubectlSession,
-  target: Target,
-  namespace: string | null,
-  table: TableText,
-  resourceVersion: string,
-): Promise<void> {
-  for await (const { object } of changes(options, session, target, namespace, resourceVersion, AS_TABLE)) {
-    for (const line of table.lines(object)) session.stdout.write(`${line}\n`);
-  }
-}
-
-async function watchObjects(
-  options: GetOptions,
-  session: KubectlSession,
-  target: Target | undefined,
-  namespace: string | null,
-  output: Exclude<Output, 'wide'>,
-): Promise<void> {
-  const { body } = await listObjects(options, session, requireTarget(target), namespace);
-  const from = (body as ObjectList).metadata?.resourceVersion ?? '';
-  for await (const { object } of changes(options, session, requireTarget(target), namespace, from, {})) {
-    printObjects(options, session, [object], output, true);
-  }
-}
-
-async function listObjects(
-  options: GetOptions,
-  session: KubectlSession,
-  target: Target,
-  namespace: string | null,
-): Promise<Read> {
-  const place = { type: target.type, namespace, name: null };
-  return {
-    type: target.type,
-    body: await call(session, place, { method: 'GET', query: queryOf(options, { ...target, name: null }) }),
-  };
 }
 
 /** Yields changes until Ctrl-C or the end of the response. To watch a single object, it uses a field selector, like kubectl. */

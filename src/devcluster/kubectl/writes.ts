@@ -6,12 +6,14 @@ import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import { wholeNumber, withEqualSign } from '../../cli/option-values.ts';
 import { shownType } from './api-types.ts';
-import type { ApiType, Place } from './api-types.ts';
+import type { Place } from './api-types.ts';
 import { objectsIn } from './files.ts';
 import type { ReadObject } from './files.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
 import { ask, call, printResult, targetsOf } from './session.ts';
 import type { InSession, KubectlSession, StoredObject } from './session.ts';
+import { PATCH_TYPES } from '../model/request.ts';
+import { listAt } from '../../base/json.ts';
 
 /** kubectl's own field manager, so that users can install kubectl later and keep managing the same objects. */
 const APPLY_MANAGER = 'kubectl-client-side-apply';
@@ -42,7 +44,7 @@ export async function applied(session: ApplySession, { source, object }: ReadObj
   if (before.status >= 300 && before.status !== 404) throw refusalOf(before);
   const during = `error when ${before.status === 404 ? 'creating' : 'applying patch to'} "${source}"`;
   const body = { ...object, metadata: { ...metadataOf(place, object), annotations: annotationsOf(place, object) } };
-  const headers = { 'content-type': 'application/apply-patch+yaml' };
+  const headers = { 'content-type': PATCH_TYPES.apply };
   const query = { fieldManager: APPLY_MANAGER, force: 'true', fieldValidation: 'Strict' };
   const after = await call(session, place, { method: 'PATCH', query, headers, body }, during);
   if (before.status === 404) return 'created';
@@ -88,17 +90,11 @@ async function scale(words: readonly string[], replicas: number, session: Kubect
   for (const { type, name } of targetsOf(session.types, words)) {
     if (name === null) throw new KubectlError('error: resource(s) were provided, but no name was specified');
     const place = { type, namespace: session.namespace, name, subresource: 'scale' };
-    const headers = { 'content-type': 'application/merge-patch+json' };
+    const headers = { 'content-type': PATCH_TYPES.merge };
     await call(session, place, { method: 'PATCH', query: { fieldManager: MANAGER }, headers, body: { spec: { replicas } } });
     printResult(session, { type, name }, 'scaled');
   }
 }
-
-const PATCH_TYPES = {
-  strategic: 'application/strategic-merge-patch+json',
-  merge: 'application/merge-patch+json',
-  json: 'application/json-patch+json',
-} as const;
 
 interface PatchOptions {
   readonly patch: string;
@@ -232,20 +228,11 @@ async function placesOf(
     if (selector === undefined && !isAll) {
       throw new KubectlError('error: resource(s) were provided, but no name was specified');
     }
-    found.push(...(await all(session, type, selector)));
+    const place = { type, namespace: session.namespace, name };
+    const list = await call(session, place, { method: 'GET', query: selector === undefined ? {} : { labelSelector: selector } });
+    found.push(...listAt(list, 'items').map((item) => ({ ...place, name: (item as StoredObject).metadata.name })));
   }
   return found;
-}
-
-async function all(
-  session: KubectlSession,
-  type: ApiType,
-  selector: string | undefined,
-): Promise<readonly (Place & { readonly name: string })[]> {
-  const place = { type, namespace: session.namespace, name: null };
-  const query = selector === undefined ? {} : { labelSelector: selector };
-  const { items = [] } = (await call(session, place, { method: 'GET', query })) as { readonly items?: readonly StoredObject[] };
-  return items.map(({ metadata }) => ({ ...place, name: metadata.name }));
 }
 
 /** Waits until the object is gone, or until a new object has taken its name. */

@@ -6,7 +6,6 @@ import type { EventRow } from '../../inspect/view/events-table.ts';
 import { grid, widthOf } from '../../inspect/view/layout.ts';
 import type { Cell, Line } from '../../inspect/view/layout.ts';
 import type { Meaning } from '../../inspect/view/paint.ts';
-import { sparkline } from '../../inspect/view/sparkline.ts';
 import { meaningOfCondition, meaningOfPhase } from '../../inspect/view/status-tree.ts';
 import { countText, shortTime, since } from '../../inspect/view/time.ts';
 import { GAP_MS } from './scene.ts';
@@ -181,4 +180,13 @@ export function suggestionLines({ suggestions }: Pick<Scene, 'suggestions'>): re
   return suggestions.map(({ command, what }) => {
     return what === '' ? [{ text: command }] : joinCells([{ text: command.padEnd(width) }, { text: what, meaning: 'faint' }]);
   });
+}
+
+/** A row of bars, one for each number. */
+const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
+
+/** The largest number gets a full bar, and 0 a dot. */
+export function sparkline(values: readonly number[]): string {
+  const most = Math.max(1, ...values);
+  return values.map((value) => (value <= 0 ? '·' : (BARS[Math.ceil((value / most) * BARS.length) - 1] ?? BARS[0]))).join('');
 }

@@ -10,11 +10,10 @@ import { admissionPolicies } from './admission/policies.ts';
 import { Deletion, deleteOptionsOf } from './deletion.ts';
 import { bindPod, evict } from './eviction.ts';
 import { ApiFailure, badRequest, fieldError, invalid, methodNotSupported, noSuchPath, unsupportedMediaType } from './failure.ts';
-import { isJsonObject, objectAt, stringAt, withField } from '../../base/json.ts';
+import { isJsonObject, objectAt, stringAt, withField, setField } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ObjectKey, StoredObject } from './objects.ts';
 import { applyJsonPatch } from './patch/json-patch.ts';
-import { mergePatched } from './patch/merge-patch.ts';
 import { applyStrategicMergePatch } from './patch/strategic-merge.ts';
 import { listPage } from './reads.ts';
 import { Registry } from './registry.ts';
@@ -31,19 +30,11 @@ import { World } from './world.ts';
 import { requireVersion, Writes } from './writes.ts';
 import type { WriteCall } from './writes.ts';
 
-/** Serves calls that a pod answers: logs and proxied ports. */
-export interface PodConnector {
-  /** Returns null if the container has not started yet. */
-  readonly log: (pod: StoredObject, query: Readonly<Record<string, string>>) => string | null;
-  /** `port` is a number, a name or empty, exactly as in the request. */
-  readonly proxy: (pod: StoredObject, call: { readonly port: string; readonly request: ApiRequest }) => ApiResponse;
-}
-
 export interface ModelApiOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly store?: Store | undefined;
-  readonly connector?: PodConnector | undefined;
+
   readonly serviceAddress?: ((index: number) => string) | undefined;
   /** Returns the node port to allocate at `index`, which starts at 0. */
   readonly nodePort?: ((index: number) => number) | undefined;
@@ -64,16 +55,14 @@ export class ModelApi {
   readonly #world: World;
   readonly #writes: Writes;
   readonly #deletion: Deletion;
-  readonly #connector: PodConnector | null;
 
-  constructor({ clock, random, store = new Store(), connector, serviceAddress, nodePort }: ModelApiOptions) {
+  constructor({ clock, random, store = new Store(), serviceAddress, nodePort }: ModelApiOptions) {
     this.store = store;
     this.registry = new Registry(store);
     this.watches = new Watches(store, clock);
     this.#world = new World(store, clock, random, serviceAddress, nodePort);
     this.#writes = new Writes(this.#world, [...BUILTIN_PLUGINS, admissionPolicies]);
     this.#deletion = new Deletion(this.#world, this.#writes);
-    this.#connector = connector ?? null;
   }
 
   /** Never throws for an invalid request, but returns an error response. */
@@ -274,19 +263,16 @@ export class ModelApi {
     );
   }
 
+  /** The HTTP server answers these calls itself if there are real pods. */
   #connect({ request, type }: Call, subresource: 'log' | 'proxy'): Answer {
-    const [name = '', port = ''] = (request.name ?? '').replace(/^https?:/, '').split(':');
+    const [name = ''] = (request.name ?? '').replace(/^https?:/, '').split(':');
     const pod = this.#writes.get(type, {
       namespace: request.namespace,
       name: subresource === 'log' ? (request.name ?? '') : name,
     });
     // If the pod has no node yet, its log is empty, which is not an error.
     if (subresource === 'log' && stringAt(pod, 'spec', 'nodeName') === undefined) return { code: 204, body: '' };
-    if (this.#connector === null) throw new ApiFailure(503, 'ServiceUnavailable', 'this cluster has no connection to its pods');
-    if (subresource === 'proxy') return this.#connector.proxy(pod, { port, request });
-    const text = this.#connector.log(pod, request.query);
-    if (text !== null) return { code: 200, body: text };
-    throw badRequest(`container of pod "${pod.metadata.name}" is waiting to start: ContainerCreating`);
+    throw new ApiFailure(503, 'ServiceUnavailable', 'this cluster has no connection to its pods');
   }
 }
 
@@ -329,4 +315,16 @@ function applyPatch(request: ApiRequest, type: ResourceType | null, live: JsonOb
     default:
       throw new ApiFailure(415, 'UnsupportedMediaType', '415: Unsupported Media Type', {});
   }
+}
+
+/** Implements JSON merge patch (RFC 7386). */
+function mergePatched(target: unknown, patch: unknown): unknown {
+  if (!isJsonObject(patch)) return patch;
+  const result: Record<string, unknown> = isJsonObject(target) ? { ...target } : {};
+  for (const [name, value] of Object.entries(patch)) {
+    if (value === undefined) continue;
+    if (value === null) Reflect.deleteProperty(result, name);
+    else setField(result, name, mergePatched(Object.hasOwn(result, name) ? result[name] : undefined, value));
+  }
+  return result;
 }

@@ -7,7 +7,6 @@ import { assert, present } from '../../base/assert.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { Random } from '../../base/random.ts';
 import { ModelApi } from './api.ts';
-import type { PodConnector } from './api.ts';
 import { ModelClient } from './controllers/client.ts';
 import { ControllerHost } from './controllers/controller.ts';
 import type { Controller } from './controllers/controller.ts';
@@ -38,7 +37,7 @@ export interface ClusterOptions {
   readonly random?: Random | undefined;
   readonly runtime: ContainerRuntime;
   readonly store?: Store | undefined;
-  readonly connector?: PodConnector | undefined;
+
   readonly volumes?: VolumeSettings | undefined;
   /** Returns the delay between a change and the controller's reconcile. */
   readonly delayMs?: ((controller: string) => number) | undefined;
@@ -62,9 +61,9 @@ export class ModelCluster {
   readonly #kubelets = new Map<string, Kubelet>();
 
   constructor(options: ClusterOptions) {
-    const { clock, random = new SeededRandom(1), store, connector, serviceAddress, nodePort } = options;
+    const { clock, random = new SeededRandom(1), store, serviceAddress, nodePort } = options;
     this.#options = options;
-    this.api = new ModelApi({ clock, random, store, connector, serviceAddress, nodePort });
+    this.api = new ModelApi({ clock, random, store, serviceAddress, nodePort });
     this.client = new ModelClient(this.api, clock, 'cluster');
     this.controllers = new ControllerHost(this.#controllers(), { clock, client: this.client, delayMs: options.delayMs });
     this.#createDefaults();

@@ -148,12 +148,8 @@ const words: Readonly<Record<FieldErrorType, string>> = {
 
 /** If `value` is undefined, the message does not contain a value (Required, Forbidden, Too long, Too many). */
 export function fieldError(type: FieldErrorType, field: string, detail: string, value?: unknown): FieldError {
-  const shown = value === undefined ? words[type] : `${words[type]}: ${valueText(value)}`;
+  const shown = value === undefined ? words[type] : `${words[type]}: ${JSON.stringify(value)}`;
   return { type, field, message: detail === '' ? shown : `${shown}: ${detail}` };
-}
-
-function valueText(value: unknown): string {
-  return JSON.stringify(value);
 }
 
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {

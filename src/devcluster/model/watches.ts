@@ -53,12 +53,6 @@ export class Watches {
     store.onChange((change) => this.#deliver(change));
   }
 
-  get openCount(): number {
-    let count = 0;
-    for (const watches of this.#open.values()) count += watches.size;
-    return count;
-  }
-
   /** Sends past events before it returns. The returned function stops the watch without calling `end`. @throws ApiFailure 400 */
   watch(type: ResourceType, namespace: string | null, name: string | null, query: Query, sink: WatchSink): () => void {
     const selection = selectionOf(type, query);

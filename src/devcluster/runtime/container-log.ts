@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { microTime } from '../../kubernetes/time.ts';
+import type { LoggedLine } from '../http/pods/pod-access.ts';
 
 export const LOG_LIMITS = {
   /** Maximum size of each of the two files. */
@@ -11,16 +12,10 @@ export const LOG_LIMITS = {
   lineBytesMax: 16 * 1024,
 } as const;
 
-export interface LogLine {
-  /** RFC 3339. */
-  readonly time: string;
-  readonly text: string;
-}
-
 export class ContainerLog {
   readonly #path: string;
   readonly #clock: Clock;
-  readonly #followers = new Set<{ readonly line: (line: LogLine) => void; readonly end: () => void }>();
+  readonly #followers = new Set<{ readonly line: (line: LoggedLine) => void; readonly end: () => void }>();
   #file: number;
   #bytes = 0;
   #isClosed = false;
@@ -56,12 +51,12 @@ export class ContainerLog {
     };
   }
 
-  lines(): readonly LogLine[] {
+  lines(): readonly LoggedLine[] {
     return readLog(this.#path);
   }
 
   /** Calls `line` for each new line, and `end` when the container has terminated. The returned function removes the callbacks. */
-  follow(line: (line: LogLine) => void, end: () => void): () => void {
+  follow(line: (line: LoggedLine) => void, end: () => void): () => void {
     if (this.#isClosed) {
       end();
       return () => undefined;
@@ -107,7 +102,7 @@ export function loggedStarts(folder: string): readonly number[] {
 }
 
 /** Returns an empty list if the log does not exist. */
-export function readLog(path: string): readonly LogLine[] {
+export function readLog(path: string): readonly LoggedLine[] {
   return [olderOf(path), path].flatMap((file) => {
     if (!existsSync(file)) return [];
     const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);

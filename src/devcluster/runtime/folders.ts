@@ -4,51 +4,31 @@ import type { Pod } from '../model/kinds.ts';
 
 export class ClusterFolders {
   readonly root: string;
+  readonly addressBook: string;
+  readonly kubeconfig: string;
+  readonly objects: string;
+  /** The file with the address prefix of the cluster. */
+  readonly network: string;
+  readonly keys: string;
+  /** The file with the process ids and start times of the containers. */
+  readonly processes: string;
 
   constructor(root: string) {
     this.root = root;
-  }
-
-  get addressBook(): string {
-    return join(this.root, 'addresses.json');
-  }
-
-  get kubeconfig(): string {
-    return join(this.root, 'kubeconfig');
-  }
-
-  get objects(): string {
-    return join(this.root, 'objects');
-  }
-
-  /** The file with the address prefix of the cluster. */
-  get network(): string {
-    return join(this.root, 'network');
-  }
-
-  get keys(): string {
-    return join(this.root, 'keys');
-  }
-
-  /** The file with the process ids and start times of the containers. */
-  get processes(): string {
-    return join(this.root, 'processes');
-  }
-
-  get volumes(): string {
-    return join(this.root, 'volumes');
-  }
-
-  get pods(): string {
-    return join(this.root, 'pods');
+    this.addressBook = join(root, 'addresses.json');
+    this.kubeconfig = join(root, 'kubeconfig');
+    this.objects = join(root, 'objects');
+    this.network = join(root, 'network');
+    this.keys = join(root, 'keys');
+    this.processes = join(root, 'processes');
   }
 
   volume(name: string): string {
-    return join(this.volumes, name);
+    return join(this.root, 'volumes', name);
   }
 
   pod({ metadata }: Pod): string {
-    return join(this.pods, metadata.uid);
+    return join(this.root, 'pods', metadata.uid);
   }
 
   /** The default working directory of containers. */

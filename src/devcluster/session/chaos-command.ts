@@ -12,9 +12,8 @@ import { Access } from '../../inspect/access.ts';
 import { userKubeConfig } from '../../inspect/user-config.ts';
 import type { ChangeEvent } from '../live-view/happenings.ts';
 import type { Scene } from '../live-view/scene.ts';
-import { Chaos, hasPassed, resultOf, resultText } from './chaos.ts';
+import { Chaos, hasPassed, resultOf, resultText, FAULT_KINDS } from './chaos.ts';
 import type { ChaosOptions } from './chaos.ts';
-import { FAULT_KINDS } from './chaos-plan.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { sessionOptionsOf, withClusterOptions, WRITES_DEFAULT } from './dev-options.ts';
 import { DEV_LIMITS, DevSession } from './dev-session.ts';
@@ -79,7 +78,7 @@ Examples:
     }
     const stage =
       running === null
-        ? newCluster(new DevSession(await sessionOptionsOf(cluster, context)))
+        ? new DevSession(await sessionOptionsOf(cluster, context))
         : await runningCluster(running, writes, context);
     await runOn(stage, options, context, output === 'json');
   });
@@ -88,24 +87,12 @@ Examples:
 /** The development cluster to use, which is either the running one or a new one. */
 interface ChaosTarget {
   readonly clock: Clock;
-  readonly access: () => Access;
+  readonly access: Access;
   readonly begin: () => Promise<void>;
-  readonly last: () => ClusterSnapshot;
+  readonly last: ClusterSnapshot;
   readonly scene: () => Scene;
   readonly finishWriting: (withinMs: number) => Promise<boolean>;
   readonly stop: () => Promise<void>;
-}
-
-function newCluster(session: DevSession): ChaosTarget {
-  return {
-    clock: session.clock,
-    access: () => session.access,
-    begin: () => session.begin(),
-    last: () => session.last,
-    scene: () => session.scene(),
-    finishWriting: (withinMs) => session.finishWriting(withinMs),
-    stop: () => session.stop(),
-  };
 }
 
 async function runningCluster(
@@ -123,9 +110,11 @@ async function runningCluster(
   });
   return {
     clock,
-    access: () => access,
+    access,
     begin: async () => watch.start(),
-    last: () => watch.last,
+    get last() {
+      return watch.last;
+    },
     scene: () => watch.scene(),
     finishWriting: (withinMs) => watch.finishWriting(withinMs),
     stop: async () => {
@@ -143,13 +132,13 @@ async function runOn(stage: ChaosTarget, options: ChaosOptions, context: Command
   try {
     await stage.begin();
     await waitUntilReady(stage, ending.signal);
-    const { clock, last } = stage;
+    const { access, clock } = stage;
     const tell = (event: ChangeEvent, text: string): void => {
       const meaning = event === 'fault-failed' ? 'bad' : 'strong';
       display.showMessage({ atMs: Math.round(stage.scene().elapsedMs), event, about: 'chaos', text, meaning });
     };
     const random = new SeededRandom(options.seed);
-    const chaos = new Chaos(options, { access: stage.access(), clock, random, last, tell });
+    const chaos = new Chaos(options, { access, clock, random, last: () => stage.last, tell });
     tell('chaos-started', `started with seed ${options.seed}`);
     await chaos.run(ending.signal);
     const isReadBack = await stage.finishWriting(CHAOS_LIMITS.readBackMs);
@@ -170,18 +159,19 @@ async function runOn(stage: ChaosTarget, options: ChaosOptions, context: Command
   }
 }
 
-async function show({ scene, clock }: ChaosTarget, display: Display, signal: AbortSignal): Promise<void> {
-  do display.show(scene());
-  while (await pause(clock, CHAOS_LIMITS.frameMs, signal));
+async function show(stage: ChaosTarget, display: Display, signal: AbortSignal): Promise<void> {
+  do display.show(stage.scene());
+  while (await pause(stage.clock, CHAOS_LIMITS.frameMs, signal));
 }
 
 /** Waits until every member is ready and the first write is acknowledged. */
-async function waitUntilReady({ clock, last, scene }: ChaosTarget, signal: AbortSignal): Promise<void> {
+async function waitUntilReady(stage: ChaosTarget, signal: AbortSignal): Promise<void> {
+  const { clock } = stage;
   const endMs = clock.monotonicMs() + CHAOS_LIMITS.readyMs;
   const isReady = (): boolean => {
-    const { cluster, members } = last();
+    const { cluster, members } = stage.last;
     const serves = members.length > 0 && members.every(({ ready }) => ready === true);
-    return cluster?.phase === 'Ready' && serves && (scene().writes?.acknowledged ?? 0) > 0;
+    return cluster?.phase === 'Ready' && serves && (stage.scene().writes?.acknowledged ?? 0) > 0;
   };
   while (!isReady()) {
     if (clock.monotonicMs() > endMs) throw new CommandError(EXIT_FAILED, 'the cluster did not become ready within 2 minutes');

@@ -23,9 +23,11 @@ import type { Example } from './example.ts';
 import { ClusterWatch, EMPTY_SNAPSHOT } from './cluster-watch.ts';
 import type { ClusterSnapshot } from './look.ts';
 import { OPERATOR_NAME, OPERATOR_NAMESPACE, operatorManifests } from './manifests.ts';
-import { NodePower } from './node-power.ts';
+import { NodePower } from './faults.ts';
 import { homeFolder, removeRecord, runningDevcluster, writeRecord } from './record.ts';
 import { Steps } from './steps.ts';
+import { DEPLOYMENTS } from '../../kubernetes/resources.ts';
+import { readyPod } from '../../inspect/connection-target.ts';
 
 export interface DevSessionOptions {
   readonly example: Example;
@@ -224,8 +226,7 @@ export class DevSession {
     const { clientPort } = this.#options;
     const open = async (clientUsesTls: boolean) => {
       const { cluster, pods } = this.last;
-      const ready = pods.filter(({ metadata, status }) => metadata.deletionTimestamp === undefined && isReady(status));
-      const pod = ready.find(({ metadata }) => metadata.name === cluster?.leader) ?? ready[0];
+      const pod = readyPod(pods, cluster?.leader ?? null);
       if (!cluster || !pod) throw new CommandError(EXIT_FAILED, 'no member is ready');
       return openMemberPort(this.access.server, await this.access.cluster(cluster.name), pod, 'client', clientUsesTls);
     };
@@ -318,10 +319,8 @@ export class DevSession {
   }
 
   async #isOperatorReady(): Promise<boolean> {
-    const path = `/apis/apps/v1/namespaces/${OPERATOR_NAMESPACE}/deployments/${OPERATOR_NAME}`;
-    const answer = await this.access.server.ask({ method: 'GET', path, deadlineMs: 2_000 });
-    const body = answer.ok ? (answer.value.body as { readonly status?: { readonly readyReplicas?: number } } | null) : null;
-    return (body?.status?.readyReplicas ?? 0) > 0;
+    const deployment = await this.access.api.find(DEPLOYMENTS, { namespace: OPERATOR_NAMESPACE, name: OPERATOR_NAME });
+    return (deployment?.status?.readyReplicas ?? 0) > 0;
   }
 
   /** Writes the password to a file, so that users can run `redis-cli -a "$(cat …)"`. */
@@ -337,10 +336,6 @@ function emptyScene(elapsedMs: number, wallMs: number): Scene {
   const { cluster, members, nodes, plan, events } = EMPTY_SNAPSHOT;
   const seen = { cluster, members, nodes, plan, events };
   return { ...seen, elapsedMs, wallMs, version: BUILD_VERSION, steps: [], writes: null, suggestions: [], keys: '', notes: [] };
-}
-
-function isReady(status: ClusterSnapshot['pods'][number]['status']): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') === true;
 }
 
 /** Returns whether this kubeconfig belongs to a development cluster that was killed. */

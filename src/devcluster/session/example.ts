@@ -6,6 +6,7 @@ import { API_VERSION, KIND } from '../../api/storage-cluster.ts';
 import { UsageError } from '../../system/command.ts';
 import { objectsIn, objectsOf } from '../kubectl/files.ts';
 import type { ReadObject } from '../kubectl/files.ts';
+import { numberAt, objectAt } from '../../base/json.ts';
 
 export const EXAMPLE = {
   apiVersion: API_VERSION,
@@ -43,23 +44,13 @@ export async function exampleOf(
     objects,
     name: metadata.name,
     namespace: metadata.namespace ?? 'default',
-    members: members ?? replicasOf(first),
+    members: members ?? numberAt(first.object, 'spec', 'replicas') ?? REPLICAS_DEFAULT,
   };
-}
-
-function specOf({ object }: ReadObject): Readonly<Record<string, unknown>> {
-  const { spec } = object;
-  return typeof spec === 'object' && spec !== null ? Object.fromEntries(Object.entries(spec)) : {};
 }
 
 /** The default value in the CRD. */
 const REPLICAS_DEFAULT = 3;
 
-function replicasOf(read: ReadObject): number {
-  const { replicas } = specOf(read);
-  return typeof replicas === 'number' ? replicas : REPLICAS_DEFAULT;
-}
-
 function withMembers(read: ReadObject, replicas: number): ReadObject {
-  return { ...read, object: { ...read.object, spec: { ...specOf(read), replicas } } };
+  return { ...read, object: { ...read.object, spec: { ...objectAt(read.object, 'spec'), replicas } } };
 }

@@ -1,7 +1,6 @@
 /** Reads the state of a cluster for the live view, the writer and the client port. */
 import { parseSpec, parseStatus, parseStorageCluster } from '../../api/storage-cluster.ts';
 import { plan } from '../../operator/plan/plan.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { EVENTS, NODES, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import type { Access } from '../../inspect/access.ts';
@@ -39,7 +38,10 @@ export interface ClusterSnapshot {
 
 /** @throws KubernetesApiError */
 export async function readSnapshot(access: Access, name: string, nowMs: number): Promise<ClusterSnapshot> {
-  const [stored, nodes] = await Promise.all([storedCluster(access, name), nodesOf(access)]);
+  const [stored, nodes] = await Promise.all([
+    access.api.find(STORAGE_CLUSTERS, { namespace: access.namespace, name }),
+    nodesOf(access),
+  ]);
   const events = eventRows(await access.all(EVENTS, access.namespace), name).slice(-EVENTS_KEPT);
   const nothing: ClusterSnapshot = { cluster: null, members: [], nodes, plan: null, events, pods: [], target: null };
   if (stored === null) return nothing;
@@ -52,16 +54,6 @@ export async function readSnapshot(access: Access, name: string, nowMs: number):
     pods,
     target: await targetOf(access, stored, pods),
   };
-}
-
-/** Returns null if the object or its CRD does not exist. */
-async function storedCluster(access: Access, name: string): Promise<StoredStorageCluster | null> {
-  try {
-    return await access.api.find(STORAGE_CLUSTERS, { namespace: access.namespace, name });
-  } catch (error) {
-    if (isKubernetesApiError(error, 'not-found')) return null;
-    throw error;
-  }
 }
 
 async function nodesOf(access: Access): Promise<readonly NodeView[]> {

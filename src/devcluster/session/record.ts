@@ -6,18 +6,19 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import * as z from 'zod';
+import type { Environment } from '../../api/settings.ts';
 
-export interface DevclusterRecord {
-  readonly pid: number;
-  readonly kubeconfig: string;
+const devclusterRecord = z.object({
+  pid: z.number(),
+  kubeconfig: z.string(),
   /** The name of the example's StorageCluster. */
-  readonly cluster: string;
-  readonly namespace: string;
+  cluster: z.string(),
+  namespace: z.string(),
   /** The port on 127.0.0.1 that forwards to a ready member. */
-  readonly clientPort: number;
-}
-
-type Environment = Readonly<Record<string, string | undefined>>;
+  clientPort: z.number(),
+});
+export type DevclusterRecord = Readonly<z.output<typeof devclusterRecord>>;
 
 /** Only the owner may read this folder, because it contains credentials. */
 export function homeFolder(env: Environment): string {
@@ -40,31 +41,13 @@ export function removeRecord(env: Environment): void {
 
 /** Returns null if no development cluster is running. Ignores the record of a process that has exited. */
 export function runningDevcluster(env: Environment): DevclusterRecord | null {
-  let text: string;
   try {
-    text = readFileSync(recordFile(env), 'utf8');
+    const record = devclusterRecord.parse(JSON.parse(readFileSync(recordFile(env), 'utf8')));
+    return isAlive(record.pid) ? record : null;
   } catch {
+    // The record is missing, or incomplete because the machine crashed while it was being written.
     return null;
   }
-  const record = recordIn(text);
-  return record !== null && isAlive(record.pid) ? record : null;
-}
-
-function recordIn(text: string): DevclusterRecord | null {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : null;
-  } catch {
-    // The record is incomplete, because the machine crashed while it was being written.
-    return null;
-  }
-}
-
-function isRecord(value: unknown): value is DevclusterRecord {
-  if (typeof value !== 'object' || value === null) return false;
-  const { pid, kubeconfig, cluster, namespace, clientPort } = value as Record<string, unknown>;
-  const areTexts = [kubeconfig, cluster, namespace].every((text) => typeof text === 'string');
-  return areTexts && typeof pid === 'number' && typeof clientPort === 'number';
 }
 
 /** Signal 0 only checks whether the process exists. */

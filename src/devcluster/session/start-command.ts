@@ -13,7 +13,7 @@ import { DevSession } from './dev-session.ts';
 import { openDisplay } from './display.ts';
 import type { Display, DisplayMode } from './display.ts';
 import { listenToKeys } from './keys.ts';
-import { killPod } from './mischief.ts';
+import { killPod } from './faults.ts';
 import { runDemoSession } from './once.ts';
 import { commandFor } from './programs.ts';
 import { listenForStop } from './stop.ts';

@@ -6,11 +6,14 @@
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import type { Writable } from 'node:stream';
+import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { killIfSame, startTimeOf } from './process-identity.ts';
 import type { ProcessIdentity } from './process-identity.ts';
+import { findLockHolder, LOCK_FILE } from '../../disk/folder-lock.ts';
+import { ClusterFolders } from '../runtime/folders.ts';
 
 /** `$1` is the file that records the processes. `$2` is a folder to remove if the devcluster is killed, or empty. */
 const SCRIPT = `
@@ -117,4 +120,32 @@ export async function killRecorded(file: string): Promise<number> {
     await new Promise((resolve) => setTimeout(resolve, EXIT_POLL_MS));
   }
   return killed.length;
+}
+
+interface Leftovers {
+  readonly folders: number;
+  readonly processes: number;
+}
+
+/**
+ * Cleans up after devclusters that were killed together with their supervisor. It removes their temporary folders and kills the
+ * processes that are recorded there.
+ * Kills the processes and removes the folders. Skips folders of other users and of running devclusters.
+ * @param parent the folder that contains the temporary folders
+ */
+export async function removeLeftovers(parent: string, prefix: string): Promise<Leftovers> {
+  let [folders, processes] = [0, 0];
+  for (const name of readdirSync(parent).filter((one) => one.startsWith(prefix))) {
+    const root = join(parent, name);
+    if (!isOurs(root) || !existsSync(join(root, LOCK_FILE)) || (await findLockHolder(root)) !== null) continue;
+    processes += await killRecorded(new ClusterFolders(root).processes);
+    rmSync(root, { recursive: true, force: true, maxRetries: 3 });
+    folders += 1;
+  }
+  return { folders, processes };
+}
+
+function isOurs(folder: string): boolean {
+  const stat = statSync(folder, { throwIfNoEntry: false });
+  return stat?.isDirectory() === true && stat.uid === process.getuid?.();
 }

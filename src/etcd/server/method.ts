@@ -1,6 +1,6 @@
 /** How the methods of the etcd API are declared, and what they see of a call. */
 import type { Draft, MessageType } from '../messages/schema.ts';
-import type { EtcdError } from '../store/errors.ts';
+import { CODES, EtcdError } from '../store/errors.ts';
 
 export interface Client {
   /** Empty if the method needs no credentials and the client sent none. */
@@ -45,4 +45,25 @@ export interface Method<Request extends object = object, Response extends object
 /** Lets TypeScript check the handler against its messages. */
 export function method<Request extends object, Response extends object>(described: Method<Request, Response>): Method {
   return described;
+}
+
+const PATH_LENGTH_MAX = 128;
+
+/** Each pattern matches the paths of both gRPC and the JSON gateway. */
+const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
+  [/\/snapshot$/i, 'set spec.backup and create a Backup resource'],
+  [/\/(MoveLeader|transfer-leadership)$/, 'use `kubectl quorate promote`'],
+  [/Cluster\/Member|\/cluster\/member\//, 'change members with spec.replicas of the StorageCluster'],
+  [/Auth\/|\/auth\//, 'manage users and their permissions in spec.users of the StorageCluster'],
+  [/^\/(v3lockpb|v3electionpb|v3\/lock|v3\/election)/, 'use the locks and elections of your client library'],
+  [/^\/v2\//, 'use version 3 of the API'],
+  [/^\/metrics$/, 'members serve their metrics on the HTTP port'],
+  [/^\/(readyz|livez)/, 'use /health'],
+];
+
+/** The errors for calls of etcd that Quorate doesn't have (docs/guides/etcd.md, "Differences from etcd"). */
+export function unsupportedCall(verb: string, path: string): EtcdError {
+  const shown = path.slice(0, PATH_LENGTH_MAX);
+  const alternative = ALTERNATIVES.find(([pattern]) => pattern.test(shown))?.[1];
+  return new EtcdError(CODES.unimplemented, `quorate: ${verb} ${shown} is not supported${alternative ? `; ${alternative}` : ''}`);
 }

@@ -26,7 +26,7 @@ import { ANONYMOUS_CALLS_MAX, LEADERLESS_STREAM_MS_MAX, OPEN_ANONYMOUS_CALLS_MAX
 import type { Client, Method } from './method.ts';
 import { GrpcTransport, JsonTransport } from './transports.ts';
 import type { Transport } from './transports.ts';
-import { unsupportedCall } from './unsupported.ts';
+import { unsupportedCall } from './method.ts';
 import { Upkeep } from './upkeep.ts';
 import { WatchService } from './watch-method.ts';
 

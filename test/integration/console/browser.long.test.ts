@@ -12,7 +12,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { chromium } from 'playwright-core';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { Identity } from '../../../src/devcluster/identity/identity.ts';
+import { Identity } from '../../../src/devcluster/identity.ts';
 import type { KubernetesObject, Resource } from '../../../src/kubernetes/api.ts';
 import { BACKUPS, CLAIMS, PODS, SCHEDULED_BACKUPS, SECRETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
 import { present } from '../../../src/base/assert.ts';

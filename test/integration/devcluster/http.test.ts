@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { load } from 'js-yaml';
 import { ApiHttpServer } from '../../../src/devcluster/http/server.ts';
-import { serverCertificate } from '../../../src/devcluster/identity/identity.ts';
+import { serverCertificate } from '../../../src/devcluster/identity.ts';
 import { kubeConfigCredentials } from '../../../src/kubernetes/credentials.ts';
 import { HttpTransport } from '../../../src/kubernetes/http-transport.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';

@@ -4,7 +4,7 @@
  * For the golden calls, they come from the lists of calls.
  */
 import { readFileSync } from 'node:fs';
-import { parseResourcePath, verbOf } from '../../../src/devcluster/model/path.ts';
+import { parseResourcePath, verbOf } from '../../../src/devcluster/model/request.ts';
 import type { CallList, CallStep } from './steps.ts';
 import { CONTENT_TYPES, NOT_COMPARED_PATH } from './steps.ts';
 

@@ -4,7 +4,7 @@ import { createServer, request } from 'node:https';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { Identity, serverCertificate } from '../../../src/devcluster/identity/identity.ts';
+import { Identity, serverCertificate } from '../../../src/devcluster/identity.ts';
 import type { Pod } from '../../../src/devcluster/model/kinds.ts';
 import { ADMIN } from '../../../src/devcluster/model/request.ts';
 import { temporaryFolder } from '../../support/devcluster.ts';

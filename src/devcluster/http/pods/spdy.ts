@@ -27,7 +27,6 @@ export interface SpdyStream {
   readonly write: (bytes: Buffer) => boolean;
   /** Closes the server's side of the stream. */
   readonly end: () => void;
-  readonly reset: () => void;
 }
 
 export interface SpdyStreamEvents {
@@ -163,11 +162,6 @@ export class SpdySession {
         stream.isEndedByUs = true;
         this.#options.send(dataHead(id, FLAG_FIN, 0));
         if (stream.isEndedByClient) this.#forget(id);
-      },
-      reset: () => {
-        if (!this.#streams.has(id)) return;
-        this.#options.send(control(TYPE.rstStream, 0, words(id, 5)));
-        this.#forget(id);
       },
     };
   }

@@ -10,8 +10,7 @@ import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';
 import { collectionAt, DEPLOYMENTS, REPLICA_SETS } from './kind-places.ts';
-import { controllerReference } from './pod-template.ts';
-import { safeHash } from './safe-hash.ts';
+import { controllerReference, safeHash, resolvePercentage } from './pod-template.ts';
 
 const HASH_LABEL = 'pod-template-hash';
 const REVISION = 'deployment.kubernetes.io/revision';
@@ -227,10 +226,6 @@ function updateTimeOf({ type, reason, message }: Condition, before: readonly Con
 
 function revisionOf(set: ReplicaSet): number {
   return Number(set.metadata.annotations?.[REVISION] ?? '0');
-}
-
-function resolvePercentage(value: string | number, of: number, round: (value: number) => number): number {
-  return typeof value === 'number' ? value : round((Number.parseInt(value, 10) / 100) * of);
 }
 
 function sum(sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number): number {

@@ -8,6 +8,7 @@ import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';
 import { BUDGETS, collectionAt, DEPLOYMENTS, PODS, REPLICA_SETS, STATEFUL_SETS } from './kind-places.ts';
+import { resolvePercentage } from './pod-template.ts';
 
 /** If an allowed eviction has not happened after this time, it no longer counts. */
 const DISRUPTION_SECONDS = 120;
@@ -78,12 +79,15 @@ export class DisruptionController implements Controller {
   ): { readonly expectedPods: number; readonly desiredHealthy: number } {
     if (spec.maxUnavailable !== undefined) {
       const expectedPods = this.#scaleOf(pods);
-      return { expectedPods, desiredHealthy: Math.max(0, expectedPods - resolvePercentage(spec.maxUnavailable, expectedPods)) };
+      return {
+        expectedPods,
+        desiredHealthy: Math.max(0, expectedPods - resolvePercentage(spec.maxUnavailable, expectedPods, Math.ceil)),
+      };
     }
     if (spec.minAvailable === undefined) return { expectedPods: pods.length, desiredHealthy: pods.length };
     if (typeof spec.minAvailable === 'number') return { expectedPods: pods.length, desiredHealthy: spec.minAvailable };
     const expectedPods = this.#scaleOf(pods);
-    return { expectedPods, desiredHealthy: resolvePercentage(spec.minAvailable, expectedPods) };
+    return { expectedPods, desiredHealthy: resolvePercentage(spec.minAvailable, expectedPods, Math.ceil) };
   }
 
   /** Returns the desired number of replicas of the pods' controllers, including pods that do not exist yet. */
@@ -108,12 +112,6 @@ export class DisruptionController implements Controller {
 function isOf(budget: DisruptionBudget, pod: Pod): boolean {
   const selector = labelSelectorOf(budget.spec.selector);
   return selector !== null && selects(selector, pod.metadata.labels);
-}
-
-/** Percentages are rounded up. */
-export function resolvePercentage(value: string | number, of: number): number {
-  if (typeof value === 'number') return value;
-  return Math.ceil((Number.parseInt(value, 10) / 100) * of);
 }
 
 function allowedCondition(allowed: number, budget: DisruptionBudget): Condition {

@@ -104,13 +104,13 @@ export class GarbageCollector implements Controller {
     if (solid.length > 0) {
       if (solid.length === references.length) return;
       const ownerReferences = solid.map(({ reference }) => reference);
-      this.#client.merge(placeOf(type), keyOf(object), { metadata: { uid, ownerReferences } });
+      this.#client.merge(type, keyOf(object), { metadata: { uid, ownerReferences } });
       return;
     }
     // An owner in foreground deletion also waits for the dependents of this object.
     const hasOwn = this.#placesOwnedBy(object).length > 0;
     const propagation = waiting.length > 0 && hasOwn ? 'Foreground' : 'Background';
-    this.#client.delete(placeOf(type), keyOf(object), { uid, propagation });
+    this.#client.delete(type, keyOf(object), { uid, propagation });
   }
 
   #completeDeletion(object: StoredObject, type: ResourceType): void {
@@ -129,7 +129,7 @@ export class GarbageCollector implements Controller {
     const object = this.#client.api.store.get(place.collection, place);
     if (type === null || object === null) return;
     const ownerReferences = (object.metadata.ownerReferences ?? []).filter((reference) => reference.uid !== uid);
-    this.#client.merge(placeOf(type), place, { metadata: { uid: object.metadata.uid, ownerReferences } });
+    this.#client.merge(type, place, { metadata: { uid: object.metadata.uid, ownerReferences } });
   }
 
   #isBlocking(place: Place, uid: string): boolean {
@@ -142,14 +142,10 @@ export class GarbageCollector implements Controller {
 
   #dropFinalizer(object: StoredObject, type: ResourceType, finalizer: string): void {
     const finalizers = (object.metadata.finalizers ?? []).filter((name) => name !== finalizer);
-    this.#client.merge(placeOf(type), keyOf(object), { metadata: { uid: object.metadata.uid, finalizers } });
+    this.#client.merge(type, keyOf(object), { metadata: { uid: object.metadata.uid, finalizers } });
   }
 }
 
 function isWaiting(owner: StoredObject): boolean {
   return isTerminating(owner) && owner.metadata.finalizers?.includes(FOREGROUND) === true;
-}
-
-function placeOf({ group, version, plural, kind }: ResourceType) {
-  return { group, version, plural, kind };
 }

@@ -1,13 +1,14 @@
 /** Creates pods from a template, and counts them for controllers. */
+import { createHash } from 'node:crypto';
 import type { JsonObject } from '../../../base/json.ts';
 import type { Pod, PodTemplate } from '../kinds.ts';
 import { conditionOf, isPodReady } from '../kinds.ts';
-import { controllerOf, isTerminating } from '../objects.ts';
+import { controllerOf, isTerminating, keyOf } from '../objects.ts';
 import type { OwnerReference, StoredObject } from '../objects.ts';
 import { labelSelectorOf, selects } from '../selectors.ts';
 import type { ModelClient } from './client.ts';
 import { PODS } from './kind-places.ts';
-import { keyOf } from '../objects.ts';
+import { canonicalJson } from '../../../base/json.ts';
 
 export function controllerReference(owner: StoredObject): OwnerReference {
   const { name, uid } = owner.metadata;
@@ -79,4 +80,18 @@ export function msUntilAvailable(pod: Pod, minReadySeconds: number, nowMs: numbe
 
 export function isTerminalPod(pod: Pod): boolean {
   return pod.status.phase === 'Failed' || pod.status.phase === 'Succeeded';
+}
+
+/** A number of pods, given as it is or as a percentage of `of`. */
+export function resolvePercentage(value: string | number, of: number, round: (value: number) => number): number {
+  return typeof value === 'number' ? value : round((Number.parseInt(value, 10) / 100) * of);
+}
+
+const LETTERS = 'bcdfghjklmnpqrstvwxz2456789';
+const LENGTH = 10;
+
+/** Hashes text for the names of revisions and ReplicaSets. Like Kubernetes, it uses an alphabet without vowels. */
+export function safeHash(value: unknown): string {
+  const digest = createHash('sha256').update(canonicalJson(value)).digest();
+  return Array.from(digest.subarray(0, LENGTH), (byte) => LETTERS.charAt(byte % LETTERS.length)).join('');
 }

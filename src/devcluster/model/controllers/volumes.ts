@@ -96,23 +96,19 @@ export class VolumeController implements Controller {
     const waits = storageClass?.volumeBindingMode === 'WaitForFirstConsumer' && this.#selectedNode(claim) === null;
     if (reserved !== undefined) this.#bind(claim, reserved);
     else if (waits)
-      this.#event(claim, 'Normal', 'WaitForFirstConsumer', 'waiting for first consumer to be created before binding');
+      this.#client.event(claim, 'Normal', 'WaitForFirstConsumer', 'waiting for first consumer to be created before binding');
     else {
       const found = smallest(volumes.filter((volume) => this.#fits(volume, claim)));
       if (found !== undefined) this.#bind(claim, found);
       else if (storageClass !== null) this.#provision(claim, storageClass);
       else
-        this.#event(
+        this.#client.event(
           claim,
           'Normal',
           'FailedBinding',
           'no persistent volumes available for this claim and no storage class is set',
         );
     }
-  }
-
-  #event(claim: Claim, type: 'Normal' | 'Warning', reason: string, message: string): void {
-    this.#client.event(claim, type, reason, message);
   }
 
   #classOf({ spec }: Claim): StorageClass | null {
@@ -137,7 +133,7 @@ export class VolumeController implements Controller {
     const provisioner = this.#settings.provisioners.get(storageClass.provisioner);
     if (provisioner === undefined) {
       const message = `Waiting for a volume to be created either by the external provisioner '${storageClass.provisioner}' or manually by the system administrator.`;
-      this.#event(claim, 'Normal', 'ExternalProvisioning', message);
+      this.#client.event(claim, 'Normal', 'ExternalProvisioning', message);
       return;
     }
     const node = this.#selectedNode(claim);
@@ -157,7 +153,7 @@ export class VolumeController implements Controller {
         ...(provisioner.nodeBound && hostname !== undefined ? { nodeAffinity: { required: { nodeSelectorTerms: terms } } } : {}),
       },
     });
-    this.#event(claim, 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${volume.metadata.name}`);
+    this.#client.event(claim, 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${volume.metadata.name}`);
     this.#bind(claim, volume);
   }
 
@@ -184,7 +180,7 @@ export class VolumeController implements Controller {
     if (volume === null) {
       if (claim.status.phase === 'Lost') return;
       this.#client.mergeStatus(CLAIMS, keyOf(claim), { phase: 'Lost' });
-      this.#event(claim, 'Warning', 'ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!');
+      this.#client.event(claim, 'Warning', 'ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!');
       return;
     }
     this.#grow(claim, volume);
@@ -203,7 +199,7 @@ export class VolumeController implements Controller {
     const pending = { type: 'FileSystemResizePending', status: 'True', message } as const;
     const conditions = withCondition(claim.status.conditions, pending, this.#client.nowText);
     this.#client.mergeStatus(CLAIMS, keyOf(claim), { conditions });
-    this.#event(claim, 'Normal', 'FileSystemResizeRequired', 'Require file system resize of volume on node');
+    this.#client.event(claim, 'Normal', 'FileSystemResizeRequired', 'Require file system resize of volume on node');
   }
 
   #volume(volume: PersistentVolume | null): void {

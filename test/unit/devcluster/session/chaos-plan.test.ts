@@ -1,7 +1,7 @@
 /** How chaos chooses the next fault. */
 import { describe, expect, test } from '@jest/globals';
-import { FAULT_KINDS, nextFault } from '../../../../src/devcluster/session/chaos-plan.ts';
-import type { FaultKind, ClusterState } from '../../../../src/devcluster/session/chaos-plan.ts';
+import { FAULT_KINDS, nextFault } from '../../../../src/devcluster/session/chaos.ts';
+import type { FaultKind, ClusterState } from '../../../../src/devcluster/session/chaos.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 
 /** Members named `m0`, `m1` …; the first one is the leader unless it is down. */

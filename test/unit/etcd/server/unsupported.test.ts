@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { unsupportedCall } from '../../../../src/etcd/server/unsupported.ts';
+import { unsupportedCall } from '../../../../src/etcd/server/method.ts';
 
 test.each([
   ['/etcdserverpb.Maintenance/Snapshot', '/v3/maintenance/snapshot', 'set spec.backup and create a Backup'],

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { clipped, grid, paintedLine } from '../../../../src/inspect/view/layout.ts';
 import { plain } from '../../../../src/inspect/view/paint.ts';
-import { sparkline } from '../../../../src/inspect/view/sparkline.ts';
+import { sparkline } from '../../../../src/devcluster/live-view/sections.ts';
 import { countText, shortTime } from '../../../../src/inspect/view/time.ts';
 
 test('a sparkline has a bar for each number, a dot for 0, and a full bar for the largest', () => {

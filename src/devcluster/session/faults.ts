@@ -3,7 +3,7 @@ import { signalGroup } from '../supervision/process-identity.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { NODES, PODS } from '../../kubernetes/resources.ts';
 import type { Access } from '../../inspect/access.ts';
-import { POWER_ANNOTATION, POWER_OFF } from './node-power.ts';
+import type { ModelCluster } from '../model/cluster.ts';
 
 /** Containers of the development cluster are local processes, and their container ids contain the process id. */
 const CONTAINER_ID = /^process:\/\/(\d+)$/;
@@ -42,5 +42,39 @@ export async function setNodePower(access: Access, name: string, power: 'off' | 
   } catch (error) {
     if (isKubernetesApiError(error, 'not-found')) return false;
     throw error;
+  }
+}
+
+const POWER_ANNOTATION = 'dev.quorate.io/power';
+const POWER_OFF = 'off';
+
+/**
+ * Switches nodes off and on according to an annotation, which any Kubernetes client can set. `off` cuts the power immediately.
+ * If the annotation is removed or has another value, the node restarts with its disks.
+ */
+export class NodePower {
+  readonly #cluster: ModelCluster;
+  readonly #access: Access;
+  readonly #off = new Set<string>();
+
+  constructor(cluster: ModelCluster, access: Access) {
+    this.#cluster = cluster;
+    this.#access = access;
+  }
+
+  /** Switches nodes according to their current annotations. */
+  async follow(): Promise<void> {
+    for (const { metadata } of await this.#access.all(NODES, null)) {
+      const { name } = metadata;
+      const isOff = metadata.annotations?.[POWER_ANNOTATION] === POWER_OFF;
+      if (isOff === this.#off.has(name)) continue;
+      if (isOff) {
+        this.#off.add(name);
+        this.#cluster.node(name).cutPower();
+      } else {
+        this.#off.delete(name);
+        this.#cluster.node(name).recover();
+      }
+    }
   }
 }

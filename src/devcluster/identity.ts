@@ -5,13 +5,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalsInConstantTime } from '../../system/constant-time.ts';
-import { stringAt } from '../../base/json.ts';
-import type { Pod } from '../model/kinds.ts';
-import { ADMIN } from '../model/request.ts';
-import type { User } from '../model/request.ts';
-import { AUTHORITY_LIFETIME_MS, issueAuthority, issueCertificate } from '../../net/tls/issue.ts';
-import type { KeyPair } from '../../net/tls/issue.ts';
+import { equalsInConstantTime } from '../system/constant-time.ts';
+import { stringAt } from '../base/json.ts';
+import type { Pod } from './model/kinds.ts';
+import { ADMIN } from './model/request.ts';
+import type { User } from './model/request.ts';
+import { AUTHORITY_LIFETIME_MS, issueAuthority, issueCertificate } from '../net/tls/issue.ts';
+import type { KeyPair } from '../net/tls/issue.ts';
 
 export const API_HOST = '127.0.0.1';
 const NAME = 'quorate-devcluster';
