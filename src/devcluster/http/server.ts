@@ -148,7 +148,7 @@ export class ApiHttpServer {
       if (place === null || place.plural !== 'pods' || this.#podCalls === null) throw noSuchPath();
       // Clients open a WebSocket with GET, so this is the verb to authorize.
       this.#authorize(user, place, url, 'get');
-      this.#podCalls.upgrade(place, url, incoming, socket, head);
+      this.#podCalls.upgrade(place, url, { incoming, socket, head });
     } catch (error) {
       const failure = error instanceof URIError ? badRequest('the path contains an invalid escape sequence') : error;
       if (!(failure instanceof ApiFailure)) throw error;

@@ -33,7 +33,7 @@ class Client {
 
   constructor(refuses = false) {
     this.session = new SpdySession({
-      send: (bytes) => this.sent.push(bytes) > 0,
+      send: (bytes) => void this.sent.push(bytes),
       onError: (reason) => this.told.push(`broken: ${reason}`),
       onStream: (stream) => {
         const { streamtype = '', port = '' } = stream.headers;

@@ -3,53 +3,41 @@
  * its stream. There is no terminal: with `tty`, stderr is sent as stdout.
  */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { IncomingMessage } from 'node:http';
-import type { Readable, Duplex } from 'node:stream';
 import { signalGroup } from '../../supervision/process-identity.ts';
-import { negotiatedProtocol, WebSocketServerSide } from './web-socket.ts';
+import { negotiatedProtocol, acceptWebSocket, forward, sendOn, NORMAL_CLOSURE } from './web-socket.ts';
+import type { Upgrade } from './web-socket.ts';
 
 const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 const CHANNEL = { stdin: 0, stdout: 1, stderr: 2, verdict: 3, resize: 4, close: 255 } as const;
 
-/** Returns false if the client supports neither protocol. */
+/** @throws ApiFailure 400 if the client supports neither protocol, and what `start` throws */
 export function attachTo(
-  child: () => ChildProcessWithoutNullStreams,
+  start: () => ChildProcessWithoutNullStreams,
   query: { readonly stdin: boolean; readonly tty: boolean },
-  incoming: IncomingMessage,
-  socket: Duplex,
-  head: Buffer,
-): boolean {
-  const protocol = negotiatedProtocol(incoming, PROTOCOLS);
-  if (protocol === null) return false;
-  const running = child();
+  upgrade: Upgrade,
+): void {
+  const protocol = negotiatedProtocol(upgrade, PROTOCOLS);
+  const running = start();
   const { pid } = running;
-  const webSocket = new WebSocketServerSide(incoming, socket, head, protocol, {
-    onMessage: (message) => {
-      if (message[0] === CHANNEL.stdin) running.stdin.write(message.subarray(1));
-      if (message[0] === CHANNEL.close && message[1] === CHANNEL.stdin) running.stdin.end();
-    },
-    onClose: () => {
-      if (pid !== undefined) signalGroup(pid, 'SIGKILL');
-    },
+  upgrade.socket.once('close', () => {
+    if (pid !== undefined) signalGroup(pid, 'SIGKILL');
   });
-  const pass = (stream: Readable, channel: number): void => {
-    stream.on('data', (chunk: Buffer) => {
-      if (webSocket.send(Buffer.concat([Buffer.from([channel]), chunk]))) return;
-      stream.pause();
-      webSocket.whenDrained(() => stream.resume());
-    });
-  };
-  pass(running.stdout, CHANNEL.stdout);
-  pass(running.stderr, query.tty ? CHANNEL.stdout : CHANNEL.stderr);
   running.stdin.on('error', () => undefined);
   if (!query.stdin) running.stdin.end();
-  const finish = (verdict: object): void => {
-    webSocket.send(Buffer.concat([Buffer.from([CHANNEL.verdict]), Buffer.from(JSON.stringify(verdict))]));
-    webSocket.close();
-  };
-  running.on('error', (error) => finish(failure('InternalError', `failed to run the command: ${error.message}`, [])));
-  running.on('close', (code) => finish(exitStatusOf(code ?? 137)));
-  return true;
+  acceptWebSocket(upgrade, protocol, (webSocket) => {
+    webSocket.on('message', (message: Buffer) => {
+      if (message[0] === CHANNEL.stdin) running.stdin.write(message.subarray(1));
+      if (message[0] === CHANNEL.close && message[1] === CHANNEL.stdin) running.stdin.end();
+    });
+    forward(running.stdout, upgrade, (chunk) => sendOn(webSocket, CHANNEL.stdout, chunk));
+    forward(running.stderr, upgrade, (chunk) => sendOn(webSocket, query.tty ? CHANNEL.stdout : CHANNEL.stderr, chunk));
+    const finish = (verdict: object): void => {
+      sendOn(webSocket, CHANNEL.verdict, Buffer.from(JSON.stringify(verdict)));
+      webSocket.close(NORMAL_CLOSURE);
+    };
+    running.on('error', (error) => finish(failure('InternalError', `failed to run the command: ${error.message}`, [])));
+    running.on('close', (code) => finish(exitStatusOf(code ?? 137)));
+  });
 }
 
 function exitStatusOf(exitCode: number): object {

@@ -1,6 +1,5 @@
 /** Serves the calls that a pod answers instead of the API: logs, proxied requests, forwarded ports and commands. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Duplex } from 'node:stream';
 import type { Address } from '../../../base/address-book.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { ApiFailure, badRequest, notFound } from '../../model/failure.ts';
@@ -14,6 +13,7 @@ import { containerOf } from './pod-access.ts';
 import type { PodAccess } from './pod-access.ts';
 import { forwardPorts } from './port-forward.ts';
 import { forwardRequest } from './proxy.ts';
+import type { Upgrade } from './web-socket.ts';
 
 export interface PodCallsOptions {
   readonly store: Store;
@@ -55,14 +55,14 @@ export class PodCalls {
   }
 
   /** Handles a call that upgrades its connection. @throws ApiFailure */
-  upgrade(place: ResourcePath, url: URL, incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
+  upgrade(place: ResourcePath, url: URL, upgrade: Upgrade): void {
     const pod = this.#pod(place, place.name ?? '');
-    if (place.subresource === 'portforward') this.#forward(pod, url, incoming, socket, head);
-    else if (place.subresource === 'exec') this.#exec(pod, url, incoming, socket, head);
+    if (place.subresource === 'portforward') this.#forward(pod, url, upgrade);
+    else if (place.subresource === 'exec') this.#exec(pod, url, upgrade);
     else throw badRequest(`${place.subresource ?? 'this'} is not supported over a web socket; use exec or portforward`);
   }
 
-  #forward(pod: Pod, { searchParams }: URL, incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
+  #forward(pod: Pod, { searchParams }: URL, upgrade: Upgrade): void {
     const { podIP } = pod.status;
     if (podIP === undefined || pod.status.phase !== 'Running') {
       throw badRequest(`unable to forward port because pod is not running. Current status=${pod.status.phase}`);
@@ -73,10 +73,10 @@ export class PodCalls {
     if (ports.some((port) => !Number.isInteger(port) || port < 1 || port > 65_535))
       throw badRequest('ports: must be port numbers');
     const forwarding = { podAccess: this.#options.podAccess, address: podIP, ports };
-    if (!forwardPorts(forwarding, incoming, socket, head)) throw unknownProtocol(incoming);
+    forwardPorts(forwarding, upgrade);
   }
 
-  #exec(pod: Pod, { searchParams }: URL, incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
+  #exec(pod: Pod, { searchParams }: URL, upgrade: Upgrade): void {
     const container = containerOf(pod, searchParams.get('container') ?? '');
     const command = searchParams.getAll('command');
     if (command.length === 0) throw badRequest('you must specify at least one command for the container');
@@ -86,7 +86,7 @@ export class PodCalls {
       if (child === null) throw badRequest(`unable to upgrade connection: container not found ("${container.name}")`);
       return child;
     };
-    if (!attachTo(start, { stdin: isTrue('stdin'), tty: isTrue('tty') }, incoming, socket, head)) throw unknownProtocol(incoming);
+    attachTo(start, { stdin: isTrue('stdin'), tty: isTrue('tty') }, upgrade);
   }
 
   #pod({ namespace }: ResourcePath, name: string): Pod {
@@ -117,9 +117,4 @@ export class PodCalls {
     }
     return { host, port: found.port };
   }
-}
-
-function unknownProtocol({ headers }: IncomingMessage): ApiFailure {
-  const offered = headers['sec-websocket-protocol'] ?? headers.upgrade ?? 'nothing';
-  return badRequest(`unable to upgrade: unsupported protocol: ${offered}`);
 }

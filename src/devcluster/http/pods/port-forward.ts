@@ -3,13 +3,13 @@
  * `SPDY/3.1+portforward.k8s.io`, which kubectl has used since 1.31, each connection has its own pair of streams. With
  * `v4.channel.k8s.io`, the first byte of each message identifies its channel.
  */
-import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import type { WebSocket } from 'ws';
 import type { PodAccess } from './pod-access.ts';
 import { SpdySession } from './spdy.ts';
 import type { SpdyStream, SpdyStreamEvents } from './spdy.ts';
-import { negotiatedProtocol, WebSocketServerSide } from './web-socket.ts';
+import { negotiatedProtocol, acceptWebSocket, NORMAL_CLOSURE, forward, sendOn } from './web-socket.ts';
+import type { Upgrade } from './web-socket.ts';
 
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 const CHANNELS = 'v4.channel.k8s.io';
@@ -21,21 +21,21 @@ export interface Forwarding {
   readonly ports: readonly number[];
 }
 
-/** Returns false if the client supports neither protocol. */
-export function forwardPorts(forwarding: Forwarding, incoming: IncomingMessage, socket: Duplex, head: Buffer): boolean {
-  const protocol = negotiatedProtocol(incoming, [TUNNEL, CHANNELS]);
-  if (protocol === TUNNEL) openTunnel(forwarding, incoming, socket, head);
-  else if (protocol === CHANNELS) openChannels(forwarding, incoming, socket, head);
-  return protocol !== null;
+/** @throws ApiFailure 400 if the client supports neither protocol */
+export function forwardPorts(forwarding: Forwarding, upgrade: Upgrade): void {
+  const protocol = negotiatedProtocol(upgrade, [TUNNEL, CHANNELS]);
+  acceptWebSocket(upgrade, protocol, (webSocket) =>
+    (protocol === TUNNEL ? openTunnel : openChannels)(forwarding, upgrade, webSocket),
+  );
 }
 
-function openTunnel({ podAccess, address }: Forwarding, incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
+function openTunnel({ podAccess, address }: Forwarding, upgrade: Upgrade, webSocket: WebSocket): void {
   /** The error stream of each connection, by request id. The client opens it before the data stream. */
   const errorStreams = new Map<string, SpdyStream>();
   const targets = new Set<Socket>();
   const session = new SpdySession({
     send: (bytes) => webSocket.send(bytes),
-    onError: () => webSocket.close(),
+    onError: () => webSocket.close(NORMAL_CLOSURE),
     onStream: (stream) => {
       const { streamtype, port = '', requestid = '' } = stream.headers;
       if (streamtype === 'error') {
@@ -53,20 +53,14 @@ function openTunnel({ podAccess, address }: Forwarding, incoming: IncomingMessag
       });
     },
   });
-  const webSocket = new WebSocketServerSide(incoming, socket, head, TUNNEL, {
-    onMessage: (message) => session.take(message),
-    onClose: () => {
-      session.close();
-      for (const target of targets) target.destroy();
-    },
+  webSocket.on('message', (message: Buffer) => session.take(message));
+  webSocket.on('close', () => {
+    session.close();
+    for (const target of targets) target.destroy();
   });
 
   function connectStreams(target: Socket, stream: SpdyStream, finish: (message: string | null) => void): SpdyStreamEvents {
-    target.on('data', (chunk: Buffer) => {
-      if (stream.write(chunk)) return;
-      target.pause();
-      webSocket.whenDrained(() => target.resume());
-    });
+    forward(target, upgrade, stream.write);
     let failed: string | null = null;
     target.on('error', (error) => {
       failed = `an error occurred forwarding to the pod: dial tcp ${address}: ${error.message}`;
@@ -80,31 +74,23 @@ function openTunnel({ podAccess, address }: Forwarding, incoming: IncomingMessag
   }
 }
 
-function openChannels({ podAccess, address, ports }: Forwarding, incoming: IncomingMessage, socket: Duplex, head: Buffer): void {
-  const targets: Socket[] = [];
-  const webSocket = new WebSocketServerSide(incoming, socket, head, CHANNELS, {
-    onMessage: (message) => {
-      const channel = message[0] ?? 0;
-      if (channel % 2 === 0) targets[channel / 2]?.write(message.subarray(1));
-    },
-    onClose: () => {
-      for (const target of targets) target.destroy();
-    },
-  });
-  for (const [index, port] of ports.entries()) {
-    const number = Buffer.from([port & 0xff, port >> 8]);
-    const [bytes, errors] = [Buffer.from([2 * index]), Buffer.from([2 * index + 1])];
-    for (const channel of [bytes, errors]) webSocket.send(Buffer.concat([channel, number]));
+function openChannels({ podAccess, address, ports }: Forwarding, upgrade: Upgrade, webSocket: WebSocket): void {
+  const targets: readonly Socket[] = ports.map((port, index) => {
+    const [bytes, errors] = [2 * index, 2 * index + 1];
+    for (const channel of [bytes, errors]) sendOn(webSocket, channel, Buffer.from([port & 0xff, port >> 8]));
     const target = podAccess.dial(address, port);
-    targets.push(target);
-    target.on('data', (chunk: Buffer) => {
-      if (webSocket.send(Buffer.concat([bytes, chunk]))) return;
-      target.pause();
-      webSocket.whenDrained(() => target.resume());
-    });
-    target.on('error', (error) => webSocket.send(Buffer.concat([errors, Buffer.from(error.message)])));
+    forward(target, upgrade, (chunk) => sendOn(webSocket, bytes, chunk));
+    target.on('error', (error) => sendOn(webSocket, errors, Buffer.from(error.message)));
     target.on('close', () => {
-      if (targets.every(({ destroyed }) => destroyed)) webSocket.close();
+      if (targets.every(({ destroyed }) => destroyed)) webSocket.close(NORMAL_CLOSURE);
     });
-  }
+    return target;
+  });
+  webSocket.on('message', (message: Buffer) => {
+    const channel = message[0] ?? 0;
+    if (channel % 2 === 0) targets[channel / 2]?.write(message.subarray(1));
+  });
+  webSocket.on('close', () => {
+    for (const target of targets) target.destroy();
+  });
 }

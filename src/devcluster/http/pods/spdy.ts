@@ -23,8 +23,7 @@ export const SPDY_LIMITS = {
 export interface SpdyStream {
   readonly id: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Returns false if the client reads too slowly. The caller should then wait until the transport has drained. */
-  readonly write: (bytes: Buffer) => boolean;
+  readonly write: (bytes: Buffer) => void;
   /** Closes the server's side of the stream. */
   readonly end: () => void;
 }
@@ -38,8 +37,8 @@ export interface SpdyStreamEvents {
 }
 
 export interface SpdyOptions {
-  /** Sends bytes to the client. Returns false if the client reads too slowly. */
-  readonly send: (bytes: Buffer) => boolean;
+  /** Sends bytes to the client. */
+  readonly send: (bytes: Buffer) => void;
   /** Returns null to reject the stream. */
   readonly onStream: (stream: SpdyStream) => SpdyStreamEvents | null;
   readonly onError: (reason: string) => void;
@@ -153,8 +152,8 @@ export class SpdySession {
       headers,
       write: (bytes) => {
         const stream = this.#streams.get(id);
-        if (stream === undefined || stream.isEndedByUs) return true;
-        return this.#options.send(Buffer.concat([dataHead(id, 0, bytes.length), bytes]));
+        if (stream === undefined || stream.isEndedByUs) return;
+        this.#options.send(Buffer.concat([dataHead(id, 0, bytes.length), bytes]));
       },
       end: () => {
         const stream = this.#streams.get(id);
