@@ -22,7 +22,8 @@ import type {
   ObjectList,
   Resource,
 } from './api.ts';
-import { KubernetesApiError, isKubernetesApiError, malformed } from './errors.ts';
+import { isKubernetesApiError, malformed } from './errors.ts';
+import type { KubernetesApiError } from './errors.ts';
 import { PODS } from './resources.ts';
 import { stringAt, valueAt, isJsonObject } from '../base/json.ts';
 

@@ -9,10 +9,9 @@ import { present } from '../base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../base/ids.ts';
 import type { MemberId } from '../base/ids.ts';
 import { systemClock } from '../system/clock.ts';
-import type { MemberAddress } from './store-folder.ts';
+import type { MemberAddress, StoreFolder } from './store-folder.ts';
 import { readSecret } from '../member/secrets.ts';
 import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../system/command.ts';
-import { StoreFolder } from './store-folder.ts';
 
 export const NO_LEADER = 'no leader is reachable; a majority of the members must be running';
 

@@ -1,9 +1,15 @@
 /** Streams into pods as clients open them: SPDY frames, and the tunnel of `kubectl port-forward`. */
 import { constants, createDeflate, deflateSync, inflateSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
+import { once } from 'node:events';
+import { createServer, get } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
 import { SpdySession, SPDY_LIMITS } from '../../../src/devcluster/http/pods/spdy.ts';
 import { SPDY_DICTIONARY } from '../../../src/devcluster/http/pods/spdy-dictionary.ts';
 import { eventually } from '../../support/system.ts';
+import { acceptWebSocket, negotiatedProtocol } from '../../../src/devcluster/http/pods/web-socket.ts';
+import { listen } from '../../../src/system/listen.ts';
 
 function frame(type: number, flags: number, payload: Buffer): Buffer {
   const head = Buffer.from([0x80, 3, 0, type, flags, payload.length >> 16, (payload.length >> 8) & 0xff, payload.length & 0xff]);
@@ -133,4 +139,25 @@ describe('a SPDY session', () => {
 
 test('a session has the limits that docs/how-it-works/kubernetes-model.md documents', () => {
   expect(SPDY_LIMITS).toEqual({ frameBytesMax: 1024 * 1024, headerBytesMax: 64 * 1024, streamsMax: 512 });
+});
+
+test("a WebSocket accepts the protocol of kubectl's tunnel, although its name is not a valid token", async () => {
+  const tunnel = 'SPDY/3.1+portforward.k8s.io';
+  const server = createServer().on('upgrade', (incoming: IncomingMessage, socket: Duplex, head: Buffer) => {
+    const upgrade = { incoming, socket, head };
+    acceptWebSocket(upgrade, negotiatedProtocol(upgrade, [tunnel]), (webSocket) => webSocket.terminate());
+  });
+  const port = await listen(server, { host: '127.0.0.1', port: 0 });
+  const headers = {
+    connection: 'Upgrade',
+    upgrade: 'websocket',
+    'sec-websocket-version': '13',
+    'sec-websocket-key': Buffer.alloc(16).toString('base64'),
+    'sec-websocket-protocol': `unknown, ${tunnel}`,
+  };
+  const request = get({ host: '127.0.0.1', port, headers });
+  const [response] = (await Promise.race([once(request, 'upgrade'), once(request, 'response')])) as [IncomingMessage];
+  response.socket.destroy();
+  server.close();
+  expect([response.statusCode, response.headers['sec-websocket-protocol']]).toEqual([101, tunnel]);
 });

@@ -32,7 +32,10 @@ export function acceptWebSocket(
   protocol: string,
   serve: (webSocket: WebSocket) => void,
 ): void {
-  const server = new WebSocketServer({ noServer: true, maxPayload: MESSAGE_BYTES_MAX, handleProtocols: () => protocol });
+  const server = new WebSocketServer({ noServer: true, maxPayload: MESSAGE_BYTES_MAX });
+  // The name of kubectl's tunnel has a slash, which RFC 6455 forbids and the library rejects. So the library never sees the protocols.
+  delete incoming.headers['sec-websocket-protocol'];
+  server.on('headers', (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
   // After an error, the socket closes.
   server.handleUpgrade(incoming, socket, head, (webSocket) => serve(webSocket.on('error', () => undefined)));
 }
