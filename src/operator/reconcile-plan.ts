@@ -138,10 +138,7 @@ const alsoAnnounced: ReadonlySet<ActionType> = new Set([
   'recreate-stateful-set',
 ]);
 
-/**
- * The steps that create a Kubernetes event, and its reason; docs/reference/events.md lists them.
- * Null: this step creates no event.
- */
+/** The reason of the step's Kubernetes event (docs/reference/events.md); null if it creates none. */
 export function announcementOf(step: Action): EventReason | null {
   if (!isDisruptive(step) && !alsoAnnounced.has(step.type)) return null;
   const name = step.type.replace(/(^|-)([a-z])/g, (_match, _dash, letter: string) => letter.toUpperCase());

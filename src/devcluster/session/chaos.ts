@@ -159,7 +159,6 @@ export interface ClusterState {
 }
 
 /**
- * Chooses the next fault of `quorate-dev chaos` at random. A majority always stays up, so that writes continue.
  * Chooses a type of fault, and then a pod or node for it. Returns null if every possible fault would leave no majority. The
  * same seed and the same cluster state always give the same fault.
  */

@@ -129,8 +129,7 @@ interface Leftovers {
 
 /**
  * Cleans up after devclusters that were killed together with their supervisor. It removes their temporary folders and kills the
- * processes that are recorded there.
- * Kills the processes and removes the folders. Skips folders of other users and of running devclusters.
+ * processes that are recorded there. Skips folders of other users and of running devclusters.
  * @param parent the folder that contains the temporary folders
  */
 export async function removeLeftovers(parent: string, prefix: string): Promise<Leftovers> {

@@ -4,10 +4,10 @@ import { assertNever } from '../../base/assert.ts';
 import type { Choice, Exceeded, Improvement, Needs, Setting } from '../../advisor/advice.ts';
 import type { Loss } from '../../advisor/forecast.ts';
 import { latencyText, minutesText } from './charts.ts';
-import { columns } from './layout.ts';
 import type { Cell } from './layout.ts';
 import type { Paint } from './paint.ts';
 import { counted, countText, shortTime } from './time.ts';
+import { table } from './layout.ts';
 
 /** A predicted value, and the value measured on the running cluster. */
 export interface Comparison {
@@ -69,7 +69,7 @@ function choiceTable(choices: readonly Choice[], paint: Paint): readonly string[
     { text: lossText(choice.loss) },
     { text: choice.exceeds.map((limit) => OPTION_OF[limit]).join(' '), meaning: 'warning' },
   ]);
-  return columns([header.map((text) => ({ text, meaning: 'faint' as const })), ...rows], paint);
+  return table(header, rows, paint);
 }
 
 const OPTION_OF: Readonly<Record<Exceeded, string>> = {
@@ -113,19 +113,12 @@ export function reasonFor({ protocol, members, loss, exceeds, meanMs, stalenessM
 function liveLines({ name, measuredSeconds, comparisons }: NonNullable<Advice['live']>, paint: Paint): readonly string[] {
   const text = (value: number, unit: Comparison['unit']): string => (unit === 'ms' ? latencyText(value) : value.toFixed(1));
   const header = [`${name}, over ${shortTime(measuredSeconds * 1_000)}`, 'PREDICTED', 'MEASURED'];
-  const rows = comparisons.map(({ name: what, predicted, measured, unit }) => [
-    what,
-    text(predicted, unit),
-    text(measured, unit),
-  ]);
-  const table = columns(
-    [
-      header.map((cell) => ({ text: cell, meaning: 'faint' as const })),
-      ...rows.map((row) => row.map((cell) => ({ text: cell }))),
-    ],
-    paint,
+  const rows = comparisons.map(({ name: what, predicted, measured, unit }) =>
+    [what, text(predicted, unit), text(measured, unit)].map((cell) => ({ text: cell })),
   );
-  return rows.length > 0 ? table : [`Nothing was written to ${name} since its members started, so there is nothing to compare.`];
+  return rows.length > 0
+    ? table(header, rows, paint)
+    : [`Nothing was written to ${name} since its members started, so there is nothing to compare.`];
 }
 
 const ADVICE_OF: Readonly<Record<Setting, (after: Improvement['after']) => string>> = {

@@ -1,9 +1,9 @@
 /** `kubectl quorate events`: the events of a cluster and its child objects, newest last. */
 import type { KubernetesObject, ObjectReference } from '../../kubernetes/objects.ts';
 import { memberOfClaim, shardOfMember } from '../../operator/render/names.ts';
-import { columns } from './layout.ts';
 import type { Paint } from './paint.ts';
 import { since } from './time.ts';
+import { table } from './layout.ts';
 
 /** An event of events.k8s.io/v1. Those written through the older core/v1 API have times and counts in the `deprecated` fields. */
 export type SeenEvent = KubernetesObject & {
@@ -80,10 +80,7 @@ function timeOf({ lastSeen }: EventRow): number {
 
 export function eventsTable(rows: readonly EventRow[], paint: Paint, nowMs: number): string {
   if (rows.length === 0) return 'No events. By default, Kubernetes keeps events for one hour.\n';
-  const header = ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'COUNT', 'MESSAGE'].map((text) => ({
-    text,
-    meaning: 'faint' as const,
-  }));
+  const header = ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'COUNT', 'MESSAGE'];
   const cells = rows.map((row) => [
     { text: since(row.lastSeen, nowMs) },
     { text: row.type, meaning: row.type === 'Warning' ? ('warning' as const) : undefined },
@@ -92,5 +89,5 @@ export function eventsTable(rows: readonly EventRow[], paint: Paint, nowMs: numb
     { text: String(row.count) },
     { text: row.note.replaceAll(/\s*\n\s*/g, ' ') },
   ]);
-  return `${columns([header, ...cells], paint).join('\n')}\n`;
+  return `${table(header, cells, paint).join('\n')}\n`;
 }

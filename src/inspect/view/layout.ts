@@ -19,6 +19,11 @@ export function columns(rows: readonly Line[], paint: Paint = plain): readonly s
   return grid(rows).map((line) => paintedLine(line, paint));
 }
 
+/** Like `columns`, below a row of titles. */
+export function table(titles: readonly string[], rows: readonly Line[], paint: Paint): readonly string[] {
+  return columns([titles.map((text): Cell => ({ text, meaning: 'faint' })), ...rows], paint);
+}
+
 /** Like `columns`, but without colours. */
 export function grid(rows: readonly Line[]): readonly Line[] {
   const widths: number[] = [];

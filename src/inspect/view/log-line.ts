@@ -1,5 +1,6 @@
 /** `kubectl quorate logs`: formats a JSON log line of a member. Other lines stay unchanged. */
 import type { Meaning, Paint } from './paint.ts';
+import { jsonOrText, isJsonObject } from '../../base/json.ts';
 
 /** Fields at the start of the line, and fields that are omitted; all others follow as `key=value`. */
 const HEAD: ReadonlySet<string> = new Set(['level', 'time', 'event', 'msg', 'version', 'member']);
@@ -39,12 +40,8 @@ function timeText(time: unknown): string {
 
 function recordOf(line: string): Readonly<Record<string, unknown>> | null {
   if (!line.startsWith('{')) return null;
-  try {
-    const parsed: unknown = JSON.parse(line);
-    return typeof parsed === 'object' && parsed !== null ? Object.fromEntries(Object.entries(parsed)) : null;
-  } catch {
-    return null;
-  }
+  const parsed = jsonOrText(line);
+  return isJsonObject(parsed) ? parsed : null;
 }
 
 function valueText(value: unknown): string {

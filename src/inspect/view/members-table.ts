@@ -3,10 +3,10 @@ import type { NodeStatus } from '../../api/node-status.ts';
 import type { MemberRole } from '../../api/storage-cluster.ts';
 import type { ConfirmedLeader, NodeObservation } from '../../operator/plan/observation.ts';
 import { bytesText } from './bytes.ts';
-import { columns } from './layout.ts';
 import type { Cell } from './layout.ts';
 import type { Paint } from './paint.ts';
 import { meaningOfRole } from './status-tree.ts';
+import { table } from './layout.ts';
 
 /** What `-o json` and `-o yaml` print: fields are added, never renamed; null is unknown. */
 export interface MemberRow {
@@ -108,7 +108,7 @@ export function membersTable(rows: readonly MemberRow[], paint: Paint): string {
     { text: row.version ?? '?' },
     { text: row.message ?? '', meaning: 'warning' },
   ]);
-  return `${columns([header.map((text) => ({ text, meaning: 'faint' as const })), ...cells], paint).join('\n')}\n`;
+  return `${table(header, cells, paint).join('\n')}\n`;
 }
 
 function numberCell(value: number | null): Cell {

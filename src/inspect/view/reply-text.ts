@@ -111,8 +111,6 @@ function* rawLines(reply: ReceivedReply): Generator<Buffer> {
       yield Buffer.from(reply.message);
       return;
     case 'integer':
-      yield Buffer.from(String(reply.value));
-      return;
     case 'boolean':
       yield Buffer.from(String(reply.value));
       return;

@@ -3,9 +3,9 @@ import type { ConfirmedLeader } from '../../operator/plan/observation.ts';
 import { countSlots, joinRanges, slotsText } from '../../base/slots.ts';
 import { bytesText } from './bytes.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { columns } from './layout.ts';
 import type { Cell } from './layout.ts';
 import type { Paint } from './paint.ts';
+import { table } from './layout.ts';
 
 /** What `-o json` and `-o yaml` print: fields are added, never renamed; null is unknown. */
 export interface ShardRow {
@@ -77,7 +77,7 @@ export function shardsTable({ shards, progress, warnings }: ShardsView, paint: P
     { text: moveText(row), meaning: 'warning' },
   ]);
   const lines = [
-    ...columns([header.map((text) => ({ text, meaning: 'faint' as const })), ...rows], paint),
+    ...table(header, rows, paint),
     ...(progress === null ? [] : [`in progress: ${progress}`]),
     ...warnings.map((warning) => paint('warning', `warning: ${warning}`)),
   ];

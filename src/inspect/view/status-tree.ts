@@ -180,7 +180,6 @@ export function meaningOfRole(role: MemberRole): Meaning | undefined {
 
 type Interfaces = NonNullable<ClusterView['interfaces']>;
 
-/** The S3 API and the etcd API in `kubectl quorate status`. */
 function s3Branch(endpoint: string, s3: Interfaces['s3'], paint: Paint): Branch {
   const text = `S3 API  ${endpoint}`;
   if (s3 === undefined) return unobserved(text, paint);

@@ -25,9 +25,6 @@ export interface SimulatedRuntimeOptions {
   /** Starts the program of a container. The program can call `exit` to end the container. */
   readonly program: (request: ContainerRequest, exit: (exit: ContainerExit) => void) => SimulatedProgram;
   readonly hasImage: (image: string) => boolean;
-  readonly pullMs?: number | undefined;
-  readonly sandboxMs?: number | undefined;
-  readonly probeMs?: number | undefined;
 }
 
 interface Simulated {
@@ -38,6 +35,9 @@ interface Simulated {
   readonly vanish: () => void;
 }
 
+const PULL_MS = 100;
+const SANDBOX_MS = 50;
+const PROBE_MS = 1;
 const KILLED: ContainerExit = { exitCode: 137, reason: 'Error' };
 const COMPLETED: ContainerExit = { exitCode: 0, reason: 'Completed' };
 
@@ -53,20 +53,20 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   readonly pull = (_node: string, image: string, _policy: string, done: (outcome: PullOutcome) => void): void => {
-    const { clock, hasImage, pullMs = 100 } = this.#options;
+    const { clock, hasImage } = this.#options;
     const failure: PullOutcome = {
       ok: false,
       reason: 'ErrImagePull',
       message: `rpc error: code = NotFound desc = failed to resolve reference "${image}": not found`,
     };
-    clock.schedule(pullMs, () => done(hasImage(image) ? { ok: true, imageId: `simulated://${image}` } : failure));
+    clock.schedule(PULL_MS, () => done(hasImage(image) ? { ok: true, imageId: `simulated://${image}` } : failure));
   };
 
   readonly createSandbox = (_node: string, _pod: Pod, done: (outcome: SandboxOutcome) => void): void => {
-    const { clock, sandboxMs = 50 } = this.#options;
+    const { clock } = this.#options;
     this.#addresses += 1;
     const address = `10.244.${this.#addresses >> 8}.${this.#addresses & 0xff}`;
-    clock.schedule(sandboxMs, () => done({ ok: true, address }));
+    clock.schedule(SANDBOX_MS, () => done({ ok: true, address }));
   };
 
   readonly removeSandbox = (_node: string, pod: Pod): void => {
@@ -74,7 +74,7 @@ export class SimulatedRuntime implements ContainerRuntime {
   };
 
   readonly start = (request: ContainerRequest, exited: (exit: ContainerExit) => void): RunningContainer => {
-    const { clock, probeMs = 1 } = this.#options;
+    const { clock } = this.#options;
     const id = `simulated://${(this.#started += 1)}`;
     const end = (exit: ContainerExit): void => {
       if (!this.#running.delete(id)) return;
@@ -92,7 +92,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       id,
       stop: (signal) => this.#stop(id, signal),
       probe: (probe, done) => {
-        clock.schedule(probeMs, () =>
+        clock.schedule(PROBE_MS, () =>
           done(this.#running.get(id)?.program.probe(probe) ?? { ok: false, message: 'connection refused' }),
         );
       },
