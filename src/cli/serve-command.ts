@@ -13,11 +13,11 @@ import { lockFolder } from '../disk/folder-lock.ts';
 import { EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
 import { byteCount, wholeNumber } from './option-values.ts';
-import { LocalStore } from '../serve/local-store.ts';
-import type { ReadyStore, StoreSettings } from '../serve/local-store.ts';
-import { isLoopback } from '../serve/ports.ts';
-import { StoreFolder } from '../serve/store-folder.ts';
-import { removeMember } from '../serve/membership.ts';
+import { LocalStore } from '../standalone/local-store.ts';
+import type { ReadyStore, StoreSettings } from '../standalone/local-store.ts';
+import { isLoopback } from '../standalone/ports.ts';
+import { StoreFolder } from '../standalone/store-folder.ts';
+import { removeMember } from '../standalone/membership.ts';
 
 const MIB = 1024 * 1024;
 const MEMBERS_MAX = 7;

@@ -9,7 +9,7 @@ import type { SourceFile } from './source-files.ts';
 const LAYERS = [
   'main.ts devcluster',
   'cli',
-  'console import serve',
+  'console import standalone',
   'inspect',
   'operator server',
   'backup',
@@ -30,12 +30,13 @@ const IO_MODULES = /^(node:)?(fs|net|http|https|dgram|tls|child_process|worker_t
 interface Import {
   readonly from: SourceFile;
   readonly specifier: string;
+  readonly isType?: boolean;
   /** The imported names; empty for `export *`, `import()` and default imports. */
   readonly names: readonly string[];
 }
 
 /** These patterns find all imports and re-exports, because the formatter writes them in one way. */
-const STATIC_IMPORT = /^(?:import|export)\s+(?:type\s+)?(?:([^;'"]*?)\s+from\s+)?'([^']+)'/gm;
+const STATIC_IMPORT = /^(?:import|export)\s+(type\s+)?(?:([^;'"]*?)\s+from\s+)?'([^']+)'/gm;
 const DYNAMIC_IMPORT = /\bimport\(\s*'([^']+)'/g;
 
 function importsOf(file: SourceFile): readonly Import[] {
@@ -45,9 +46,10 @@ function importsOf(file: SourceFile): readonly Import[] {
       .map((name) => name.trim())
       .filter((name) => name !== '');
   return [
-    ...[...file.text.matchAll(STATIC_IMPORT)].map(([, bindings = '', specifier = '']) => ({
+    ...[...file.text.matchAll(STATIC_IMPORT)].map(([, type, bindings = '', specifier = '']) => ({
       from: file,
       specifier,
+      isType: type !== undefined,
       names: namesIn(bindings),
     })),
     ...[...file.text.matchAll(DYNAMIC_IMPORT)].map(([, specifier = '']) => ({
@@ -85,6 +87,18 @@ test.each([
   ['src/unknown/file.ts', '../base/assert.ts'],
 ])('%s may not import %s', (path, specifier) => {
   expect(breachOf({ from: { path, text: '' }, specifier, names: [] })).not.toBeNull();
+});
+
+test('no file needs itself while it is loaded', () => {
+  const checked = new Set<string>();
+  const visit = (path: string, chain: readonly string[]): void => {
+    expect(chain).not.toContain(path);
+    if (checked.has(path)) return;
+    for (const target of imports.filter(({ from, isType }) => from.path === path && !isType).map(targetOf))
+      if (target !== null) visit(target, [...chain, path]);
+    checked.add(path);
+  };
+  for (const { path } of sources) visit(path, []);
 });
 
 test('relative imports contain the file extension', () => {

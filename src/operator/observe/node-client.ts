@@ -16,7 +16,7 @@ import { LABELS, PORTS } from '../../api/constants.ts';
 import type { Result } from '../../base/result.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
 import { memberHost } from '../render/tls.ts';
-import type { ShardCall } from '../sharding/plan.ts';
+import type { ShardCall } from '../plan/slot-moves.ts';
 
 export interface NodeAddress {
   readonly host: string;

@@ -3,7 +3,7 @@ import { LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { CLAIMS, DISRUPTION_BUDGETS, PODS, STATEFUL_SETS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
-import type { ShardCall } from '../sharding/plan.ts';
+import type { ShardCall } from '../plan/slot-moves.ts';
 import { assertNever, present } from '../../base/assert.ts';
 import { countSlots } from '../../base/slots.ts';
 import { eventSubject } from '../execute/execute.ts';

@@ -2,7 +2,7 @@
 import type { ShardReport } from '../../api/shards.ts';
 import { countSlots, joinRanges, SLOTS } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
-import type { ShardObservation } from './plan.ts';
+import type { ShardObservation } from './slot-moves.ts';
 
 const MIB = 1024 * 1024;
 

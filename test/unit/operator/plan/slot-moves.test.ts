@@ -1,9 +1,9 @@
 /** The planner, on a model in which every call succeeds at once. */
 import { describe, expect, test } from '@jest/globals';
 import type { ShardReport } from '../../../../src/api/shards.ts';
-import { MOVE_BYTES_MAX } from '../../../../src/operator/sharding/balance.ts';
-import { planShards } from '../../../../src/operator/sharding/plan.ts';
-import type { ShardObservation, ShardPlan } from '../../../../src/operator/sharding/plan.ts';
+import { MOVE_BYTES_MAX } from '../../../../src/operator/plan/slot-balance.ts';
+import { planShards } from '../../../../src/operator/plan/slot-moves.ts';
+import type { ShardObservation, ShardPlan } from '../../../../src/operator/plan/slot-moves.ts';
 import { countSlots, otherSlots, SlotMap, SLOTS, slotsText, slotsWithout } from '../../../../src/base/slots.ts';
 import type { SlotRange } from '../../../../src/base/slots.ts';
 

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest, ShardReport } from '../../api/shards.ts';
 import { otherSlots, SlotMap } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
-import { balance } from './balance.ts';
+import { balance } from './slot-balance.ts';
 
 export interface ShardObservation {
   readonly number: number;
