@@ -588,7 +588,7 @@ function listFolder(folder: FolderNode, prefix: string): { readonly path: string
 /** The innermost stack frame in src/disk, as `file function:line`. */
 function callSite(): string {
   for (const line of (new Error('site').stack ?? '').split('\n')) {
-    const match = /at (?:async )?(?:(\S+) )?.*\/src\/wal\/([a-z-]+)\.ts:(\d+):(\d+)/.exec(line);
+    const match = /at (?:async )?(?:(\S+) )?.*\/src\/disk\/([a-z-]+)\.ts:(\d+):(\d+)/.exec(line);
     if (match) return `${match[2] ?? ''} ${match[1] ?? ''} ${match[3] ?? ''}:${match[4] ?? ''}`;
   }
   return 'elsewhere';
