@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
 import { passwordHash } from '../../src/users/users-file.ts';
 import { PASSWORD } from './local-cluster.ts';
+import { errnoOf } from '../../src/disk/errno.ts';
 import type { LocalMember } from './local-cluster.ts';
 
 export const S3_KEYS = { accessKeyId: 'default', secretAccessKey: passwordHash(PASSWORD) };
@@ -44,6 +45,18 @@ export async function responseOf(response: Response): Promise<S3Response> {
 
 /** The paths of the complete chunk files of a member. */
 export function chunkFiles({ folder }: LocalMember): string[] {
-  const paths = readdirSync(join(folder, 'chunks'), { recursive: true, encoding: 'utf8' });
-  return paths.filter((path) => /[0-9a-f]{32}\.\d+$/.test(path)).map((path) => join(folder, 'chunks', path));
+  return filesIn(join(folder, 'chunks')).filter((path) => /[0-9a-f]{32}\.\d+$/.test(path));
+}
+
+/** A running member may remove a subfolder after it was listed. */
+function filesIn(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    try {
+      return entry.isDirectory() ? filesIn(path) : [path];
+    } catch (error) {
+      if (errnoOf(error) === 'ENOENT') return [];
+      throw error;
+    }
+  });
 }
