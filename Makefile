@@ -123,7 +123,7 @@ long: install node
 	  $(if $(TEST_MS_MAX),--testTimeout $(TEST_MS_MAX)) $(call report,long)
 
 # The long tests that start processes. They often wait, so three run at once on two cores.
-processes: install node redis go python s3-servers $(if $(PATHS),,chromium release-tools)
+processes: install node redis newer-servers go python s3-servers $(if $(PATHS),,chromium release-tools)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
 	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \
@@ -195,6 +195,9 @@ debian = @type $(1) >/dev/null 2>&1 || { \
 
 redis:
 	$(call debian,redis-server redis-cli redis-benchmark,redis-server redis-tools)
+
+newer-servers:
+	@for name in valkey redis etcd; do test/support/conda-programs.sh $$name >/dev/null; done
 
 go:
 	$(call debian,go,golang-go)

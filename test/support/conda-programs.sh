@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# Installs a server that Debian lacks from conda-forge, unless it is already there. Prints the folder of its programs.
+set -euo pipefail
+case "${1:-}" in
+  valkey) package=valkey-server=9.1 ;;
+  redis) package=redis-server=8.8 ;;
+  etcd) package=etcd ;;
+  *) echo 'usage: conda-programs.sh valkey|redis|etcd' >&2; exit 2 ;;
+esac
+folder="${XDG_CACHE_HOME:-$HOME/.cache}/quorate/$package"
+folder="${folder//=/-}"
+if [ ! -e "$folder/installed" ]; then
+  type micromamba >/dev/null 2>&1 || { echo "install micromamba first: these tests need $package from conda-forge" >&2; exit 1; }
+  rm -rf "$folder"
+  micromamba create --yes --quiet --prefix "$folder" --channel conda-forge "$package" >&2
+  touch "$folder/installed"
+fi
+echo "$folder/bin"
