@@ -1194,7 +1194,8 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory
-                        fail with OOM; deletes still work. The default, which is also the maximum, is 40% of the memory limit.
+                        fail with OOM, unless spec.eviction makes room; deletes still work. The default, which is also the
+                        maximum, is 40% of the memory limit.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -1236,6 +1237,52 @@ spec:
                       minimum: 1
                       maximum: 100000
                       format: int32
+                eviction:
+                  description: >-
+                    Makes the cluster a cache: when the data reaches limits.dataBytesMax, keys are deleted to make room. Without
+                    it, nothing is evicted, and such writes fail with OOM. It has no effect with versions up to 0.2.0, or until
+                    the feature level is 2.
+                  type: object
+                  properties:
+                    policy:
+                      description: >-
+                        Which keys are evicted, with the values of Redis' maxmemory-policy: allkeys-lru, allkeys-lfu, allkeys-lrm
+                        and allkeys-random; the same with volatile-, and volatile-ttl, which only evict keys that have a time to
+                        live; or noeviction.
+                      type: string
+                      enum:
+                        - noeviction
+                        - allkeys-lru
+                        - allkeys-lfu
+                        - allkeys-lrm
+                        - allkeys-random
+                        - volatile-lru
+                        - volatile-lfu
+                        - volatile-lrm
+                        - volatile-random
+                        - volatile-ttl
+                    databases:
+                      description: If set, only keys in these databases are evicted.
+                      type: array
+                      minItems: 1
+                      maxItems: 256
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 255
+                    prefixes:
+                      description: >-
+                        If set, only keys that start with one of these texts are evicted. They are not patterns. With databases, a
+                        key must match both.
+                      type: array
+                      minItems: 1
+                      maxItems: 32
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 256
+                  required:
+                    - policy
                 podTemplate:
                   description: Changes to the operator's template for the members' pods.
                   type: object

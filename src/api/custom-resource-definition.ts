@@ -147,6 +147,7 @@ const plainWords = [
   'minLength',
   'maxLength',
   'pattern',
+  'minItems',
   'maxItems',
 ] as const;
 const structureWords = ['properties', 'additionalProperties', 'items', 'required', CRD_WORDS, '$schema', 'nullable'];

@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
+import { evictionSettings } from './eviction-field.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
 
@@ -118,13 +119,15 @@ export const nodeSettings = z.strictObject({
     .nullable()
     .default(null)
     .describe('memory that the process may use, in bytes; the default limits are derived from it; 512 MiB by default'),
+  eviction: evictionSettings.optional(),
   limits: limits.partial().default({}),
 });
 export type NodeSettings = DeepReadonly<z.output<typeof nodeSettings>>;
 
 /** The description of each setting, by key. */
 export const NODE_SETTINGS = {
-  ...descriptionsOf(nodeSettings.omit({ limits: true }).shape),
+  ...descriptionsOf(nodeSettings.omit({ limits: true, eviction: true }).shape),
+  ...descriptionsOf(evictionSettings.shape, 'eviction.'),
   ...descriptionsOf(limits.shape, 'limits.'),
 };
 export type NodeSettingKey = keyof typeof NODE_SETTINGS;

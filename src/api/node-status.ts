@@ -174,6 +174,8 @@ const nodeStatus = z.object({
   keys: count,
   dataBytes: count,
   dataBytesMax: count,
+  /** The part of `dataBytes` that may be evicted. Missing unless eviction is in force. */
+  evictableBytes: count.optional(),
   diskFreeBytes: count.nullable(),
   diskTotalBytes: count.nullable(),
   /** What is full; while it is, writes that need more space are rejected (S17). */

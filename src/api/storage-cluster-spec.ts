@@ -6,6 +6,7 @@
 import * as z from 'zod';
 import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
+import { evictionField } from './eviction-field.ts';
 import { clusterId } from './identity.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';
 import { networkPolicyField, serviceField } from './network.ts';
@@ -305,7 +306,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory fail with OOM; deletes still work. The default, which is also the maximum, is 40% of the memory limit.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory fail with OOM, unless spec.eviction makes room; deletes still work. The default, which is also the maximum, is 40% of the memory limit.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),
@@ -330,6 +331,7 @@ export const storageClusterSpecSchema = field(
           .prefault({}),
         'Limits of each member.',
       ),
+      eviction: evictionField,
       podTemplate: field(podTemplateSchema.prefault({}), "Changes to the operator's template for the members' pods."),
     })
     .refine((spec) => spec.version !== undefined || spec.image !== undefined, {

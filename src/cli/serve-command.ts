@@ -12,6 +12,9 @@ import { BUILD_VERSION } from '../base/build.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
+import { EVICTION_POLICIES } from '../base/eviction-policy.ts';
+import { anotherDatabase, anotherPrefix, dataLimitOf, evictionOf, memorySize } from './cache-options.ts';
+import type { CacheOptions } from './cache-options.ts';
 import { byteCount, wholeNumber } from './option-values.ts';
 import { LocalStore } from '../standalone/local-store.ts';
 import type { ReadyStore, StoreSettings } from '../standalone/local-store.ts';
@@ -38,7 +41,7 @@ Examples:
   quorate serve --members 3      a local cluster on the ports 6379 to 6381
   quorate serve --bind 0.0.0.0 --requirepass PASSWORD --join db-1:6379 --secret-file cluster-secret`;
 
-interface ServeOptions {
+interface ServeOptions extends CacheOptions {
   readonly port: number;
   readonly bind: string;
   readonly dir: string;
@@ -68,6 +71,10 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--join <HOST[:PORT]>', 'join the cluster of the member with this Redis address', redisAddress)
     .option('--secret-file <FILE>', 'copy of the file cluster-secret in the folder of that member')
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
+    .option('--maxmemory <SIZE>', 'limit for keys and values, such as 100mb (default: 40% of --memory)', memorySize)
+    .option('--maxmemory-policy <POLICY>', 'evict keys at that limit, such as allkeys-lru', oneOf(...EVICTION_POLICIES))
+    .option('--evict-database <NUMBER>', 'evict only keys in this database; repeat it for more', anotherDatabase)
+    .option('--evict-prefix <TEXT>', 'evict only keys that start with this; repeat it for more', anotherPrefix)
     .option('--s3-port <PORT>', 'also serve the S3 API', port)
     .option('--etcd-port <PORT>', 'also serve the etcd API', port)
     .option('--reads <Quorum|Lease>', 'Lease is faster, but relies on clocks (default: Quorum)', oneOf(...READ_MODES))
@@ -141,14 +148,18 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
         'use `quorate remove-member` while they run, and then delete the folder of that member',
     );
   }
+  const memoryBytes =
+    options.memory ?? Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(usableMemoryBytes() / memberCount / MIB) * MIB);
   return {
+    eviction: evictionOf(options),
+    dataBytesMax: dataLimitOf(options, memoryBytes),
     folder,
     memberCount,
     secret: folder.keepSecret(secret),
     passwordFile: options.requirepass ? folder.write('client-password', options.requirepass) : null,
     bind: options.bind,
     ports: { client: options.port, s3: options.s3Port, etcd: options.etcdPort },
-    memoryBytes: options.memory ?? Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(usableMemoryBytes() / memberCount / MIB) * MIB),
+    memoryBytes,
     join: options.join ?? null,
     logLevel: options.loglevel,
     reads: options.reads,

@@ -8,12 +8,15 @@ import type { MembershipWatch } from './membership/membership-watch.ts';
 import type { WaitHandler } from './membership/wait-handler.ts';
 import type { PeerAddress } from './ports.ts';
 import type { ReadHandler } from './reads/read-handler.ts';
+import { countSharedUses } from './reads/shared-uses.ts';
+import type { Replica } from './replica.ts';
 import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface FrameTargets {
+  readonly replica: Replica;
   readonly commands: CommandHandler;
   readonly reads: ReadHandler;
   readonly replicas: WaitHandler;
@@ -55,6 +58,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'replicas-answer':
       targets.replicas.onAnswer(from.id, frame);
+      return;
+    case 'key-uses':
+      countSharedUses(targets.replica, frame.bytes);
       return;
     case 'busy':
       targets.watchdog.onBusy(from.id, frame.forMs);

@@ -25,6 +25,7 @@ import { ProtocolSwitch } from './membership/protocol-switch.ts';
 import type { PeerAddress, PeerHandler, NodePorts } from './ports.ts';
 import { CommitNotices } from './reads/commit-notices.ts';
 import { ReadHandler } from './reads/read-handler.ts';
+import { shareUses } from './reads/shared-uses.ts';
 import { WaitingReads } from './reads/waiting-reads.ts';
 import { WaitHandler } from './membership/wait-handler.ts';
 import { Replica } from './replica.ts';
@@ -55,6 +56,7 @@ import type { ReplicaParts } from './replica.ts';
 import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
 import type { Catalog } from '../store/catalog.ts';
+import { EvictionSettings } from '../store/eviction/settings.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -155,9 +157,9 @@ export class RunningMember implements PeerHandler {
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
       frame: (from: PeerAddress, frame: PeerFrame) => {
-        const { commands, reads, replicas, membership, channels, watchdog } = this;
+        const { replica, commands, reads, replicas, membership, channels, watchdog } = this;
         const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-        routeFrame({ commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
+        routeFrame({ replica, commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
       },
     };
 
@@ -165,7 +167,8 @@ export class RunningMember implements PeerHandler {
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
     opened.state.superviseBy(this.watchdog, limits.dataBytesMax);
-    const leaderParts = { ...parts, replica: this.replica, numbers, limits, watchdog: this.watchdog };
+    const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
+    const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
     this.leader = new Leader(leaderParts);
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
     this.commitTimes = new CommitTimes(clock);
@@ -437,6 +440,7 @@ export class RunningMember implements PeerHandler {
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);
     this.shards.onTick(nowMs);
+    shareUses(this.replica);
     if (this.#ticks % TICKS_PER_SECOND !== 0) return;
     this.membership.check(this.leaderlessMs);
     this.#checkHealed();

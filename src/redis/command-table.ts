@@ -79,6 +79,9 @@ const rows = [
   ...streamInfoCommands,
 ];
 
+/** As in Redis, they don't protect a key from eviction. */
+const ONLY_LOOKING = new Set(['exists', 'type', 'ttl', 'pttl', 'expiretime', 'pexpiretime', 'object', 'memory']);
+
 const definitions = rows.map((row): CommandDefinition & CommandDescription & { readonly parse: Parse } => {
   const description = describeCommand(row.group, row);
   const { name, flags, categories } = description;
@@ -88,6 +91,7 @@ const definitions = rows.map((row): CommandDefinition & CommandDescription & { r
     nameBytes: Buffer.from(name, 'latin1'),
     isFast,
     isScript: categories.includes('scripting'),
+    usesKeys: !categories.includes('scripting') && !ONLY_LOOKING.has(name),
     isNameAt: (at) =>
       flags.includes('denyoom') && (valueType === 'set' || valueType === 'zset' || (valueType === 'hash' && at % 2 === 0)),
     absoluteDeadlineOf,

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { NodeStatus } from '../api/node-status.ts';
 import { addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
+import type { EvictionChoice } from '../base/eviction-policy.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { pause } from '../base/timing.ts';
 import { systemClock } from '../system/clock.ts';
@@ -37,6 +38,8 @@ export interface StoreSettings {
   readonly logLevel: string;
   readonly reads: string | undefined;
   readonly scriptMsMax: number | undefined;
+  readonly dataBytesMax: number | undefined;
+  readonly eviction: EvictionChoice | undefined;
 }
 
 export interface ReadyStore {
@@ -204,7 +207,7 @@ export class LocalStore {
 
   /** Members read the list of peers again when it changes. */
   #writeFiles(): void {
-    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax } = this.#settings;
+    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction } = this.#settings;
     const { members } = this.#discovery;
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
@@ -216,7 +219,7 @@ export class LocalStore {
         ...{ clientPort: ports.client, peerPort: ports.peer, httpPort: ports.http },
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
         ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
-        ...{ reads, limits: { scriptMsMax } },
+        ...{ reads, eviction, limits: { scriptMsMax, dataBytesMax } },
       };
       folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);
     }

@@ -34,6 +34,7 @@ const NOTIFY_EVENTS = 7;
 const SHARD = 8;
 const SPACE = 9;
 const FORGET_HISTORY = 10;
+const EVICTION = 14;
 
 /** The upper four bits of a command's opcode are the number of its database. */
 const OPCODE_BYTES = 2;
@@ -146,6 +147,8 @@ function operationBytes(operation: Operation): number {
       return OPCODE_BYTES + MEMBER_BYTES + INTEGER_BYTES;
     case 'notify-events':
       return OPCODE_BYTES + 4 + operation.flags.length;
+    case 'eviction':
+      return OPCODE_BYTES + 4 + Buffer.byteLength(operation.text);
     case 'shard':
       return OPCODE_BYTES + 4 + Buffer.byteLength(JSON.stringify(operation.step)) + 4 + operation.payload.length;
     case 'space':
@@ -223,6 +226,8 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number, ga
     }
     case 'notify-events':
       return writeBytes(buffer, Buffer.from(operation.flags, 'latin1'), buffer.writeUInt16LE(NOTIFY_EVENTS, offset));
+    case 'eviction':
+      return writeBytes(buffer, Buffer.from(operation.text), buffer.writeUInt16LE(EVICTION, offset));
     case 'shard': {
       const next = writeBytes(buffer, Buffer.from(JSON.stringify(operation.step)), buffer.writeUInt16LE(SHARD, offset));
       return writeBytes(buffer, operation.payload, next, gaps);
@@ -288,6 +293,8 @@ function readOperation(cursor: Cursor, catalog: Catalog): Operation {
       return { type: 'forget-waiters', member: cursor.member(), currentProcess: cursor.integer() };
     case NOTIFY_EVENTS:
       return { type: 'notify-events', flags: cursor.bytes().toString('latin1') };
+    case EVICTION:
+      return { type: 'eviction', text: cursor.bytes().toString() };
     case SHARD:
       return { type: 'shard', step: parseJson(cursor.bytes()) as ShardStep, payload: cursor.bytes() };
     case SPACE: {

@@ -81,6 +81,8 @@ export class MemoryBudget implements Budget {
   stop: Reply | null = null;
   /** It has begun to change keys, so it gets extra room to finish. */
   hasHeadroom = false;
+  /** Asked if an operation needs this much more than is free. */
+  mayBorrow: (missingBytes: number) => boolean = () => false;
   /** If set, it gets the next script, which then doesn't run yet. */
   onPausableRun: ((run: PausableRun) => void) | null = null;
   readonly #keyspace: Keyspace;
@@ -153,7 +155,8 @@ export class MemoryBudget implements Budget {
   }
 
   hasRoom(bytes: number): boolean {
-    return bytes <= this.#freeBytes + (this.hasHeadroom ? 2 * HEADROOM_SHARE * this.dataBytesMax : 0);
+    const missingBytes = bytes - this.#freeBytes;
+    return missingBytes <= (this.hasHeadroom ? 2 * HEADROOM_SHARE * this.dataBytesMax : 0) || this.mayBorrow(missingBytes);
   }
 
   spendGeneratedBytes(bytes: number): boolean {

@@ -6,6 +6,8 @@ import type { Collection } from './collection.ts';
 import type { ValueType } from './collections.ts';
 import { entryBytes } from './entry.ts';
 import type { Entry } from './entry.ts';
+import type { KeyUsage } from './eviction/key-usage.ts';
+import type { EvictionSettings } from './eviction/settings.ts';
 import { Key } from './key.ts';
 import type { EventClass } from './notifications.ts';
 import type { Scripts } from './scripts.ts';
@@ -29,6 +31,9 @@ export interface KeyspaceView {
   /** Like `bytesOf`, for a part of the value. */
   partOf(value: StringValue, start: number, end: number): Buffer;
   readonly scripts: Scripts;
+  readonly eviction: EvictionSettings;
+  /** Null unless eviction is enabled. */
+  readonly usage: KeyUsage | null;
   /** Runs a command for a script. An error is an error reply, worded as in Redis. */
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
   /** A random integer from 0 to `count` - 1.  */
@@ -185,6 +190,8 @@ export interface CommandDefinition extends CommandInformation {
   readonly isFast: boolean;
   /** EVAL, FCALL and their relatives. */
   readonly isScript: boolean;
+  /** It counts as a use of its keys, which protects them from eviction. */
+  readonly usesKeys: boolean;
   /** Whether the command may add an element with this argument as its name: a member of a set, or a field of a hash. */
   readonly isNameAt: (at: number) => boolean;
   /** The deadline that the command sets, if it names a valid one as a Unix time; otherwise null. */

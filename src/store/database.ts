@@ -4,9 +4,11 @@ import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
 import { NO_KEY, RecordTree } from './record-tree.ts';
 import { Deadlines } from './deadlines.ts';
-import { Entry, entryBytes } from './entry.ts';
+import { Entry, entryAt, entryBytes } from './entry.ts';
+import type { KeyFilter } from './eviction/settings.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
+import type { Pace } from './pace.ts';
 import type { Page } from './page.ts';
 import { loadRecord } from './record.ts';
 import type { RecordLocation } from './record-tree.ts';
@@ -40,6 +42,8 @@ export class Database {
   dataBytes = 0;
   /** The same for each slot; null until there is a key. */
   #slotBytes: Uint32Array | null = null;
+  /** The same for the keys that the last filter matches. */
+  #matching: { readonly filter: KeyFilter; bytes: number } | null = null;
 
   constructor(number: number) {
     this.number = number;
@@ -59,15 +63,31 @@ export class Database {
     this.records.set(key.position, key.bytes, length);
     assert(this.records.size > size, 'a snapshot has each key once');
     const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);
-    this.account(key, accounted);
+    this.account(key, accounted, deadlineMs !== null);
     return accounted;
   }
 
   /** @param bytes negative if the key has become smaller */
-  account({ position }: Key, bytes: number): void {
+  account(key: Key, bytes: number, hasDeadline: boolean): void {
     this.dataBytes += bytes;
-    const slot = slotAt(position);
+    if (this.#matching?.filter.matches(key, hasDeadline)) this.#matching.bytes += bytes;
+    const slot = slotAt(key.position);
     (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;
+  }
+
+  /** The first call with a filter looks at every key. Later ones take constant time. */
+  bytesMatching(filter: KeyFilter, pace: Pace): number {
+    if (filter.matchesAll) return this.dataBytes;
+    if (this.#matching?.filter.text === filter.text) return this.#matching.bytes;
+    pace.count(this.records.size >>> 3);
+    let bytes = 0;
+    for (const place of this.records.recordsFrom(0)) {
+      const entry = entryAt(place);
+      const hasDeadline = entry.deadlineMs !== null;
+      if (filter.matches(entry, hasDeadline)) bytes += entryBytes(entry.keyLength, entry.length, hasDeadline);
+    }
+    this.#matching = { filter, bytes };
+    return bytes;
   }
 
   bytesIn(slot: number): number {
@@ -107,6 +127,7 @@ export class Database {
     copy.tombstones = this.tombstones.clone();
     copy.dataBytes = this.dataBytes;
     copy.#slotBytes = this.#slotBytes?.slice() ?? null;
+    copy.#matching = this.#matching && { ...this.#matching };
     return copy;
   }
 }

@@ -9,6 +9,7 @@ import { sealEntry } from './changes/entry.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
 import type { Command } from './command.ts';
+import type { EvictionSettings } from './eviction/settings.ts';
 import { LeaderExecutor } from './executor.ts';
 import type { PausedScript } from './executor.ts';
 import { CommandsDraft } from './format-2/draft.ts';
@@ -30,6 +31,7 @@ export interface EntryFacts {
   readonly featureLevel: number;
   readonly shard: ShardState | null;
   readonly notifiedEvents: NotifiedEvents;
+  readonly eviction: EvictionSettings;
   readonly announcements: readonly Announcement[];
 }
 
@@ -39,6 +41,8 @@ export interface EntryStart {
   readonly index: number;
   readonly timeMs: number;
   readonly dataBytesMax: number;
+  /** From the leader's configuration. */
+  readonly eviction?: EvictionSettings;
   /** Its first operation is a tick. No later one may be. */
   readonly hasTick: boolean;
 }
@@ -109,7 +113,7 @@ export class Drafts {
     const logsCommands = keyspace.featureLevel === 1;
     keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
     this.#open = { undo, term: start.term, commands: logsCommands ? new CommandsDraft(keyspace, this.#format2, start) : null };
-    if (!logsCommands) this.#executor.beginEntry(start.timeMs, start.dataBytesMax, start.hasTick);
+    if (!logsCommands) this.#executor.beginEntry(start.timeMs, start.dataBytesMax, start.hasTick, start.eviction);
   }
 
   /** Runs an operation as part of the open entry. @param origin who forwarded it, and has to learn its outcome from the log */
@@ -199,6 +203,6 @@ export class Drafts {
   }
 }
 
-function factsOf({ index, nowMs, hash, featureLevel, shard, notifiedEvents, announcements }: Keyspace): EntryFacts {
-  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, announcements };
+function factsOf({ index, nowMs, hash, featureLevel, shard, notifiedEvents, eviction, announcements }: Keyspace): EntryFacts {
+  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, eviction, announcements };
 }

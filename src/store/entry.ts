@@ -8,6 +8,7 @@ import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
 import { Collection } from './collection.ts';
 import { collectionOf, TYPES } from './collections.ts';
 import type { ValueType } from './collections.ts';
+import { hasBytesAt } from './key.ts';
 import { INDEX_BYTES } from './page.ts';
 import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { Packed } from './packed.ts';
@@ -98,6 +99,10 @@ export class Entry {
 
   get keyLength(): number {
     return this.#keyEnd - this.#keyStart;
+  }
+
+  startsWith(prefix: Buffer): boolean {
+    return prefix.length <= this.keyLength && hasBytesAt(this.#bytes, this.#keyStart, prefix);
   }
 
   /** Returns a copy. */

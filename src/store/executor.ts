@@ -17,6 +17,8 @@ import {
   UNBLOCKED,
   WRONG_TYPE,
 } from './errors.ts';
+import { Evictor } from './eviction/evictor.ts';
+import type { EvictionSettings } from './eviction/settings.ts';
 import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
 import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
@@ -115,6 +117,9 @@ export abstract class Executor {
       case 'notify-events':
         keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? keyspace.notifiedEvents;
         return OK;
+      case 'eviction':
+        keyspace.eviction = keyspace.eviction.with(operation.text) ?? keyspace.eviction;
+        return OK;
       case 'shard':
         return this.#runShardStep(operation);
       case 'space':
@@ -193,6 +198,7 @@ export abstract class Executor {
     if (action.type === 'read' && action.wholeKeyspace) return this.runScan(action, command);
     keyspace.removeExpiredAmong(keys);
     if (!keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
+    keyspace.countUse(command, keyspace.nowMs);
     if (action.type === 'read') return this.runRead(action);
     if (!this.hasRoomFor(command, action.grows))
       return command.arguments.some(({ length }) => length > LONG_ARGUMENT_BYTES_MIN) && !this.budget.isFormat2
@@ -210,17 +216,37 @@ export abstract class Executor {
 export class LeaderExecutor extends Executor {
   protected readonly budget = new MemoryBudget(this.keyspace, false);
   readonly #scans = new ReadView(this.keyspace, this.budget);
+  readonly #evictor = new Evictor(this.keyspace, this.budget);
+  #memberBytesMax = 0;
 
-  /** The keyspace must record its changes and their inverses from now on. */
-  beginEntry(timeMs: number, dataBytesMax: number, hasTick: boolean): void {
-    this.budget.dataBytesMax = dataBytesMax;
+  /**
+   * The keyspace must record its changes and their inverses from now on.
+   *
+   * @param configured the leader's configuration; without it, the settings stay as they are
+   */
+  beginEntry(timeMs: number, dataBytesMax: number, hasTick: boolean, configured?: EvictionSettings): void {
+    const { keyspace } = this;
+    if (configured && keyspace.eviction.origin !== configured.origin) keyspace.eviction = configured;
+    this.#memberBytesMax = dataBytesMax;
+    this.budget.dataBytesMax = keyspace.eviction.limit(dataBytesMax);
     this.beginOperation(false);
     this.expire(timeMs, hasTick);
+    if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
+  }
+
+  override run(operation: Operation): Reply {
+    const { eviction } = this.keyspace;
+    this.budget.dataBytesMax = eviction.limit(this.#memberBytesMax);
+    if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation);
+    const reply = this.#evictor.around(() => super.run(operation));
+    this.serveWaiters();
+    return reply;
   }
 
   /** Like `run`, for a script that takes long. Nothing else may use the keyspace until it has ended, or the entry is undone. */
   start(script: Command): PausedScript {
     this.beginOperation(false);
+    this.#evictor.begin();
     const savepoint = this.keyspace.savepoint();
     const started: PausableRun[] = [];
     this.budget.onPausableRun = (run) => started.push(run);
@@ -230,6 +256,7 @@ export class LeaderExecutor extends Executor {
       const result = started[0]?.resume();
       if (result === null) return null;
       const reply = this.#end(savepoint, result ? this.budget.endScript(result) : early);
+      if (this.keyspace.eviction.isEnabled) this.#evictor.repay();
       this.serveWaiters();
       return reply;
     };

@@ -30,6 +30,16 @@ export class Key {
     this.database = database;
     this.position = position;
   }
+
+  startsWith(prefix: Buffer): boolean {
+    return hasBytesAt(this.bytes, 0, prefix);
+  }
+}
+
+/** For short parts, a loop is faster than `Buffer.compare`. */
+export function hasBytesAt(bytes: Buffer, start: number, part: Buffer): boolean {
+  for (let at = 0; at < part.length; at += 1) if (bytes[start + at] !== part[at]) return false;
+  return true;
 }
 
 export function positionOf(key: Buffer): number {

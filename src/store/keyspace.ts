@@ -13,9 +13,11 @@ import type { ChangeRecorder } from './changes/recorder.ts';
 import type { EarlierValue, UndoLog } from './changes/undo-log.ts';
 import { Collection } from './collection.ts';
 import type { ValueType } from './collections.ts';
-import type { KeyspaceWriter } from './command.ts';
+import type { Command, KeyspaceWriter } from './command.ts';
 import { Database, DATABASES } from './database.ts';
 import { buildEntry, Entry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
+import { KeyUsage } from './eviction/key-usage.ts';
+import { EvictionSettings } from './eviction/settings.ts';
 import { drawFrom, hashOf, Key, slotAt } from './key.ts';
 import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
@@ -60,6 +62,7 @@ export class Keyspace implements KeyspaceWriter {
   #scripts = new Scripts();
   spaces = new Spaces();
   #notifiedEvents = NotifiedEvents.none;
+  #eviction = EvictionSettings.none;
   #shard: ShardState | null = null;
   slotWrites = SlotWrites.unused;
   #featureLevel = 1;
@@ -86,8 +89,12 @@ export class Keyspace implements KeyspaceWriter {
   isServingWaiter = false;
   /** The current operation has changed a key. */
   hasChanged = false;
-  /** Number of expired keys that were removed. A statistic, not part of the state. */
+  /** Statistics, which are not part of the state. */
   expiredKeys = 0;
+  evictedKeys = 0;
+  #usage: KeyUsage | null = null;
+  /** Only called while eviction is enabled. */
+  onStored: (key: Key, hasDeadline: boolean) => void = () => undefined;
   #undo: UndoLog | null = null;
   #changes: ChangeRecorder | null = null;
   #owner: object = {};
@@ -160,6 +167,35 @@ export class Keyspace implements KeyspaceWriter {
     this.#notifiedEvents = events;
   }
 
+  get eviction(): EvictionSettings {
+    return this.#eviction;
+  }
+
+  set eviction(settings: EvictionSettings) {
+    this.#changes?.text(CHANGE.eviction, settings.text);
+    if (!settings.isEnabled) this.#usage = null;
+    this.#eviction = settings;
+  }
+
+  /** Null unless eviction is enabled. */
+  get usage(): KeyUsage | null {
+    return this.#eviction.isEnabled ? (this.#usage ??= new KeyUsage()) : null;
+  }
+
+  /** The part of `dataBytes` that may be evicted. */
+  get evictableBytes(): number {
+    const eviction = this.#eviction;
+    const covered = eviction.isEnabled ? this.databases.filter(({ number }) => eviction.coversDatabase(number)) : [];
+    return covered.reduce((sum, database) => sum + database.bytesMatching(eviction.filter, this.pace), 0);
+  }
+
+  /** Call this before a command runs. */
+  countUse({ definition, keys }: Command, nowMs: number): void {
+    const { usage } = this;
+    if (!usage || !definition.usesKeys) return;
+    for (const key of keys) if (this.databaseAt(key.database).records.find(key.position, key.bytes)) usage.use(key, nowMs);
+  }
+
   /** Null if this is the only shard, and always was. */
   get shard(): ShardState | null {
     return this.#shard;
@@ -188,6 +224,7 @@ export class Keyspace implements KeyspaceWriter {
     copy.spaces = this.spaces.clone();
     copy.parts = [...this.parts];
     copy.#dataBytes = this.#dataBytes;
+    copy.#usage = this.#usage;
     this.#settings()(copy);
     if (this.#shard) copy.slotWrites = this.slotWrites.clone();
     // The clone shares the values that this keyspace changed in place so far, so it no longer owns them.
@@ -197,7 +234,7 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Returns a function that gives a keyspace the single values that this one has now. */
   #settings(): (keyspace: Keyspace) => void {
-    const { index, link, nowMs, revision, featureLevel, notifiedEvents, shard } = this;
+    const { index, link, nowMs, revision, featureLevel, notifiedEvents, eviction, shard } = this;
     const [hash, mayContainExpired] = [this.hash.clone(), this.#mayContainExpired];
     return (keyspace) => {
       [keyspace.index, keyspace.link, keyspace.hash, keyspace.#timeMs] = [index, link, hash.clone(), nowMs];
@@ -207,6 +244,7 @@ export class Keyspace implements KeyspaceWriter {
         mayContainExpired,
         null,
       ];
+      keyspace.#eviction = eviction;
       keyspace.#waiters.forgetChanges();
     };
   }
@@ -265,6 +303,7 @@ export class Keyspace implements KeyspaceWriter {
     if (this.#nextDeadlineMs !== null && this.#nextDeadlineMs <= this.#timeMs) this.#nextDeadlineMs = null;
 
     if (this.#shard) this.slotWrites.advanceTo(this.#timeMs);
+    this.usage?.resize(this.size, this.#dataBytes);
   }
 
   beginOperation(isServingWaiter = false): void {
@@ -453,6 +492,10 @@ export class Keyspace implements KeyspaceWriter {
       this.#addInverse(key, place, before, value instanceof LargeValue ? value.inverseTo(before) : before?.outside);
     const stored = this.#write(key, before, value, deadlineMs, this.#revision);
     this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
+    if (this.#eviction.isEnabled) {
+      if (!before) this.usage?.created(key, this.#timeMs);
+      this.onStored(key, deadlineMs !== null);
+    }
     return before !== undefined;
   }
 
@@ -476,7 +519,7 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Adds an entry to the accounted bytes, and adds its deadline unless the previous one was the same. */
   #remember(key: Key, length: number, deadlineMs: number | null, previousDeadlineMs?: number | null): void {
-    this.#account(key, entryBytes(key.bytes.length, length, deadlineMs !== null));
+    this.#account(key, entryBytes(key.bytes.length, length, deadlineMs !== null), deadlineMs !== null);
     if (deadlineMs === null) return;
     if (deadlineMs !== previousDeadlineMs) this.databaseAt(key.database).deadlines.add(deadlineMs, key.bytes);
     if (deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
@@ -485,14 +528,14 @@ export class Keyspace implements KeyspaceWriter {
 
   /** The opposite of `#remember`. */
   #forget(key: Key, { length, deadlineMs }: Entry, nextDeadlineMs: number | null): void {
-    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null));
+    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null), deadlineMs !== null);
     if (deadlineMs !== null && deadlineMs !== nextDeadlineMs)
       this.databaseAt(key.database).deadlines.remove(deadlineMs, key.bytes);
   }
 
-  #account(key: Key, bytes: number): void {
+  #account(key: Key, bytes: number, hasDeadline: boolean): void {
     this.#dataBytes += bytes;
-    this.databaseAt(key.database).account(key, bytes);
+    this.databaseAt(key.database).account(key, bytes, hasDeadline);
   }
 
   /** The memory that the open entry needs until its commit: its changes and their inverses. */
@@ -538,6 +581,8 @@ export class Keyspace implements KeyspaceWriter {
     records.delete(key.position, key.bytes);
     tombstones.add(key.position, this.#revision);
     this.#changed(REMOVED, key, NO_BYTES, null);
+    if (kind === CHANGE.evict) this.evictedKeys += 1;
+    else this.#usage?.forget(key);
     return before;
   }
 
@@ -664,6 +709,12 @@ export class Keyspace implements KeyspaceWriter {
     this.hasChanged = hasChanged;
     this.expiredKeys += 1;
     this.notify('x', 'expired', key);
+  }
+
+  evict(key: Key): void {
+    this.discard(key, CHANGE.evict);
+    this.#waiters.keyChanged(key, null);
+    this.notify('e', 'evicted', key);
   }
 
   /** Removes the expired keys among a command's arguments, so that they count as changed before the command runs (rule S14). */

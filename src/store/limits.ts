@@ -33,6 +33,9 @@ export const EXPIRIES_PER_ENTRY_MAX = 200;
 /** The same for an entry that contains a tick. Only the writes in the same entry are delayed by this. */
 export const EXPIRIES_PER_TICK_MAX = 10_000;
 
+/** After the limit for data was lowered, a tick evicts this many keys at most. */
+export const EVICTIONS_PER_TICK_MAX = 5_000;
+
 /**
  * FLUSHALL records a tombstone for each key up to this number. With more keys, it marks every key as changed, even keys that
  * don't exist.
@@ -47,7 +50,7 @@ export const TOMBSTONES_PER_GENERATION_MAX = 32_768;
 
 /**
  * A script or transaction that has changed a key may exceed the limit for data by twice this share. Otherwise, a queue whose scripts move
- * jobs between keys couldn't be emptied when the memory is full.
+ * jobs between keys couldn't be emptied when the memory is full. So may any operation for which keys can be evicted afterwards.
  */
 export const HEADROOM_SHARE = 1 / 32;
 

@@ -51,6 +51,8 @@ export type Operation =
   | { readonly type: 'forget-waiters'; readonly member: string; readonly currentProcess: number }
   /** CONFIG SET notify-keyspace-events */
   | { readonly type: 'notify-events'; readonly flags: string }
+  /** CONFIG SET maxmemory and maxmemory-policy; see `EvictionSettings.with`. Since feature level 2. */
+  | { readonly type: 'eviction'; readonly text: string }
   | ShardOperation
   | SpaceOperation
   /** Only in entries that were migrated from data format 1 (src/backup/recovery/format-1). */

@@ -3,6 +3,8 @@ import { errorReply } from '../base/reply.ts';
 import type { Budget } from './budget.ts';
 import type { KeyspaceView, WholeKeyspaceView } from './command.ts';
 import type { Entry } from './entry.ts';
+import type { KeyUsage } from './eviction/key-usage.ts';
+import type { EvictionSettings } from './eviction/settings.ts';
 import { drawFrom, hashOf } from './key.ts';
 import type { Key } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
@@ -46,6 +48,14 @@ export class ReadView implements WholeKeyspaceView {
 
   get scripts(): Scripts {
     return this.#keyspace.scripts;
+  }
+
+  get eviction(): EvictionSettings {
+    return this.#keyspace.eviction;
+  }
+
+  get usage(): KeyUsage | null {
+    return this.#keyspace.usage;
   }
 
   draw(count: number): number {

@@ -69,9 +69,11 @@ export class Reader {
     return Command.arrived(definition, words, database).kept();
   }
 
-  #run({ action, keys, definition, arguments: words }: Command): Reply {
+  #run(command: Command): Reply {
+    const { action, keys, definition, arguments: words } = command;
     if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
     this.#keyspace.pace.count(words.length);
+    this.#keyspace.countUse(command, this.view.nowMs);
     return this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
   }
 }

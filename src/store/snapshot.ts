@@ -12,6 +12,7 @@ import type { Database } from './database.ts';
 import { DATABASES } from './database.ts';
 import { ElementTree } from './element-tree.ts';
 import { Entry, isEntry, trailingDataOf } from './entry.ts';
+import { EvictionSettings } from './eviction/settings.ts';
 import { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
@@ -430,11 +431,20 @@ export class KeyspaceReader {
 
 /** The part of a snapshot that belongs to no database: settings, blocked commands, scripts, function libraries and slots. */
 function encodeSettings(keyspace: Keyspace): Buffer {
-  const { notifiedEvents, scripts, waiters, shard } = keyspace;
+  const {
+    notifiedEvents,
+    eviction: { text },
+    scripts,
+    waiters,
+    shard,
+  } = keyspace;
   const waiting = [...waiters.all()];
   const blocked = waiting.map(({ id, command }) => ({ type: 'blocking', waiter: id, command }) as const);
+  const eviction = text === EvictionSettings.none.text ? [] : [{ type: 'eviction', text } as const];
   const writer = new ByteWriter();
-  writer.bytes(encodeBatch({ timeMs: 0, operations: [{ type: 'notify-events', flags: notifiedEvents.text }, ...blocked] }));
+  writer.bytes(
+    encodeBatch({ timeMs: 0, operations: [{ type: 'notify-events', flags: notifiedEvents.text }, ...eviction, ...blocked] }),
+  );
   for (const { deadlineMs } of waiting) writer.uint53(deadlineMs === null ? 0 : deadlineMs + 1);
   const stored = scripts.stored();
   writer.uint32(stored.length);
@@ -448,6 +458,10 @@ function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
   for (const operation of decodeBatch(reader.bytes(), keyspace.catalog).operations) {
     if (operation.type === 'notify-events') {
       keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? NotifiedEvents.none;
+    } else if (operation.type === 'eviction') {
+      const settings = keyspace.eviction.with(operation.text);
+      if (!settings) throw new MalformedBytesError('a state has unsupported settings for eviction');
+      keyspace.eviction = settings;
     } else if (operation.type === 'blocking') {
       const deadline = reader.uint53();
       const waiter = {

@@ -11,6 +11,8 @@ import { decodeBatch, originsIn } from './batch-codec.ts';
 import { applyEntry, holdsChanges, isPart, joinParts, withPart } from './changes/entry.ts';
 import type { Command } from './command.ts';
 import { Drafts } from './drafts.ts';
+import type { KeyUsage } from './eviction/key-usage.ts';
+import type { EvictionSettings } from './eviction/settings.ts';
 import type { PausedScript } from './executor.ts';
 import { Format2Executor } from './format-2/executor.ts';
 import type { Key } from './key.ts';
@@ -196,6 +198,21 @@ export class StateMachine {
     return this.drafts.committed.notifiedEvents;
   }
 
+  /** Committed. */
+  get eviction(): EvictionSettings {
+    return this.drafts.committed.eviction;
+  }
+
+  /** Null unless eviction is enabled. */
+  get usage(): KeyUsage | null {
+    return this.#keyspace.usage;
+  }
+
+  /** The part of `dataBytes` that may be evicted. */
+  get evictableBytes(): number {
+    return this.#keyspace.evictableBytes;
+  }
+
   /** Whether the first parts of a long entry were applied, and its last one was not. */
   get hasParts(): boolean {
     return this.#keyspace.parts.length > 0;
@@ -226,9 +243,10 @@ export class StateMachine {
   }
 
   /** Statistics since this state was created, restored or cloned. They may differ between members. */
-  get counts(): { readonly expiredKeys: number; readonly hits: number; readonly misses: number } {
+  get counts(): Readonly<Record<'expiredKeys' | 'evictedKeys' | 'hits' | 'misses', number>> {
     const { found, missed } = this.#reader.view;
-    return { expiredKeys: this.#keyspace.expiredKeys, hits: found, misses: missed };
+    const { expiredKeys, evictedKeys } = this.#keyspace;
+    return { expiredKeys, evictedKeys, hits: found, misses: missed };
   }
 
   /** The work so far, in elements of collections. */

@@ -168,6 +168,7 @@ export const operations: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ type: fc.constant('blocking' as const), waiter, command: commands }),
   fc.record({ type: fc.constant('stop-waiting' as const), waiter, reply: fc.constantFrom('none', 'timeout', 'error') }),
   fc.record({ type: fc.constant('forget-waiters' as const), member: hexDigits, currentProcess: fc.maxSafeNat() }),
+  fc.record({ type: fc.constant('eviction' as const), text: fc.constantFrom('{}', '{"prefixes":["é"]}') }),
   fc.record({ type: fc.constant('notify-events' as const), flags: fc.constantFrom('', 'KEA', 'Kg$') }),
 );
 export const batches: fc.Arbitrary<Required<Batch>> = fc.record({

@@ -13,6 +13,7 @@ import type { RunningMember } from '../../src/member/running-member.ts';
 import { StorageNode } from '../../src/member/storage-node.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import { MalformedBytesError } from '../../src/base/bytes.ts';
+import type { EvictionChoice } from '../../src/base/eviction-policy.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { SeededRandom } from '../../src/base/random.ts';
@@ -61,6 +62,8 @@ export class NodeGroup {
   readonly time = new VirtualTime();
   /** The protocol of members that start from now on. */
   protocol: ProtocolName;
+  /** The same for their settings for eviction. */
+  eviction: EvictionChoice | undefined;
   readonly members: GroupMember[];
   /** Return false to drop the frame. */
   passes: (sent: SentFrame) => boolean = () => true;
@@ -169,6 +172,7 @@ export class NodeGroup {
         protocol: this.protocol,
         minReplicasToAck: 0,
         stopDelayMs: 0,
+        eviction: this.eviction,
         limits: this.#limits,
       },
       ports: {

@@ -25,7 +25,8 @@ groups:
           runbook_url: http://localhost:8642/runbooks#quoratefull
       - alert: QuorateAlmostFull
         expr: >-
-          quorate_data_bytes > 0.85 * quorate_data_bytes_max or quorate_disk_free_bytes < 0.15 * quorate_disk_total_bytes
+          (quorate_data_bytes - quorate_evictable_bytes or quorate_data_bytes) > 0.85 * quorate_data_bytes_max
+          or quorate_disk_free_bytes < 0.15 * quorate_disk_total_bytes
           or quorate_chunk_free_bytes < 0.15 * quorate_disk_total_bytes
         for: 10m
         labels: { severity: warning }

@@ -79,7 +79,8 @@ export class Upkeep {
     if (store.isCompacting) return { continueCompaction: {} };
     const revision = this.#history.old;
     const isUseful = revision > Math.max(1, store.compactRevision) && revision <= store.revision;
-    if (!isUseful || replica.state.dataBytes < COMPACTION_FULLNESS * commands.dataBytesMax) return null;
+    if (!isUseful || replica.state.dataBytes - replica.state.evictableBytes < COMPACTION_FULLNESS * commands.dataBytesMax)
+      return null;
     this.#log.warn({ event: 'history-compacted', revision }, 'memory is almost full; compacting the history of the etcd API');
     return { compact: { revision } };
   }

@@ -58,7 +58,11 @@ export interface NodeFacts {
   readonly learners: number;
   readonly databases: readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[];
   readonly dataBytes: number;
+  /** `maxmemory`, which CONFIG SET can lower below the limit of the member. */
   readonly dataBytesMax: number;
+  readonly memberDataBytesMax: number;
+  readonly evictionPolicy: string;
+  readonly evictedKeys: number;
   /** Number of expired keys that this member has deleted. */
   readonly expiredKeys: number;
   /** Number of keys that reads on this member found and did not find. */
@@ -76,7 +80,7 @@ export interface NodeFacts {
   readonly onlyReads: (sha: string) => boolean;
 }
 
-export type Write = Command | TransactionOperation | Extract<Operation, { readonly type: 'notify-events' }>;
+export type Write = Command | TransactionOperation | Extract<Operation, { readonly type: 'notify-events' | 'eviction' }>;
 
 /**
  * A read that was pipelined behind writes without an outcome yet. It is sent to the leader with them, which runs it in

@@ -108,6 +108,7 @@ const REQUESTS = [
   'replicas',
   'channels',
   'describe',
+  'eviction',
 ] as const;
 
 /** The encoded message. It refers to long arguments and values. */

@@ -86,13 +86,13 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   get fullness(): Fullness {
-    const { dataBytes } = this.#replica.state;
-    if (dataBytes >= this.#leader.dataLimit.bytesAt(dataBytes)) return 'memory';
+    const { dataBytes, evictableBytes, eviction } = this.#replica.state;
+    if (dataBytes - evictableBytes >= eviction.limit(this.#leader.dataLimit.bytesAt(dataBytes))) return 'memory';
     return this.#diskFull ? 'disk' : 'no';
   }
 
   get dataBytesMax(): number {
-    return this.#limits.dataBytesMax;
+    return this.#replica.state.eviction.limit(this.#limits.dataBytesMax);
   }
 
   setDiskFull(full: boolean): void {
@@ -305,12 +305,12 @@ export class CommandHandler implements ReplicaComponent {
       });
   }
 
-  /** Removes expired keys even if nobody reads them, and the parts of an entry that was never finished, to free their memory. */
+  /** Removes expired keys even if nobody reads them, keys above the limit, and the parts of an entry that was never finished, to free their memory. */
   #expireKeys(): void {
     const { status, state } = this.#replica;
     if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped) return;
     const deadlineMs = state.nextDeadlineMs();
-    const hasLeftovers = state.hasParts && state.drafts.isEmpty;
+    const hasLeftovers = (state.hasParts && state.drafts.isEmpty) || this.#leader.mustEvict;
     if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;
     this.#tickInFlight = true;
     const done = (): void => {

@@ -5,6 +5,7 @@
 import type { Answer, CoreStatus, Entry, LogBase } from '../../consensus/core.ts';
 import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
 import type { Command } from '../../store/command.ts';
+import type { EvictionSettings } from '../../store/eviction/settings.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -33,6 +34,8 @@ export interface LeaderParts {
   readonly numbers: RequestNumbers;
   readonly ports: NodePorts;
   readonly limits: NodeLimits;
+  /** As configured for this member. */
+  readonly eviction: EvictionSettings;
   readonly admission: Admission;
   readonly watchdog: Watchdog;
   readonly log: Log;
@@ -89,6 +92,14 @@ export class Leader implements ReplicaComponent {
   /** Whether an operation may run now. */
   get isReady(): boolean {
     return this.#isAccepting && !this.#isRaising && !this.#cancelScript && this.#roomBytes > 0 && !this.#throttle.isSpent;
+  }
+
+  /** Whether a tick has to apply this member's settings for eviction, or evict keys because the limit was lowered. */
+  get mustEvict(): boolean {
+    const { state } = this.#replica;
+    const { eviction, dataBytes } = state;
+    if (eviction.origin !== this.#parts.eviction.origin) return state.featureLevel > 1;
+    return eviction.isEnabled && dataBytes > eviction.limit(this.dataLimit.bytesAt(dataBytes)) && state.evictableBytes > 0;
   }
 
   /** A script has paused halfway, so nothing may read the keys. */
@@ -182,10 +193,10 @@ export class Leader implements ReplicaComponent {
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
     const { dataBytes } = state;
     const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
-    const timeMs = this.#replica.stampMs();
+    const [timeMs, { eviction }] = [this.#replica.stampMs(), this.#parts];
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
-    state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick });
+    state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick, eviction });
   }
 
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */

@@ -37,6 +37,7 @@ export function operationBytes(operation: OrderedOperation): number {
     case 'stop-waiting':
     case 'forget-waiters':
     case 'notify-events':
+    case 'eviction':
       return 32;
     case 'shard':
       return 256 + operation.payload.length;

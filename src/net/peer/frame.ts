@@ -179,6 +179,8 @@ export type PeerFrame =
   | ChannelAnswerFrame
   | SubscribersFrame
   | SubscribersAnswer
+  /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
+  | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
   | { readonly type: 'busy'; readonly forMs: number };
 
@@ -201,6 +203,7 @@ const typeCodes = {
   busy: 16,
   subscribers: 17,
   'subscribers-answer': 18,
+  'key-uses': 19,
 } as const satisfies Record<PeerFrame['type'], number>;
 
 const receiptStates = ['receiving', 'missing', 'installed', 'refused'] as const;
@@ -247,6 +250,7 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       writer.uint53(frame.since).raw(frame.bytes);
       return;
     case 'forward-request':
+    case 'key-uses':
       writer.raw(frame.bytes);
       return;
     case 'forward-answer':
@@ -369,6 +373,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'subscribers', request: reader.uint53(), isFirst: reader.boolean(), bytes: reader.bytes() };
     case typeCodes['subscribers-answer']:
       return { type: 'subscribers-answer', request: reader.uint53(), isKnown: reader.boolean() };
+    case typeCodes['key-uses']:
+      return { type: 'key-uses', bytes: reader.raw(reader.remaining) };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['membership-query']:

@@ -82,7 +82,10 @@ function planData(
   const { memoryMax, shardsMax } = spec.autoscale ?? {};
   // After a rollback, the members don't get the memory that was decided.
   const limit = Math.min(dataBytesMaxOf(spec), ...(isRolledBack ? reports.flat().map(({ dataBytesMax }) => dataBytesMax) : []));
-  const data = reports.map((members) => Math.max(0, ...members.map(({ dataBytes }) => dataBytes)));
+  // A cache is meant to be full.
+  const data = reports.map((members) =>
+    Math.max(0, ...members.map(({ dataBytes, evictableBytes = 0 }) => dataBytes - evictableBytes)),
+  );
   const [fullest, total] = [Math.max(...data), data.reduce((sum, bytes) => sum + bytes, 0)];
   if (fullest <= limit * FILL_MAX || (memoryMax === undefined && shardsMax === undefined)) return null;
   const observed = `The data of a shard exceeds ${percent(FILL_MAX)} of its limit`;

@@ -42,9 +42,9 @@ function parseSwapdb(command: CommandArguments): Action {
   });
 }
 
-const NO_FREQUENCIES = errorReply(
-  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
-);
+const SWITCHING = 'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.';
+const NO_FREQUENCIES = errorReply(`ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHING}`);
+const NO_IDLE_TIMES = errorReply(`ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING}`);
 
 function parseObject(command: CommandArguments, keys: readonly Key[]): Action {
   const subcommand = optionAt(command, 1);
@@ -59,8 +59,11 @@ function parseObject(command: CommandArguments, keys: readonly Key[]): Action {
     const entry = view.find(keyAt(keys, 0));
     if (!entry) return NULL;
     if (subcommand === 'ENCODING') return bulkReply(encodingOf(entry));
-    if (subcommand === 'FREQ') return NO_FREQUENCIES;
-    return integerReply(subcommand === 'REFCOUNT' ? 1 : 0);
+    if (subcommand === 'REFCOUNT') return integerReply(1);
+    const use = view.usage?.of(keyAt(keys, 0), view.nowMs);
+    const isByFrequency = view.eviction.policy.endsWith('lfu');
+    if (subcommand === 'FREQ') return use && isByFrequency ? integerReply(use.frequency) : NO_FREQUENCIES;
+    return isByFrequency ? NO_IDLE_TIMES : integerReply(Math.floor((use?.idleMs ?? 0) / 1000));
   });
 }
 

@@ -1,7 +1,4 @@
-/**
- * CONFIG: reports the configuration under Redis' names. It cannot be changed here, only in the StorageCluster or the
- * configuration file.
- */
+/** CONFIG: reports the configuration under Redis' names. Most of it can only be changed in the StorageCluster or the configuration file. */
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
 import { DATABASES } from '../../store/database.ts';
 import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../store/format-2/limits.ts';
@@ -10,16 +7,17 @@ import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { NotifiedEvents } from '../../store/notifications.ts';
 import { OK, bulkReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Outcome } from '../../member/calls/command-service.ts';
+import type { Outcome, Write } from '../../member/calls/command-service.ts';
 import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
 import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import { isMemorySetting, memoryChange } from './memory-settings.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
 const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
-/** They tune how Redis lays out values in memory. Quorate chooses that itself, so it accepts them without effect. */
+/** They tune how Redis lays out values in memory, and how it finds keys to evict. Quorate chooses that itself, so it accepts them without effect. */
 const LAYOUT_SETTING =
-  /^((hash|list|set|zset)-max-(listpack|ziplist|intset)-(entries|value|size)|list-compress-depth|hll-sparse-max-bytes|stream-node-max-(bytes|entries))$/;
+  /^((hash|list|set|zset)-max-(listpack|ziplist|intset)-(entries|value|size)|list-compress-depth|hll-sparse-max-bytes|stream-node-max-(bytes|entries)|maxmemory-(samples|eviction-tenacity)|lazyfree-lazy-[a-z-]+)$/;
 const PATTERNS_MAX = 64;
 const PATTERN_BYTES_MAX = 1024;
 
@@ -35,7 +33,8 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['databases', String(DATABASES)],
     ['maxclients', String(limits.clientsMax)],
     ['maxmemory', String(facts?.dataBytesMax ?? 0)],
-    ['maxmemory-policy', 'noeviction'],
+    ['maxmemory-policy', facts?.evictionPolicy ?? 'noeviction'],
+    ['maxmemory-samples', '5'],
     ['notify-keyspace-events', facts?.notifiedEvents ?? ''],
     ['port', String(facts?.tcpPort ?? 0)],
     ['proto-max-bulk-len', String(service.commandFacts()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
@@ -92,33 +91,48 @@ const set: Handler = ({ environment }, words): Reply => {
       if (length < 0 || length > SLOW_LOG_LENGTH_MAX)
         return notSet(name, `argument must be between 0 and ${SLOW_LOG_LENGTH_MAX} inclusive`);
       lengthMax = length;
-    } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1]) {
-      const advice = name === 'maxmemory' ? '; change spec.limits.dataBytesMax of the StorageCluster' : '';
-      return notSet(name, `can't set immutable config${advice}`);
-    }
+    } else if (isMemorySetting(name)) {
+      const change = memoryChange(name, given[at + 1] ?? '', environment.service.facts());
+      if (!change.ok) return notSet(name, change.reason);
+    } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1])
+      return notSet(name, "can't set immutable config");
   }
   slowLog.slowerThanMicroseconds = slowerThanMicroseconds;
   if (lengthMax !== slowLog.lengthMax) slowLog.resize(lengthMax);
   return OK;
 };
 
-/** The only setting that is part of the replicated state: applications such as Spring Session set it when they start. */
+/** Applications such as Spring Session set it when they start. */
 const NOTIFIED_EVENTS = 'notify-keyspace-events';
 
+/** The operations for the settings that are part of the replicated state. `set` has checked them. */
+function replicatedChanges({ service }: SessionEnvironment, given: readonly string[]): Write[] {
+  const writes: Write[] = [];
+  const memory = {};
+  for (let at = 2; at + 1 < given.length; at += 2) {
+    const [name, value] = [given[at]?.toLowerCase() ?? '', given[at + 1] ?? ''];
+    const change = isMemorySetting(name) ? memoryChange(name, value, service.facts()) : null;
+    if (change?.ok) Object.assign(memory, change.value);
+    if (name === NOTIFIED_EVENTS) writes.push({ type: 'notify-events', flags: value });
+  }
+  return Object.keys(memory).length > 0 ? [...writes, { type: 'eviction', text: JSON.stringify(memory) }] : writes;
+}
+
 /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
-const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment: { service } }, words) => {
+const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
   const given = words.map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
-  const at = given.findIndex((word, index) => index > 0 && index % 2 === 0 && word.toLowerCase() === NOTIFIED_EVENTS);
-  const flags = given[at + 1];
-  if (given[1]?.toLowerCase() !== 'set' || at < 0 || flags === undefined) return null;
+  const writes = given[1]?.toLowerCase() === 'set' ? replicatedChanges(environment, given) : [];
+  if (writes.length === 0) return null;
   return (own, done) => {
-    // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
-    const awaitApplied = (outcome: Outcome): void => {
-      if (outcome.type === 'replied') service.lastTouches([], () => done(outcome.reply));
-      else done(outcomeReply(outcome));
+    const writeNext = (outcome: Outcome): void => {
+      const write = writes.shift();
+      if (outcome.type !== 'replied') done(outcomeReply(outcome));
+      else if (outcome.reply.type === 'error') done(outcome.reply);
+      else if (write) environment.service.write(write, writeNext);
+      // A follower gets the leader's reply before it applies a change itself. An empty read waits until it has.
+      else environment.service.lastTouches([], () => done(outcome.reply));
     };
-    if (own === OK) service.write({ type: 'notify-events', flags }, awaitApplied);
-    else done(own);
+    writeNext({ type: 'replied', reply: own });
   };
 };
 
@@ -139,6 +153,6 @@ export const configCommand = container('server', {
   { name: 'rewrite', since: '2.8.0', summary: 'Asks to save the settings',
     arity: 2, flags: ADMIN_FLAGS, run: () => NO_CONFIG_FILE },
   { name: 'set', syntax: '(parameter value)...', since: '2.0.0',
-    summary: 'Changes notify-keyspace-events for all members, and slowlog-* for this one',
+    summary: 'Changes maxmemory, maxmemory-policy and notify-keyspace-events for all members, and slowlog-* for this one',
     arity: -4, flags: ADMIN_FLAGS, run: set },
 ]);

@@ -83,7 +83,7 @@ function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null)
     ['used_memory_dataset_perc', '100.00%'],
     ...withHuman('total_system_memory', totalmem()),
     ...withHuman('maxmemory', facts?.dataBytesMax ?? 0),
-    ['maxmemory_policy', 'noeviction'],
+    ['maxmemory_policy', facts?.evictionPolicy ?? 'noeviction'],
     ['mem_fragmentation_ratio', (rss / allocated).toFixed(2)],
     ['mem_fragmentation_bytes', rss - allocated],
   ];
@@ -126,7 +126,7 @@ function statsFields({ registry }: SessionEnvironment, facts: NodeFacts | null):
     ['instantaneous_output_kbps', (rates.sent.perSecond(bytesSent, nowMs) / 1024).toFixed(2)],
     ['rejected_connections', registry.connectionsRefused],
     ['expired_keys', facts?.expiredKeys ?? 0],
-    ['evicted_keys', 0],
+    ['evicted_keys', facts?.evictedKeys ?? 0],
     ['keyspace_hits', facts?.hits ?? 0],
     ['keyspace_misses', facts?.misses ?? 0],
     ['pubsub_channels', countSubscribed(registry, 'channel')],

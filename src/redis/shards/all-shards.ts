@@ -25,7 +25,7 @@ import type { LocalNode } from '../../member/shards/local-node.ts';
 
 /** Whether the operation has to run on every shard. */
 export function concernsAllShards(operation: Write): boolean {
-  if (operation.type !== 'command') return operation.type === 'notify-events';
+  if (operation.type !== 'command') return operation.type !== 'transaction';
   if (operation.keys.length > 0) return false;
   const { name } = operation.definition;
   if (name !== 'script' && name !== 'function') return coversAllKeys(operation);

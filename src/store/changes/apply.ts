@@ -92,7 +92,8 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
   switch (kind) {
     case CHANGE.remove:
     case CHANGE.expire:
-      known(keyspace.discard(readKey(reader)));
+    case CHANGE.evict:
+      known(keyspace.discard(readKey(reader), kind));
       if (kind === CHANGE.expire) keyspace.expiredKeys += 1;
       return;
     case CHANGE.move:
@@ -144,6 +145,9 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
       return;
     case CHANGE.notifiedEvents:
       keyspace.notifiedEvents = known(NotifiedEvents.parse(reader.text()));
+      return;
+    case CHANGE.eviction:
+      keyspace.eviction = known(keyspace.eviction.with(reader.text()));
       return;
     case CHANGE.shard:
       keyspace.shard = ShardState.fromText(reader.text());

@@ -57,6 +57,10 @@ export const CHANGE = {
   announce: 24,
   /** Member, request, reply: the outcome of a forwarded operation. */
   outcome: 25,
+  /** Key. */
+  evict: 33,
+  /** The settings for eviction, as text. */
+  eviction: 34,
 } as const;
 
 /** The edits of one tree, which end with `end`. */

@@ -35,6 +35,7 @@ const COLLECTION = 2;
 const ELEMENTS = 3;
 const SCRIPT = 4;
 const EVENTS = 5;
+const EVICTION = 6;
 
 /** @param before what the target has already; an empty keyspace at first. Neither clone may change. */
 export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<Buffer, void, undefined> {
@@ -52,6 +53,8 @@ export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly S
 
 function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<ByteWriter, void, undefined> {
   if (before.notifiedEvents !== now.notifiedEvents) yield new ByteWriter().uint8(EVENTS).text(now.notifiedEvents.text);
+  if (before.eviction !== now.eviction && now.eviction.isOverridden)
+    yield new ByteWriter().uint8(EVICTION).text(now.eviction.text);
   const sent = new Set(before.scripts.stored().map(({ source }) => source));
   for (const { kind, source } of now.scripts.stored())
     if (!sent.has(source)) yield new ByteWriter().uint8(SCRIPT).uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
@@ -130,6 +133,9 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
     if (kind === EVENTS) {
       const events = NotifiedEvents.parse(reader.text());
       if (isNew && events) keyspace.notifiedEvents = events;
+    } else if (kind === EVICTION) {
+      const settings = keyspace.eviction.with(reader.text());
+      if (isNew && settings && !keyspace.budget.isFormat2) keyspace.eviction = settings;
     } else if (kind === SCRIPT) {
       const [scriptKind, source] = [SCRIPT_KINDS[reader.uint8()], reader.bytes()];
       if (scriptKind && (isNew || scriptKind !== 'library')) keyspace.scripts.restore(scriptKind, source);

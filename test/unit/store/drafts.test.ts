@@ -6,6 +6,7 @@ import { prepareCommand } from '../../../src/redis/command-table.ts';
 import type { SealedEntry } from '../../../src/store/drafts.ts';
 import type { Operation } from '../../../src/store/operation.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';
+import { EVICTION_POLICIES } from '../../../src/base/eviction-policy.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { wordsOf } from '../../support/commands.ts';
 import { restore, snapshotOf, stateAt } from './driver.ts';
@@ -50,6 +51,10 @@ class Operations {
   next(): Operation {
     const kind = this.#random.below(40);
     if (kind === 0) return { type: 'notify-events', flags: this.#pick(['', 'KEAn']) };
+    if (kind === 39 && this.#level > 1) {
+      const change = { policy: this.#pick(EVICTION_POLICIES), bytesMax: this.#pick([0, 0, 60_000, 300_000]) };
+      return { type: 'eviction', text: JSON.stringify(change) };
+    }
     if (kind === 1) return { type: 'forget-waiters', member: MEMBER, currentProcess: this.#random.below(2) };
     if (kind < 5) return { type: 'transaction', watches: [], commands: [this.#command(), this.#script(), this.#command()] };
     const command = kind < 10 ? this.#script() : this.#command();
@@ -68,6 +73,8 @@ class Operations {
 
   #prepare(words: readonly string[]): Command {
     const command = prepareCommand(wordsOf(words), this.#level);
+    // COPY may name the same key twice.
+    if (command.type !== 'command' && words[0] === 'COPY') return this.#command();
     if (command.type !== 'command') throw new Error(`${words[0]} is invalid`);
     return command;
   }
@@ -136,6 +143,7 @@ describe.each([
         leader.drafts.undo();
         [leader, follower, term, sealed.length] = [follower, leader, term + 1, 0];
         expect(leader.dataBytes).toBe(follower.dataBytes);
+        expect(follower.evictableBytes).toBe(restore(snapshotOf(follower), 50_000).evictableBytes);
       }
       expect(follower.stateHash).toBe(leader.stateHash);
       if (!isFailover && random.below(5) > 0) continue;

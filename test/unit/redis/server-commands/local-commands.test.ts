@@ -310,8 +310,8 @@ describe('other commands', () => {
     expect(new Conversation().say('COMMAND LIST FILTERBY ACLCAT scripting').heard()).toContain('script|kill');
   });
 
-  test('CONFIG SET maxmemory names the field that sets the limit', () => {
-    expect(new Conversation().say('CONFIG SET maxmemory 1').heard()).toEqual([
+  test('CONFIG SET maxmemory above the limit of the members names the field that sets it', () => {
+    expect(new Conversation().say('CONFIG SET maxmemory 1gb').heard()).toEqual([
       expect.stringContaining('spec.limits.dataBytesMax'),
     ]);
   });

@@ -61,6 +61,7 @@ export class ScriptedService implements CommandService {
     if (operation.type === 'command') this.#submit(`write ${textOf(operation.arguments)}`, done);
     else if (operation.type === 'read-after-write') this.#submit(`follow ${textOf(operation.command.arguments)}`, done);
     else if (operation.type === 'notify-events') this.#submit(`notify ${operation.flags}`, done);
+    else if (operation.type === 'eviction') this.#submit(`evict ${operation.text}`, done);
     else {
       const watches = operation.watches.map(({ key, modRevision }) => `${key.bytes.toString()}@${modRevision}`).join(' ');
       this.#submit(
@@ -158,6 +159,9 @@ export class ScriptedService implements CommandService {
       databases: [{ number: 0, keys: 7, keysWithDeadline: 2 }],
       dataBytes: 1000,
       dataBytesMax: 2000,
+      memberDataBytesMax: 2000,
+      evictionPolicy: 'noeviction',
+      evictedKeys: 0,
       expiredKeys: 5,
       hits: 8,
       misses: 3,

@@ -1,0 +1,53 @@
+/** The options of `quorate serve` that make it a cache. */
+import { InvalidArgumentError } from '@commander-js/extra-typings';
+import { evictionSettings } from '../api/eviction-field.ts';
+import { DATA_MEMORY_FRACTION } from '../api/sizing.ts';
+import { EVICTION_DATABASE_MAX, EVICTION_PREFIX_LENGTH_MAX, EVICTION_PREFIXES_MAX } from '../base/eviction-policy.ts';
+import type { EvictionChoice } from '../base/eviction-policy.ts';
+import { parseRedisSize } from '../base/redis-size.ts';
+import { UsageError } from '../system/command.ts';
+import { byteCount, wholeNumber } from './option-values.ts';
+
+const MIB = 1024 * 1024;
+
+export interface CacheOptions {
+  readonly maxmemory?: number;
+  readonly maxmemoryPolicy?: string;
+  readonly evictDatabase?: readonly number[];
+  readonly evictPrefix?: readonly string[];
+}
+
+/** As in Redis, or as in Kubernetes. */
+export function memorySize(text: string): number {
+  return parseRedisSize(text) ?? byteCount(text);
+}
+
+export function anotherDatabase(text: string, earlier: readonly number[] = []): readonly number[] {
+  return [...new Set([...earlier, wholeNumber(0, EVICTION_DATABASE_MAX)(text)])];
+}
+
+export function anotherPrefix(text: string, earlier: readonly string[] = []): readonly string[] {
+  if (text !== '' && text.length <= EVICTION_PREFIX_LENGTH_MAX && earlier.length < EVICTION_PREFIXES_MAX)
+    return [...earlier, text];
+  throw new InvalidArgumentError(
+    `Expected up to ${EVICTION_PREFIXES_MAX} prefixes of 1 to ${EVICTION_PREFIX_LENGTH_MAX} characters.`,
+  );
+}
+
+export function evictionOf({
+  maxmemoryPolicy: policy,
+  evictDatabase: databases,
+  evictPrefix: prefixes,
+}: CacheOptions): EvictionChoice | undefined {
+  if (policy !== undefined) return evictionSettings.parse({ policy, databases, prefixes });
+  if (databases ?? prefixes)
+    throw new UsageError('--evict-database and --evict-prefix need --maxmemory-policy, such as allkeys-lru');
+  return undefined;
+}
+
+/** Undefined for the default, which 0 also stands for. */
+export function dataLimitOf({ maxmemory = 0 }: CacheOptions, memoryBytes: number): number | undefined {
+  if (maxmemory <= memoryBytes * DATA_MEMORY_FRACTION) return maxmemory === 0 ? undefined : maxmemory;
+  const [needed, given] = [Math.ceil(maxmemory / DATA_MEMORY_FRACTION / MIB), Math.floor(memoryBytes / MIB)];
+  throw new UsageError(`this --maxmemory needs --memory ${needed}Mi or more, but each member has ${given}Mi`);
+}

@@ -1,0 +1,83 @@
+/**
+ * Makes room on the leader. No key is evicted while an operation runs, so a script never sees one vanish. Instead, an operation may borrow
+ * memory beyond the limit, and as much is evicted right after it, in the same entry.
+ */
+import type { Reply } from '../../base/reply.ts';
+import type { MemoryBudget } from '../budget.ts';
+import type { Keyspace } from '../keyspace.ts';
+import { EVICTIONS_PER_TICK_MAX, HEADROOM_SHARE } from '../limits.ts';
+import { Victims } from './victims.ts';
+
+export class Evictor {
+  readonly #keyspace: Keyspace;
+  readonly #budget: MemoryBudget;
+  /** By how much the data exceeded the limit before the operation, because the limit was lowered. Only ticks reduce that. */
+  #excessBytes = 0;
+  /** The operation has failed because it needs this much, which is more than it may borrow. */
+  #wantedBytes = 0;
+  /** The last loan could not be repaid. */
+  #isInDebt = false;
+  #victims: Victims | null = null;
+
+  constructor(keyspace: Keyspace, budget: MemoryBudget) {
+    this.#keyspace = keyspace;
+    this.#budget = budget;
+    keyspace.onStored = (key, hasDeadline) => this.#victims?.stored(key, hasDeadline);
+    budget.mayBorrow = (missingBytes) => keyspace.eviction.isEnabled && this.#mayBorrow(missingBytes);
+  }
+
+  /** If the operation needs much room and has changed nothing, that room is made, and it runs again. */
+  around(run: () => Reply): Reply {
+    const keyspace = this.#keyspace;
+    const [revision, announced] = [keyspace.revision, keyspace.announcements.length];
+    this.begin();
+    let reply = run();
+    if (this.#wantedBytes > 0 && keyspace.revision === revision && keyspace.announcements.length === announced) {
+      this.#evictUntil(keyspace.dataBytes - this.#wantedBytes);
+      reply = run();
+    }
+    this.repay();
+    return reply;
+  }
+
+  begin(): void {
+    this.#excessBytes = Math.max(0, this.#keyspace.dataBytes - this.#budget.dataBytesMax);
+    this.#wantedBytes = 0;
+    this.#isInDebt &&= this.#excessBytes > 0;
+  }
+
+  repay(): void {
+    if (this.#keyspace.dataBytes > this.#allowedBytes) this.#isInDebt = !this.#evictUntil(this.#allowedBytes);
+  }
+
+  onTick(): void {
+    this.#evictUntil(this.#budget.dataBytesMax, EVICTIONS_PER_TICK_MAX);
+  }
+
+  get #allowedBytes(): number {
+    return this.#budget.dataBytesMax + this.#excessBytes;
+  }
+
+  /** A write that can't fit even without all evictable keys evicts none. */
+  #mayBorrow(missingBytes: number): boolean {
+    if (this.#isInDebt || missingBytes > this.#keyspace.evictableBytes) return false;
+    const addedBytes = missingBytes - this.#excessBytes;
+    if (addedBytes <= 2 * HEADROOM_SHARE * this.#budget.dataBytesMax) return true;
+    this.#wantedBytes = addedBytes;
+    return false;
+  }
+
+  /** False if it has run out of keys. */
+  #evictUntil(dataBytes: number, countMax = Infinity): boolean {
+    const keyspace = this.#keyspace;
+    const victims = this.#victims?.settings === keyspace.eviction ? this.#victims : (this.#victims = new Victims(keyspace));
+    // With the revision of the previous operation, WATCH wouldn't notice (rule S14).
+    keyspace.beginOperation();
+    for (let count = 0; count < countMax && keyspace.dataBytes > dataBytes; count += 1) {
+      const key = victims.next();
+      if (!key) return false;
+      keyspace.evict(key);
+    }
+    return true;
+  }
+}
