@@ -74,7 +74,7 @@ function settingRows(meanings: SettingDescriptions, shape: Readonly<Record<strin
       `\`${key}\``,
       `\`${variableOf(key)}\``,
       meaning.replace(/^./, (first) => first.toUpperCase()),
-      schema === undefined ? '[limits.md](limits.md)' : defaultOf(schema),
+      schema ? defaultOf(schema) : key.startsWith('limits.') ? '[limits.md](limits.md)' : '',
     ];
   });
 }

@@ -11,6 +11,8 @@ export interface Limits {
   readonly lossMs: number;
   readonly stalenessMs: number;
   readonly blockedMsPerYear: number;
+  /** All data can be computed again, so any loss is acceptable. */
+  readonly isCache?: boolean;
 }
 
 export type Exceeded = 'load' | 'loss' | 'staleness' | 'downtime';
@@ -36,7 +38,7 @@ export function choiceOf(setup: Setup, { workload, site, limits }: Needs): Choic
   const lossMs = { nothing: 0, 'recent-writes': ISOLATED.writesMs, everything: Number.POSITIVE_INFINITY };
   const exceeded: Readonly<Record<Exceeded, boolean>> = {
     load: writeMs === Number.POSITIVE_INFINITY,
-    loss: lossMs[loss.type] > limits.lossMs,
+    loss: !limits.isCache && lossMs[loss.type] > limits.lossMs,
     staleness: expected.stalenessMsMax > limits.stalenessMs,
     downtime: expected.blockedMsPerYear > limits.blockedMsPerYear,
   };

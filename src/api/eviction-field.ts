@@ -23,10 +23,11 @@ export const evictionField = field(
         policy(),
         "Which keys are evicted, with the values of Redis' maxmemory-policy: allkeys-lru, allkeys-lfu, allkeys-lrm and allkeys-random; the same with volatile-, and volatile-ttl, which only evict keys that have a time to live; or noeviction.",
       ),
-      databases: field(databases().optional(), 'If set, only keys in these databases are evicted.'),
+      databases: field(databases().optional(), 'If set, only keys in these databases are evicted.', { listType: 'atomic' }),
       prefixes: field(
         prefixes().optional(),
         'If set, only keys that start with one of these texts are evicted. They are not patterns. With databases, a key must match both.',
+        { listType: 'atomic' },
       ),
     })
     .optional(),

@@ -4,6 +4,8 @@ import type { Pod } from '../kubernetes/objects.ts';
 import { groupCommit } from '../advisor/commit.ts';
 import { acknowledgedMs } from '../advisor/forecast.ts';
 import type { Setup, Site, Workload } from '../advisor/forecast.ts';
+import { interfacesOf } from '../api/interfaces.ts';
+import { isOnlyCache } from '../base/eviction-policy.ts';
 import { pause } from '../base/timing.ts';
 import { systemClock } from '../system/clock.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
@@ -22,6 +24,8 @@ export interface LiveCluster {
   /** As stored, without defaults. */
   readonly spec: object;
   readonly setup: Setup;
+  /** Any of its data may be evicted. */
+  readonly isCache: boolean;
   readonly measuredSeconds: number;
   readonly workload: Workload;
   /** The measured values; those that could not be measured are as given. */
@@ -66,6 +70,7 @@ export async function measureCluster(
     namespace: access.namespace,
     spec: stored.spec as object,
     setup,
+    isCache: isOnlyCache(spec.value.eviction) && interfacesOf(spec.value).length === 0,
     measuredSeconds: span.seconds,
     ...assess(span, { setup, answerMs, valueBytes, given }),
   };

@@ -7,10 +7,17 @@ await runNamed('bench', {
     load: () => import('./redis.ts'),
   },
   protocols: { about: 'the four replication protocols: ROUNDS=3 KILLS=20', load: () => import('./protocols.ts') },
-  shards: { about: 'CPU time per command with 1 and 8 shards, and waits while slots move', load: () => import('./shards.ts') },
+  shards: {
+    about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
+    load: () => import('./shards.ts'),
+  },
   scale: {
     about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
     load: () => import('./scale.ts'),
+  },
+  'hit-ratio': {
+    about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
+    load: () => import('./hit-ratio.ts'),
   },
   memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
   keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },

@@ -9,11 +9,11 @@ import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
 import { observeShards, useShards } from '../support/local-shards.ts';
 import { percentile, sum, table } from '../support/report.ts';
-import { PROGRAM } from '../support/runner.ts';
+import { countOf, PROGRAM } from '../support/runner.ts';
 import type { Run } from '../support/runner.ts';
 
 const SHARDS = 8;
-const ROUNDS = 9;
+const ROUNDS = countOf('ROUNDS', 9);
 /** Each shard gets this many pipelines in a round, one after the other. */
 const PIPELINES = { cluster: 250, plain: 15 };
 const PIPELINE_DEPTH = 64;

@@ -1273,6 +1273,7 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 255
+                      x-kubernetes-list-type: atomic
                     prefixes:
                       description: >-
                         If set, only keys that start with one of these texts are evicted. They are not patterns. With databases, a
@@ -1284,6 +1285,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 256
+                      x-kubernetes-list-type: atomic
                   required:
                     - policy
                 podTemplate:

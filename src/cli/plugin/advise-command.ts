@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline/promises';
 import { API_VERSION, KIND, REPLICA_COUNTS } from '../../api/storage-cluster.ts';
 import { bestImprovement, choiceOf, rank } from '../../advisor/advice.ts';
 import type { Needs } from '../../advisor/advice.ts';
+import { ISOLATED } from '../../advisor/forecast.ts';
 import type { Setup } from '../../advisor/forecast.ts';
 import { present } from '../../base/assert.ts';
 import { BUILD_VERSION, CHART_SCRIPT } from '../../base/build.ts';
@@ -13,7 +14,7 @@ import { CommandError, EXIT_FAILED, UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import { byteCount, duration, wholeNumber } from '../option-values.ts';
-import { adviceText, improvementText, reasonFor } from '../../inspect/view/advice-text.ts';
+import { adviceText, cacheNotes, improvementText, reasonFor } from '../../inspect/view/advice-text.ts';
 import type { Advice } from '../../inspect/view/advice-text.ts';
 import { chartPage } from '../../inspect/view/chart-page.ts';
 import { measureCluster } from '../../inspect/measure.ts';
@@ -66,6 +67,7 @@ export function addAdviseCommand(program: CommandUnknownOpts, context: CommandCo
     .addOption(MAX_LOSS)
     .addOption(MAX_STALENESS)
     .addOption(MAX_DOWNTIME)
+    .option('--cache', 'all data is a cache: it may be lost, and reads may be a second old')
     .addOption(new Option('--members <COUNT>', 'consider only this number').argParser(wholeNumber(1, 7)))
     .addOption(ZONES)
     .addOption(LATENCY)
@@ -90,6 +92,7 @@ Permissions: only with --live: \`get\` on \`storageclusters.quorate.io\`, \`list
 
 Examples:
   kubectl quorate advise --writes 500 --zones 3 --latency 2ms
+  kubectl quorate advise --cache --max-downtime 4h
   kubectl quorate advise --live orders
   kubectl quorate advise --chart charts.html`,
     )
@@ -97,6 +100,13 @@ Examples:
       const isAsked = command.options.some((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
       const isTerminal = context.stdin.isTTY === true && context.stdout.isTTY === true;
       const options = { ...given, ...(isTerminal && !isAsked ? await ask(QUESTIONS, context) : {}) };
+      const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+      const limitsOf = (isCache = false): Needs['limits'] => ({
+        lossMs: options.maxLoss,
+        stalenessMs: isCache && !isGiven('maxStaleness') ? ISOLATED.readsMs : options.maxStaleness,
+        blockedMsPerYear: options.maxDowntime,
+        ...(isCache && !isGiven('maxLoss') && { isCache }),
+      });
       const needs: Needs = {
         workload: { readsPerSecond: options.reads, writesPerSecond: options.writes, valueBytes: options.valueSize },
         site: {
@@ -105,7 +115,7 @@ Examples:
           syncMs: Math.max(0.001, options.syncTime),
           failures: { betweenMs: options.timeBetweenFailures, repairMs: options.repairTime },
         },
-        limits: { lossMs: options.maxLoss, stalenessMs: options.maxStaleness, blockedMsPerYear: options.maxDowntime },
+        limits: limitsOf(options.cache),
       };
       const counts = REPLICA_COUNTS.filter((count) => options.members === undefined || count === options.members);
       if (counts.length === 0) throw new UsageError(`--members must be 1, 3, 5 or 7 (got ${String(options.members)})`);
@@ -117,13 +127,18 @@ Examples:
       if (live === undefined) return answer(adviceOn(needs, counts, null));
       return withAccess(options, context, async (access) => {
         const cluster = await measureCluster(access, live, needs.site, context);
-        const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
         const workload = {
           readsPerSecond: isGiven('reads') ? options.reads : cluster.workload.readsPerSecond,
           writesPerSecond: isGiven('writes') ? options.writes : cluster.workload.writesPerSecond,
           valueBytes: isGiven('valueSize') ? options.valueSize : cluster.workload.valueBytes,
         };
-        await answer(adviceOn({ ...needs, workload, site: cluster.site }, counts, cluster));
+        await answer(
+          adviceOn(
+            { ...needs, workload, site: cluster.site, limits: limitsOf(options.cache ?? cluster.isCache) },
+            counts,
+            cluster,
+          ),
+        );
       });
     });
 }
@@ -136,18 +151,23 @@ function adviceOn(needs: Needs, counts: readonly number[], cluster: LiveCluster 
   return {
     needs,
     choices,
-    reason: reasonFor(best, needs),
+    reason: [reasonFor(best, needs), ...(needs.limits.isCache ? cacheNotes(choices) : [])].join(' '),
     improvement: improvement && improvementText(improvement),
     live: cluster && { name: cluster.name, measuredSeconds: cluster.measuredSeconds, comparisons: cluster.comparisons },
-    manifest: manifestOf(best, cluster),
+    manifest: manifestOf(best, cluster, needs.limits.isCache === true),
   };
 }
 
 /** For a running cluster, it contains the whole spec, so that nothing else changes when it is applied. */
-function manifestOf({ protocol, members: replicas, minReplicasToAck }: Setup, cluster: LiveCluster | null): object {
+function manifestOf(
+  { protocol, members: replicas, minReplicasToAck }: Setup,
+  cluster: LiveCluster | null,
+  isCache: boolean,
+): object {
   const replication = minReplicasToAck > 0 ? { protocol, minReplicasToAck } : { protocol };
   const metadata = cluster ? { name: cluster.name, namespace: cluster.namespace } : { name: 'my-cluster' };
-  const spec = { ...(cluster ? cluster.spec : { replicas, version: BUILD_VERSION }), replicas, replication };
+  const fresh = { replicas, version: BUILD_VERSION, ...(isCache && { eviction: { policy: 'allkeys-lru' } }) };
+  const spec = { ...(cluster ? cluster.spec : fresh), replicas, replication };
   return { apiVersion: API_VERSION, kind: KIND, metadata, spec };
 }
 

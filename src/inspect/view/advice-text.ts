@@ -110,6 +110,18 @@ export function reasonFor({ protocol, members, loss, exceeds, meanMs, stalenessM
   return `${named} ${parts.join(', ')}, and answers in ${latencyText(meanMs)} on average.`;
 }
 
+/** What else the owner of a cache should know. @param choices best first */
+export function cacheNotes(choices: readonly Choice[]): readonly string[] {
+  const [best, single] = [choices[0], choices.find(({ members }) => members === 1)];
+  const isSingleEnough = single !== best && single?.exceeds.join() === 'downtime';
+  return [
+    ...(best?.loss.type === 'recent-writes' ? ['A failover can undo a delete, so give all keys a time to live.'] : []),
+    ...(isSingleEnough
+      ? [`One member is enough if you can do without the cache for ${minutesText(single.blockedMsPerYear / 60_000)} a year.`]
+      : []),
+  ];
+}
+
 function liveLines({ name, measuredSeconds, comparisons }: NonNullable<Advice['live']>, paint: Paint): readonly string[] {
   const text = (value: number, unit: Comparison['unit']): string => (unit === 'ms' ? latencyText(value) : value.toFixed(1));
   const header = [`${name}, over ${shortTime(measuredSeconds * 1_000)}`, 'PREDICTED', 'MEASURED'];

@@ -107,6 +107,7 @@ describe('the schema is structural', () => {
       'minLength',
       'maxLength',
       'pattern',
+      'minItems',
       'maxItems',
     ],
     ...['maxProperties', 'properties', 'additionalProperties', 'items', 'required', 'x-kubernetes-preserve-unknown-fields'],

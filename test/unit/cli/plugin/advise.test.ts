@@ -65,6 +65,15 @@ test.each([[[]], [['--members', '7']], [['--zones', '1', '--max-loss', '1d', '--
   },
 );
 
+test('a cache needs no majority, and only one member if it may be away for some hours', async () => {
+  const { manifest, reason } = await advice('--cache');
+  const spec = { replicas: 3, replication: { protocol: 'PrimaryReplica' }, eviction: { policy: 'allkeys-lru' } };
+  expect(manifest).toMatchObject({ spec });
+  expect(reason).toMatch(/time to live.*One member is enough/);
+  expect((await advice('--cache', '--max-downtime', '8h')).manifest).toMatchObject({ spec: { replicas: 1 } });
+  expect((await advice('--max-downtime', '8h')).manifest).toMatchObject({ spec: { replicas: 3 } });
+});
+
 test('distance makes writes slower, and values of 1Mi need more than 1Ki', async () => {
   const writeMs = async (...words: readonly string[]): Promise<number> => (await advice(...words)).choices[0]?.writeMs ?? 0;
   expect((await writeMs('--latency', '20ms')) - (await writeMs('--latency', '10ms'))).toBeCloseTo(10, 1);

@@ -1,5 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { evictionSettings } from '../../../../src/api/eviction-field.ts';
+import { NODE_SETTINGS } from '../../../../src/api/node-settings.ts';
+import { settingsIn } from '../../../../src/api/settings.ts';
 import { REPLICA_COUNTS } from '../../../../src/api/storage-cluster.ts';
 import { podSpecSchema } from '../../../../src/api/pod-template.ts';
 import { renderedChildren } from '../../../../src/operator/render/children.ts';
@@ -40,6 +43,15 @@ describe('the pod template', () => {
     expect(text).toContain('{"name":"QUORATE_READS","value":"Lease"}');
     expect(text).toContain('{"name":"QUORATE_LIMITS_SCRIPT_MS_MAX","value":"30000"}');
     expect(podTemplate(clusterOf({ replication: { reads: 'Quorum' } }), settings)).toEqual(golden);
+  });
+
+  test('passes spec.eviction to the member, without anything that Kubernetes would expand', () => {
+    const eviction = { policy: 'volatile-lfu', databases: [0, 3], prefixes: ['a,b', '$(QUORATE_NAME)$$"é'] } as const;
+    const text = JSON.stringify(podTemplate(clusterOf({ eviction }), settings));
+    const variables = [...text.matchAll(/\{"name":"QUORATE_EVICTION.*?"\}/g)].map(([json]) => Object.values(JSON.parse(json)));
+    const given = settingsIn(Object.fromEntries(variables), Object.keys(NODE_SETTINGS));
+    expect(evictionSettings.parse(given['eviction'])).toEqual(eviction);
+    expect(variables.join()).not.toContain('$');
   });
 
   test('does not depend on replicas or status', () => {
