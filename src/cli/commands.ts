@@ -20,6 +20,7 @@ import { addRestartCommand } from './plugin/restart-command.ts';
 import { addRestoreCommand } from './plugin/restore-command.ts';
 import { addProbeCommand } from './probe-command.ts';
 import { addRecoverCommand } from './backup/recover-command.ts';
+import { addExportCommand } from './export-command.ts';
 import { addImportCommand } from './import-command.ts';
 import { addCliCommand } from './redis/cli-command.ts';
 import { createProgram } from './run.ts';
@@ -48,6 +49,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addRestartCommand(program, context);
   addBackupCommand(program, context);
   addRestoreCommand(program, context);
+  addExportCommand(program, context);
   addRecoverCommand(program, context);
   addAdviseCommand(program, context);
 

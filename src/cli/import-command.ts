@@ -119,7 +119,7 @@ function missingSource(source: string): Error {
   return new Error(`file not found: ${resolve(source)}${/\.rdb$/i.test(source) ? '' : `; ${advice}`}`);
 }
 
-function passwordFrom(file: string | undefined, fromEnvironment: string | undefined): string | null {
+export function passwordFrom(file: string | undefined, fromEnvironment: string | undefined): string | null {
   if (file === undefined) return fromEnvironment === undefined || fromEnvironment === '' ? null : fromEnvironment;
   try {
     return readFileSync(file, 'utf8').trim();

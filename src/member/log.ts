@@ -30,6 +30,8 @@ export type LogEvent =
   | 'protocol-switched'
   | 'recovered'
   | 'removed'
+  | 'replica-connected'
+  | 'replica-disconnected'
   | 'role-changed'
   | 'users-invalid'
   | 'users-loaded'

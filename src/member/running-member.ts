@@ -45,7 +45,7 @@ import { SpaceChanges } from './spaces/space-service.ts';
 import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
 import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
-import type { SnapshotFiles } from '../disk/snapshot-files.ts';
+import type { SnapshotFiles, StoredSnapshot } from '../disk/snapshot-files.ts';
 import type { Subscriptions } from './channels/subscriptions.ts';
 import type { CoreInForce } from './core-host.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
@@ -314,6 +314,11 @@ export class RunningMember implements PeerHandler {
   /** Takes a snapshot now, regardless of the size of the log. */
   async takeSnapshot(): Promise<void> {
     await this.#taker.take();
+  }
+
+  /** Takes a snapshot unless the newest one has this index. Null if that fails. */
+  snapshotFrom(indexMin: number): Promise<StoredSnapshot | null> {
+    return this.#taker.newestFrom(indexMin);
   }
 
   identity(): PeerIdentity {

@@ -6,11 +6,11 @@ import { catalogue } from './server-commands/local-commands.ts';
 /** Further commands of Redis 7.0, so that rules written for Redis stay valid. The definition of a command takes precedence. */
 const OTHER_COMMANDS: readonly AclRow[] = [
   {
-    names: `bgrewriteaof bgsave cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
+    names: `cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
       cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|meet cluster|replicas
       cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot cluster|slaves debug failover
-      latency|graph latency|histogram module|list module|load module|loadex module|unload psync replconf replicaof save shutdown
-      slaveof sync`,
+      latency|graph latency|histogram module|list module|load module|loadex module|unload replicaof shutdown
+      slaveof`,
     categories: 'admin slow dangerous',
   },
   {
@@ -19,13 +19,10 @@ const OTHER_COMMANDS: readonly AclRow[] = [
   },
   { names: 'client|pause client|unpause', categories: 'admin slow dangerous connection' },
   { names: 'cluster|countkeysinslot cluster|getkeysinslot cluster|links module module|help', categories: 'slow' },
-  { names: 'dump', categories: 'keyspace read slow', keys: 'R' },
-  { names: 'lastsave role', categories: 'admin fast dangerous' },
+  { names: 'role', categories: 'admin fast dangerous' },
   { names: 'lolwut', categories: 'read fast' },
-  { names: 'migrate', categories: 'keyspace write slow dangerous', keys: 'RW RW' },
   { names: 'pfdebug', categories: 'write hyperloglog admin slow dangerous', keys: 'R' },
   { names: 'pfselftest', categories: 'hyperloglog admin slow dangerous' },
-  { names: 'restore restore-asking', categories: 'keyspace write slow dangerous', keys: 'W' },
   { names: 'script|debug', categories: 'slow scripting' },
 ];
 

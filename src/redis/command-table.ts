@@ -11,6 +11,7 @@ import { bitRangeCommands } from './commands/bit-ranges.ts';
 import { bitCommands } from './commands/bits.ts';
 import { channelCommands } from './commands/channels.ts';
 import { databaseCommands } from './commands/databases.ts';
+import { dumpCommands } from './commands/dump.ts';
 import { expiryCommands } from './commands/expiry.ts';
 import { functionCommands } from './commands/functions.ts';
 import { geoSearchCommands } from './commands/geo-search.ts';
@@ -55,6 +56,7 @@ const rows = [
   ...bitFieldCommands,
   ...keyCommands,
   ...databaseCommands,
+  ...dumpCommands,
   ...memoryCommands,
   ...channelCommands,
   ...scriptCommands,

@@ -7,6 +7,7 @@ import type { StorageNode } from '../member/storage-node.ts';
 import { ClientServer } from './sessions/client-server.ts';
 import { clientPasswords } from '../member/secrets.ts';
 import { NodeService } from '../member/calls/node-service.ts';
+import { Copies } from './replication/copies.ts';
 import { RoutedCalls } from './shards/routed-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { User } from '../users/user.ts';
@@ -37,6 +38,7 @@ export class RedisInterface implements Interface {
   readonly registry: ClientRegistry;
   readonly #node: StorageNode;
   readonly #server: ClientServer;
+  readonly #copies: Copies;
   readonly #passwords: ReturnType<typeof clientPasswords> | (() => null);
 
   constructor({ node, log, addresses, tls }: Omit<InterfaceParts, 'requests' | 'findUser'>) {
@@ -45,6 +47,7 @@ export class RedisInterface implements Interface {
     const service = new NodeService(node, process.pid);
     this.#node = node;
     this.#passwords = config.clientPasswordFile ? clientPasswords(config.clientPasswordFile, clock) : () => null;
+    this.#copies = new Copies(node, log, () => service.connectLocally());
     this.#server = new ClientServer({
       ...addresses({ host: config.host, port: config.clientPort }),
       cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
@@ -52,6 +55,7 @@ export class RedisInterface implements Interface {
       idOffset: random.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
       connect: (isClusterClient) => new RoutedCalls(service, isClusterClient),
       limits: config.limits,
+      copies: this.#copies,
       tlsGate: tls?.gates.clients,
       expectWork: (ms) => node.serving?.watchdog.expect(ms),
       passwords: this.#passwords,
@@ -81,6 +85,7 @@ export class RedisInterface implements Interface {
   }
 
   async close(drainMsMax: number): Promise<void> {
+    this.#copies.replicas.close();
     await this.#server.close(drainMsMax);
   }
 

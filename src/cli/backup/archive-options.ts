@@ -19,10 +19,13 @@ interface StorageOptions {
   readonly keys?: string;
 }
 
-export function storageCommand(parent: CommandUnknownOpts, name: string) {
+type Location = readonly [argument: '<ARCHIVE>' | '<SOURCE>', summary: string];
+const ARCHIVE: Location = ['<ARCHIVE>', 'a folder, or s3://BUCKET/FOLDER'];
+
+export function storageCommand(parent: CommandUnknownOpts, name: string, [argument, summary]: Location = ARCHIVE) {
   return parent
     .command(name)
-    .argument('<ARCHIVE>', 'a folder, or s3://BUCKET/FOLDER')
+    .argument(argument, summary)
     .option('--endpoint <URL>', 'S3 server (default: Amazon S3)')
     .option('--region <REGION>', 'region of the bucket', 'us-east-1')
     .option(
@@ -32,8 +35,8 @@ export function storageCommand(parent: CommandUnknownOpts, name: string) {
     .option('--keys <FOLDER>', 'folder with the encryption key in the file "key", and earlier keys in other files');
 }
 
-export function restoringCommand(parent: CommandUnknownOpts, name: string) {
-  return storageCommand(parent, name)
+export function restoringCommand(parent: CommandUnknownOpts, name: string, location?: Location) {
+  return storageCommand(parent, name, location)
     .option('--time <TIME>', 'time to restore to, such as 2026-03-01T14:30:00Z (default: the latest)', timeMsOf)
     .addOption(new Option('--backup <NAME>', 'name or ID of a backup to restore, without later writes').conflicts('time'))
     .option('--cluster-id <ID>', 'cluster to restore, if the archive has several');

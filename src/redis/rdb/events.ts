@@ -72,6 +72,8 @@ export interface StreamConsumer {
   readonly kind: 'consumer';
   readonly group: Buffer;
   readonly consumer: Buffer;
+  /** When it last asked for messages, if that is known. */
+  readonly seenMs?: number;
   readonly pending: readonly PendingMessage[];
 }
 

@@ -17,7 +17,18 @@ const LENGTH_64 = 0x81;
 const ENCODED = -1;
 const EMPTY = Buffer.alloc(0);
 
+/** Protects a member from input that needs far more memory than its own size. */
+export interface InputLimits {
+  /** The elements that are in memory at once: those of a pack, or the pending entries of a group. */
+  readonly elementsMax: number;
+  /** Called before a compressed string is unpacked. It may throw. */
+  readonly reserveString: (bytes: number) => void;
+}
+
+const NO_LIMITS: InputLimits = { elementsMax: Infinity, reserveString: () => undefined };
+
 export class RdbInput {
+  readonly #limits: InputLimits;
   readonly #crc = new Crc64();
   #chunks: Buffer[] = [];
   #waitingBytes = 0;
@@ -27,6 +38,10 @@ export class RdbInput {
   #readBefore = 0;
   /** Number of bytes after the mark that the interrupted reader needs at least. */
   #needed = 0;
+
+  constructor(limits = NO_LIMITS) {
+    this.#limits = limits;
+  }
 
   /** Number of bytes before the last mark. */
   get position(): number {
@@ -136,6 +151,17 @@ export class RdbInput {
     }
   }
 
+  /** A string with packed elements (packed.ts). */
+  pack(read: (bytes: Buffer, checkCount: (count: number) => void) => Buffer[]): Buffer[] {
+    return read(this.string(), (count) => this.checkCount(count));
+  }
+
+  /** Call this before so many elements are kept in memory. */
+  checkCount(count: number): void {
+    const { elementsMax } = this.#limits;
+    if (count > elementsMax) throw new MalformedBytesError(`a part of a value has more than ${elementsMax} elements`);
+  }
+
   string(bytesMax = STRING_BYTES_MAX): Buffer {
     const first = this.byte();
     const length = this.#lengthAfter(first);
@@ -150,7 +176,9 @@ export class RdbInput {
       case 3: {
         const compressedBytes = checked(this.length(), bytesMax);
         const bytes = checked(this.length(), bytesMax);
-        return decompressLzf(this.raw(compressedBytes), bytes);
+        const compressed = this.raw(compressedBytes);
+        this.#limits.reserveString(bytes);
+        return decompressLzf(compressed, bytes);
       }
       default:
         throw new MalformedBytesError(`a string has an unknown encoding (byte ${first})`);

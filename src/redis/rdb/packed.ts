@@ -6,16 +6,19 @@ import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
 
 const END = 0xff;
 
+/** Throws if there are too many elements. */
+type CheckCount = (count: number) => void;
+
 const numberText = (value: number | bigint): Buffer => Buffer.from(String(value));
 
 /** Written by Redis 7.0 and newer. */
-export function readListpack(bytes: Buffer): Buffer[] {
+export function readListpack(bytes: Buffer, checkCount: CheckCount): Buffer[] {
   const items: Buffer[] = [];
   // Skip the header: total length and number of elements.
   let at = 6;
   while (byteAt(bytes, at) !== END) {
     const { value, end } = listpackItem(bytes, at);
-    items.push(value);
+    checkCount(items.push(value));
     // Skip the element's length, which is stored after it so that the list can be read backwards.
     at = end + backLengthBytes(end - at);
   }
@@ -60,7 +63,7 @@ function backLengthBytes(length: number): number {
 }
 
 /** Written by Redis 6.2 and older. */
-export function readZiplist(bytes: Buffer): Buffer[] {
+export function readZiplist(bytes: Buffer, checkCount: CheckCount): Buffer[] {
   const items: Buffer[] = [];
   // Skip the header: total length, offset of the last element, and number of elements.
   let at = 10;
@@ -68,7 +71,7 @@ export function readZiplist(bytes: Buffer): Buffer[] {
     // Skip the length of the previous element.
     at += byteAt(bytes, at) < 254 ? 1 : 5;
     const { value, end } = ziplistItem(bytes, at);
-    items.push(value);
+    checkCount(items.push(value));
     at = end;
   }
   return items;
@@ -97,12 +100,13 @@ function ziplistItem(bytes: Buffer, at: number): Item {
   }
 }
 
-export function readIntset(bytes: Buffer): Buffer[] {
+export function readIntset(bytes: Buffer, checkCount: CheckCount): Buffer[] {
   const reader = new ByteReader(bytes);
   const width = reader.uint32();
   const count = reader.uint32();
   if (![2, 4, 8].includes(width)) throw new MalformedBytesError(`an intset has numbers of ${width} bytes`);
   const numbers = reader.raw(count * width);
+  checkCount(count);
   return Array.from({ length: count }, (_, index) => {
     const at = index * width;
     return numberText(width === 8 ? numbers.readBigInt64LE(at) : numbers.readIntLE(at, width));
@@ -110,14 +114,14 @@ export function readIntset(bytes: Buffer): Buffer[] {
 }
 
 /** Written by Redis 2.4 and older for small hashes. Returns alternating fields and values. */
-export function readZipmap(bytes: Buffer): Buffer[] {
+export function readZipmap(bytes: Buffer, checkCount: CheckCount): Buffer[] {
   const items: Buffer[] = [];
   let at = 1;
   while (byteAt(bytes, at) !== END) {
     const field = zipmapString(bytes, at, 0);
     // A value can have unused bytes after it. Their number is stored before the value.
     const value = zipmapString(bytes, field.end, 1);
-    items.push(field.value, value.value);
+    checkCount(items.push(field.value, value.value));
     at = value.end;
   }
   return items;

@@ -172,7 +172,7 @@ export class RdbParser {
 }
 
 /** Buffer methods throw this error if an offset is out of range. */
-function isOutOfRange(error: unknown): boolean {
+export function isOutOfRange(error: unknown): boolean {
   if (typeof error !== 'object' || error === null || !('code' in error)) return false;
   return error.code === 'ERR_OUT_OF_RANGE' || error.code === 'ERR_BUFFER_OUT_OF_BOUNDS';
 }

@@ -1,5 +1,6 @@
 /** Reads streams: packed entries, then counters, then consumer groups with their pending entries. */
 import { MalformedBytesError } from '../../base/bytes.ts';
+import { parseInteger } from '../../store/arguments.ts';
 import { DELIVERIES_MAX } from './events.ts';
 import type { PendingMessage, StreamMessage, ValuePart } from './events.ts';
 import type { RdbInput } from './input.ts';
@@ -67,7 +68,7 @@ class StreamReader {
         return null;
       }
       const firstId = input.string();
-      const messages = messagesIn(firstId, readListpack(input.string()));
+      const messages = messagesIn(firstId, input.pack(readListpack));
       left -= 1;
       return { kind: 'messages', messages };
     };
@@ -96,6 +97,7 @@ class StreamReader {
     const lastId = idFrom(input);
     const entriesRead = this.#version >= 2 ? input.number() : UNKNOWN;
     this.#pendingLeft = input.length();
+    input.checkCount(this.#pendingLeft);
     this.#groupsLeft -= 1;
     this.#group = group;
     this.#deliveries = new Map();
@@ -122,13 +124,13 @@ class StreamReader {
       return null;
     }
     const consumer = input.string();
-    input.time();
+    const seenMs = input.time();
     if (this.#version >= 3) input.time();
     this.#pendingLeft = input.length();
     this.#consumersLeft -= 1;
     this.#consumer = consumer;
     this.#step = (from) => this.#pending(from, (next) => this.#nextConsumer(next));
-    return { kind: 'consumer', group: this.#group, consumer, pending: [] };
+    return { kind: 'consumer', group: this.#group, consumer, seenMs, pending: [] };
   }
 
   /** Messages that XNACK has released. XPENDING shows an empty name as their consumer. */
@@ -206,18 +208,23 @@ function messagesIn(packId: Buffer, pack: readonly Buffer[]): readonly StreamMes
     at += 1;
     return item;
   };
-  const number = (): number => Number(take().toString('latin1'));
-  const difference = (): bigint => BigInt(take().toString('latin1'));
+  const integer = (): number | bigint => {
+    const value = parseInteger(take());
+    if (value === null) throw new MalformedBytesError('a stream has an invalid number');
+    return value;
+  };
+  const number = (): number => Number(integer());
+  const takeSome = (count: number): Buffer[] => Array.from({ length: Math.min(count, pack.length) }, take);
+  const plusDifference = (base: bigint): bigint => BigInt.asUintN(64, base + BigInt(integer()));
 
   const total = number() + number();
-  const sharedFields = Array.from({ length: number() }, take);
+  const sharedFields = takeSome(number());
   take();
   const messages: StreamMessage[] = [];
   for (let index = 0; index < total; index += 1) {
     const flags = number();
-    const id = `${baseMs + difference()}-${baseSequence + difference()}`;
-    const fields =
-      (flags & SAME_FIELDS) === 0 ? Array.from({ length: number() * 2 }, take) : sharedFields.flatMap((field) => [field, take()]);
+    const id = `${plusDifference(baseMs)}-${plusDifference(baseSequence)}`;
+    const fields = (flags & SAME_FIELDS) === 0 ? takeSome(number() * 2) : sharedFields.flatMap((field) => [field, take()]);
     take();
     if ((flags & DELETED) === 0) messages.push({ id, fields });
   }

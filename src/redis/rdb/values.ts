@@ -45,42 +45,42 @@ export function valueReader(type: number, { isValkey }: FileFormat): ValueReader
     case 7:
       return skipModuleValue();
     case 9:
-      return once((input) => hashPart(fieldsOf(readZipmap(input.string()))));
+      return once((input) => hashPart(fieldsOf(input.pack(readZipmap))));
     case 10:
-      return once((input) => listPart(readZiplist(input.string())));
+      return once((input) => listPart(input.pack(readZiplist)));
     case 11:
-      return once((input) => setPart(readIntset(input.string())));
+      return once((input) => setPart(input.pack(readIntset)));
     case 12:
-      return once((input) => sortedSetPart(scoredOf(readZiplist(input.string()))));
+      return once((input) => sortedSetPart(scoredOf(input.pack(readZiplist))));
     case 13:
-      return once((input) => hashPart(fieldsOf(readZiplist(input.string()))));
+      return once((input) => hashPart(fieldsOf(input.pack(readZiplist))));
     case 14:
-      return nodes((input) => readZiplist(input.string()));
+      return nodes((input) => input.pack(readZiplist));
     case 15:
       return streamReader(1);
     case 16:
-      return once((input) => hashPart(fieldsOf(readListpack(input.string()))));
+      return once((input) => hashPart(fieldsOf(input.pack(readListpack))));
     case 17:
-      return once((input) => sortedSetPart(scoredOf(readListpack(input.string()))));
+      return once((input) => sortedSetPart(scoredOf(input.pack(readListpack))));
     case 18:
       return nodes(listNode);
     case 19:
       return streamReader(2);
     case 20:
-      return once((input) => setPart(readListpack(input.string())));
+      return once((input) => setPart(input.pack(readListpack)));
     case 21:
       return streamReader(3);
     case 22:
       return isValkey ? items(valkeyField, hashPart) : items((input) => redisField(input, 1), hashPart);
     case 23:
-      return once((input) => hashPart(expiringFieldsOf(readListpack(input.string()))));
+      return once((input) => hashPart(expiringFieldsOf(input.pack(readListpack))));
     case 24:
       return redisHash();
     case 25:
       return once((input) => {
         // Skip the earliest expiry time: each field has its own.
         input.time();
-        return hashPart(expiringFieldsOf(readListpack(input.string())));
+        return hashPart(expiringFieldsOf(input.pack(readListpack)));
       });
     case 26:
       return streamReader(4);
@@ -185,7 +185,7 @@ function nodes(read: (input: RdbInput) => readonly Buffer[]): ValueReader {
 function listNode(input: RdbInput): readonly Buffer[] {
   const kind = input.length();
   if (kind === PLAIN_NODE) return [input.string()];
-  if (kind === PACKED_NODE) return readListpack(input.string());
+  if (kind === PACKED_NODE) return input.pack(readListpack);
   throw new MalformedBytesError(`a list has a node of the unknown kind ${kind}`);
 }
 

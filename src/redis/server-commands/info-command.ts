@@ -15,6 +15,7 @@ import { COMPATIBLE_REDIS_VERSION } from '../sessions/authentication.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import type { Handler } from './local-command.ts';
 import { localCommand } from './local-command.ts';
+import { saveFields } from './save-commands.ts';
 
 type Field = readonly [name: string, value: string | number];
 type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => readonly Field[];
@@ -94,11 +95,11 @@ function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null)
  * client gets an error. The fields of the append-only file describe the log: its last write status is always `ok`, because a
  * member that cannot write its log exits.
  */
-function persistenceFields({ service }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
+function persistenceFields(environment: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   return [
-    ['loading', (facts?.isLoading ?? service.halt() === null) ? 1 : 0],
+    ['loading', (facts?.isLoading ?? environment.service.halt() === null) ? 1 : 0],
     ['async_loading', 0],
-    ['rdb_bgsave_in_progress', 0],
+    ...saveFields(environment, facts),
     ['aof_enabled', 1],
     ['aof_rewrite_in_progress', 0],
     ['aof_rewrite_scheduled', 0],
@@ -222,7 +223,10 @@ const sections = new Map([
   section('Memory', memoryFields),
   section('Persistence', persistenceFields),
   section('Stats', statsFields),
-  section('Replication', replicationFields),
+  section('Replication', (environment, facts) => [
+    ...replicationFields(environment, facts),
+    ...(environment.copies?.replicas.fields() ?? []),
+  ]),
   section('CPU', processorFields),
   section('Commandstats', commandFields, false),
   section('Errorstats', errorFields),

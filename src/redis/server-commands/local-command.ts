@@ -5,6 +5,8 @@ import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
 import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
+import type { Copies } from '../replication/copies.ts';
+import type { TakeOver } from '../replication/replica-link.ts';
 import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
 import { describeCommand, helpSubcommand, helpReply } from '../command-row.ts';
 
@@ -17,6 +19,9 @@ export interface SessionEnvironment {
   readonly limits: SessionLimits;
   /** Called before work that may take about this long (rule S18). */
   readonly expectWork?: ((ms: number) => void) | undefined;
+  /** Absent if the session has no member or no socket. */
+  readonly copies?: Copies | undefined;
+  readonly takeOver?: TakeOver;
 }
 
 /** `requestBytesMax` also limits the size of the arguments that wait for EXEC, over all connections. */

@@ -13,6 +13,9 @@ import { infoCommand } from './info-command.ts';
 import { wrongArity, ALWAYS, BEFORE_AUTHENTICATION, localCommand } from './local-command.ts';
 import type { Handler, LocalCommand } from './local-command.ts';
 import { latencyCommand, memoryCommand } from './memory-command.ts';
+import { migrateCommand } from './migrate-command.ts';
+import { saveCommands } from './save-commands.ts';
+import { syncCommands } from './sync-commands.ts';
 import { slowlogCommand } from './slow-log.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import type { ControlCommand } from './control-commands.ts';
@@ -70,6 +73,9 @@ const commands: readonly SessionCommand[] = [
   latencyCommand,
   memoryCommand,
   timeCommand,
+  migrateCommand,
+  ...saveCommands,
+  ...syncCommands,
   ...clusterClientCommands,
   clusterCommand,
   ...controlCommands,

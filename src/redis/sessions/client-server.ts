@@ -57,6 +57,7 @@ export interface ClientServerOptions {
   readonly limits: Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'unreadBytesMax' | 'requestBytesMax'>;
   readonly events: ClientServerEvents;
   readonly expectWork?: SessionEnvironment['expectWork'];
+  readonly copies?: SessionEnvironment['copies'];
   readonly tlsGate?: TlsGate | undefined;
 }
 
@@ -84,6 +85,7 @@ export class ClientServer {
       registry: this.registry,
       passwords: () => this.#passwords(),
       expectWork: options.expectWork,
+      copies: options.copies,
       limits: {
         commandsInFlightMax: COMMANDS_IN_FLIGHT_MAX,
         pipelineBytesMax: PIPELINE_BYTES_MAX,
@@ -191,8 +193,9 @@ export class ClientServer {
       this.#options.events.disconnected(address, 'too-many-clients');
       this.#reject(socket);
     } else {
-      const environment = {
+      const environment: SessionEnvironment = {
         ...this.#environment,
+        takeOver: (onInput) => connection.takeOver(onInput),
         service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
       };
       const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
@@ -264,6 +267,8 @@ class Connection implements UnauthenticatedClient {
   #receivedBytes = 0;
   /** Null unless a long command is arriving. */
   #cancelInputCheck: (() => void) | null = null;
+  /** Gets the input in place of the session, once the client has become a replica. */
+  #divertInput: ((bytes: Buffer) => void) | null = null;
 
   constructor(
     socket: Socket,
@@ -335,6 +340,18 @@ class Connection implements UnauthenticatedClient {
     this.#socket.destroy();
   }
 
+  /** See `TakeOver`. */
+  takeOver(onInput: (bytes: Buffer) => void): Promise<Socket> {
+    this.flush();
+    this.#ended = true;
+    this.#divertInput = onInput;
+    this.#socket.resume();
+    return new Promise((resolve) => {
+      this.#output.finish(() => resolve(this.#socket));
+      this.#socket.once('close', () => resolve(this.#socket));
+    });
+  }
+
   /** The client has read replies. */
   #resume(): void {
     this.#registry.unread.proceed();
@@ -359,7 +376,8 @@ class Connection implements UnauthenticatedClient {
     this.#receivedBytes += piece.length;
     this.#turns.run(() => {
       this.#waitingPieces -= 1;
-      this.#session.receive(piece);
+      if (this.#divertInput) this.#divertInput(piece);
+      else this.#session.receive(piece);
       this.#updateFlowControl();
     });
     // Most clients send nothing after a short piece, so they need no system calls to pause and resume.

@@ -3,7 +3,7 @@ import type { CommandArguments } from '../../store/command.ts';
 
 const REDACTED = Buffer.from('(redacted)');
 
-/** Redacts all arguments of AUTH and ACL SETUSER, and those of HELLO and CONFIG SET that can be passwords. */
+/** Redacts all arguments of AUTH and ACL SETUSER, and those of HELLO, MIGRATE and CONFIG SET that can be passwords. */
 export function withoutSecrets(words: CommandArguments): CommandArguments {
   const wordAt = (at: number): string => words[at]?.toString('latin1', 0, 32).toLowerCase() ?? '';
   const name = wordAt(0);
@@ -14,6 +14,11 @@ export function withoutSecrets(words: CommandArguments): CommandArguments {
     // Skip the client name, which could itself be "auth".
     while (option < words.length && wordAt(option) !== 'auth') option += wordAt(option) === 'setname' ? 2 : 1;
     return words.map((word, at) => (at > option && at <= option + 2 ? REDACTED : word));
+  }
+  if (name === 'migrate') {
+    const follows = (at: number, option: string): boolean => at >= 6 && wordAt(at) === option;
+    const isSecret = (at: number): boolean => follows(at - 1, 'auth') || follows(at - 1, 'auth2') || follows(at - 2, 'auth2');
+    return words.map((word, at) => (isSecret(at) ? REDACTED : word));
   }
   if (name !== 'config') return words;
   return words.map((word, at) => (at > 2 && /pass|auth/.test(wordAt(at - 1)) ? REDACTED : word));

@@ -11,13 +11,13 @@ import type { SortedRecords } from './sorted-records.ts';
 /** Each kind of record has its own range of orders. In it, the order is the number of a group or consumer. */
 export const KIND_ORDERS = SORT_KEYS / 8;
 /** The groups by name. Order 0 is the summary of the stream. */
-const GROUPS = 1;
+export const GROUPS = 1;
 /** By the number of their group, then by name. */
-const CONSUMERS = KIND_ORDERS;
+export const CONSUMERS = KIND_ORDERS;
 /** The names of groups and consumers, by number. */
 const NAMES = 2 * KIND_ORDERS;
 /** By the number of the group, then by id. */
-const PENDING = 3 * KIND_ORDERS;
+export const PENDING = 3 * KIND_ORDERS;
 /** By the number of the consumer, then by id. */
 const OWNED = 4 * KIND_ORDERS;
 

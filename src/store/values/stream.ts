@@ -10,7 +10,7 @@ import { NO_NODE } from './stream-nodes.ts';
 import type { LastNode, Placement, SpendElements, TrimmedNodes } from './stream-nodes.ts';
 
 /** The first order of the entries, which come after all other records. Their order also contains the milliseconds of the id. */
-const ENTRIES = SORT_KEYS - KIND_ORDERS;
+export const ENTRIES = SORT_KEYS - KIND_ORDERS;
 const NO_KEY = Buffer.alloc(0);
 /** An empty word after the fields of an entry that starts a node (stream-nodes.ts). */
 const NODE_MARK = encodeFields([NO_KEY]);

@@ -1,0 +1,150 @@
+/** Builds a value from the parts of a payload of RESTORE. Clients can send anything, so all that our types rely on is checked. */
+import { assertNever } from '../../base/assert.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import { INT64_MAX } from '../../store/arguments.ts';
+import { Collection } from '../../store/collection.ts';
+import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
+import { isAfter, parseId } from '../../store/stream-id.ts';
+import type { StreamId } from '../../store/stream-id.ts';
+import type { Value } from '../../store/value.ts';
+import { UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
+import { HashValue } from '../../store/values/hash.ts';
+import { ListValue } from '../../store/values/list.ts';
+import { SetValue } from '../../store/values/set.ts';
+import { SortedSetValue } from '../../store/values/sorted-set.ts';
+import { place } from '../../store/values/stream-nodes.ts';
+import { encodeFields, StreamValue } from '../../store/values/stream.ts';
+import type { HashField, StreamConsumer, StreamMessage, StreamState, ValuePart } from './events.ts';
+import { unknownTypeReason } from './restore.ts';
+
+/** A stream stores times in six bytes. */
+const STREAM_TIME_MS_MAX = 2 ** 48 - 1;
+
+/** The payload is intact, but Quorate doesn't have its type. */
+export class UnsupportedValueError extends Error {
+  override readonly name = 'UnsupportedValueError';
+  readonly code = 'UNSUPPORTED_VALUE';
+}
+
+/**
+ * A string is a view of its part.
+ *
+ * @param grow called before each element with the size that the value will have; throws to end the work
+ * @throws MalformedBytesError, UnsupportedValueError
+ */
+export function buildValue(parts: Iterable<ValuePart>, grow: (bytes: number) => void): Value {
+  const builder = new ValueBuilder(grow);
+  for (const part of parts) builder.add(part);
+  const { value } = builder;
+  check(value !== null && (!(value instanceof Collection) || value.size > 0 || value.type === 'stream'), 'a collection is empty');
+  return value;
+}
+
+function check(isValid: boolean, problem: string): asserts isValid {
+  if (!isValid) throw new MalformedBytesError(problem);
+}
+
+function idOf(text: string): StreamId {
+  const id = parseId(Buffer.from(text));
+  check(id !== null, 'a stream has an invalid ID');
+  return id;
+}
+
+function streamTime(milliseconds: number): number {
+  return Math.max(0, Math.min(milliseconds, STREAM_TIME_MS_MAX));
+}
+
+class ValueBuilder {
+  value: Value | null = null;
+  readonly #grow: (bytes: number) => void;
+
+  constructor(grow: (bytes: number) => void) {
+    this.#grow = grow;
+  }
+
+  add(part: ValuePart): void {
+    switch (part.kind) {
+      case 'string':
+        this.#grow(part.value.length);
+        this.value = part.value;
+        return;
+      case 'list':
+        for (const item of part.items) this.#growing(ListValue, item).push('right', item);
+        return;
+      case 'set':
+        for (const member of part.members) check(this.#growing(SetValue, member).add(member), 'a set has a member twice');
+        return;
+      case 'sorted-set':
+        for (const { member, score } of part.members) {
+          check(!Number.isNaN(score), 'a score is no number');
+          check(this.#growing(SortedSetValue, member, member).set(member, score) === undefined, 'a set has a member twice');
+        }
+        return;
+      case 'hash':
+        for (const field of part.fields) this.#addField(field);
+        return;
+      case 'messages':
+        for (const message of part.messages) this.#addMessage(message);
+        return;
+      case 'stream':
+        this.#setSummary(part);
+        return;
+      case 'group': {
+        const { groups } = this.#growing(StreamValue, part.group, part.group);
+        check(part.group.length <= GROUP_NAME_BYTES_MAX && !groups.find(part.group), 'a group has an invalid name');
+        check((part.entriesRead ?? 0n) <= INT64_MAX, 'a group has an invalid counter');
+        groups.create(part.group, idOf(part.lastId), part.entriesRead ?? UNKNOWN_COUNT);
+        return;
+      }
+      case 'consumer':
+        this.#addConsumer(part);
+        return;
+      case 'module':
+        throw new UnsupportedValueError(unknownTypeReason(part));
+      default:
+        assertNever(part);
+    }
+  }
+
+  /** The collection, which is about to store these words. */
+  #growing<Kind extends Collection>(kind: new () => Kind, first?: Buffer, second?: Buffer): Kind {
+    const collection = this.value instanceof kind ? this.value : new kind();
+    this.value = collection;
+    this.#grow(collection.length + (first?.length ?? 0) + (second?.length ?? 0));
+    return collection;
+  }
+
+  #addField({ field, value }: HashField): void {
+    check(this.#growing(HashValue, field, value).set(field, value), 'a hash has a field twice');
+  }
+
+  #addMessage({ id: text, fields }: StreamMessage): void {
+    const [stream, id] = [this.#growing(StreamValue), idOf(text)];
+    const { lastId, lastNode } = stream.summary;
+    check(fields.length > 0 && isAfter(id, lastId), 'a stream has an empty entry, or its IDs do not increase');
+    this.#grow(fields.reduce((sum, { length }) => sum + length, stream.length));
+    stream.add(place({ id, fields }, lastNode), encodeFields(fields));
+  }
+
+  #setSummary({ length, lastId: text, counters }: StreamState): void {
+    const [stream, lastId] = [this.#growing(StreamValue), idOf(text)];
+    const { summary } = stream;
+    const entriesAdded = counters?.entriesAdded ?? summary.entriesAdded;
+    check(length === stream.size && !isAfter(summary.lastId, lastId), 'the length or last ID of a stream is wrong');
+    check(entriesAdded >= length && entriesAdded <= INT64_MAX, 'a stream has an invalid counter');
+    stream.summary = { ...summary, lastId, entriesAdded, maxDeletedId: idOf(counters?.maxDeletedId ?? '0-0') };
+  }
+
+  #addConsumer({ group: groupName, consumer: name, seenMs = 0, pending }: StreamConsumer): void {
+    const { groups } = this.#growing(StreamValue, name, name);
+    const group = groups.find(groupName);
+    check(group !== undefined && name.length <= GROUP_NAME_BYTES_MAX, 'a consumer has an invalid name');
+    const consumer = groups.consumer(group, name) ?? groups.createConsumer(group, name, streamTime(seenMs));
+    for (const { id: text, deliveredMs, deliveries } of pending) {
+      const id = idOf(text);
+      check(!this.#growing(StreamValue, id).groups.pendingEntry(group, id), 'a pending entry has two consumers');
+      const entry = { id, consumer: consumer.number, deliveredMs: streamTime(deliveredMs), deliveries: BigInt(deliveries) };
+      groups.setPending(group, entry);
+    }
+  }
+}

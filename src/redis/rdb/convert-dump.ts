@@ -1,0 +1,28 @@
+/** Uses the payloads that DUMP of Quorate has returned. */
+import { present } from '../../base/assert.ts';
+import { buildValue } from './build-value.ts';
+import { partsOfDump, TRAILER_BYTES, versionOfDump } from './dump.ts';
+import { dumpOf, RDB_VERSION } from './write-value.ts';
+import type { Dialect, RdbForm } from './write-value.ts';
+
+/** DUMP writes the dialect of Redis. */
+export function inDialect(payload: Buffer, dialect: Dialect): Buffer {
+  if (dialect === 'redis' || versionOfDump(payload) <= RDB_VERSION.redis7) return payload;
+  const value = buildValue(partsOfDump(payload), () => undefined);
+  return present(
+    dumpOf(value, dialect, () => true),
+    'a payload without a limit is complete',
+  );
+}
+
+/** For writing the value into a file. */
+export function formOfDump(payload: Buffer): RdbForm {
+  return {
+    type: payload.readUInt8(0),
+    version: versionOfDump(payload),
+    write: (out) => {
+      out.raw(payload.subarray(1, -TRAILER_BYTES));
+      return [];
+    },
+  };
+}

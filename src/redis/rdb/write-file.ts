@@ -1,0 +1,90 @@
+/** Writes a keyspace as an RDB file, piece by piece. parser.ts reads such files. */
+import { BUILD_VERSION } from '../../base/build.ts';
+import type { Database } from '../../store/database.ts';
+import { entryAt, typeAt } from '../../store/entry.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import type { RecordLocation } from '../../store/record-tree.ts';
+import { Crc64 } from './crc64.ts';
+import { RdbOutput } from './output.ts';
+import { formOf, RDB_VERSION } from './write-value.ts';
+import type { Dialect, RdbForm, Writing } from './write-value.ts';
+
+const LIBRARY = 245;
+const FACT = 250;
+const DEADLINE_MS = 252;
+const DATABASE = 254;
+export const END_OF_FILE = 255;
+
+/** Looking at this many keys takes about a millisecond. */
+const KEYS_PER_PAUSE = 1024;
+const PAUSE = Buffer.alloc(0);
+
+export interface RdbContent {
+  readonly dialect: Dialect;
+  readonly hasKeys: boolean;
+  readonly hasFunctions: boolean;
+}
+
+/** The first bytes of a file. Their number is the same for all versions. */
+export function signatureOf(version: number): Buffer {
+  const server = version >= RDB_VERSION.valkey9 ? 'VALKEY' : 'REDIS';
+  return Buffer.from(server + String(version).padStart(9 - server.length, '0'));
+}
+
+export function writeStart(out: RdbOutput, version: number, timeMs: number, libraries: readonly Buffer[]): void {
+  out.raw(signatureOf(version));
+  const facts = { 'quorate-ver': BUILD_VERSION, ctime: String(Math.floor(timeMs / 1000)) };
+  for (const [name, value] of Object.entries(facts)) out.byte(FACT).string(Buffer.from(name)).string(Buffer.from(value));
+  for (const source of libraries) out.byte(LIBRARY).string(source);
+}
+
+export function writeDatabase(out: RdbOutput, number: number): void {
+  out.byte(DATABASE).number(number);
+}
+
+export function writeKey(out: RdbOutput, key: Buffer, deadlineMs: number | null, { type, write }: RdbForm): Writing {
+  if (deadlineMs !== null) out.byte(DEADLINE_MS).time(deadlineMs);
+  return write(out.byte(type).string(key));
+}
+
+/**
+ * Each piece takes about a millisecond, and may be empty. The same keyspace always gives the same bytes.
+ *
+ * @param keyspace a clone that nothing changes. Of a shard, only the slots that it owns are written.
+ */
+export function* rdbFile(keyspace: Keyspace, content: RdbContent): Generator<Buffer, void, undefined> {
+  const [out, checksum] = [new RdbOutput(), new Crc64()];
+  for (const _pause of writeFile(out, keyspace, content)) {
+    const pieces = out.take();
+    for (const piece of pieces.length > 0 ? pieces : [PAUSE]) {
+      checksum.update(piece);
+      yield piece;
+    }
+  }
+  yield checksum.digest();
+}
+
+function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasFunctions }: RdbContent): Writing {
+  const libraries = hasFunctions ? keyspace.scripts.libraries.map(({ source }) => source) : [];
+  const databases = hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : [];
+  const recordsOf = (database: Database): Iterable<RecordLocation> => database.recordsFrom(0, keyspace.shard?.owned);
+  let version: number = libraries.length > 0 ? RDB_VERSION.redis7 : RDB_VERSION.redis5;
+  let keys = 0;
+  for (const database of databases) {
+    for (const place of recordsOf(database)) {
+      if (typeAt(place) !== 'string') version = Math.max(version, formOf(entryAt(place).value, dialect).version);
+      if (++keys % KEYS_PER_PAUSE === 0) yield;
+    }
+  }
+  writeStart(out, version, keyspace.nowMs, libraries);
+  for (const database of databases) {
+    writeDatabase(out, database.number);
+    for (const place of recordsOf(database)) {
+      const entry = entryAt(place);
+      if (!keyspace.isExpired(entry)) yield* writeKey(out, entry.key, entry.deadlineMs, formOf(entry.value, dialect));
+      if (++keys % KEYS_PER_PAUSE === 0 || out.isFull) yield;
+    }
+  }
+  out.byte(END_OF_FILE);
+  yield;
+}

@@ -1,0 +1,112 @@
+/**
+ * Passes on the entries that a member applies, once they are committed (rule S27). PrimaryReplica applies entries that a failover may still
+ * discard, so they wait here. A member only gets this component when its first replica connects.
+ */
+import type { CoreStatus, Entry } from '../../consensus/core.ts';
+import type { Replica } from '../../member/replica.ts';
+import type { ReplicaComponent } from '../../member/replica-component.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import { ENTRY_BYTES_PER_CLONE_MAX } from './limits.ts';
+
+export interface EntryListener {
+  /** A clone with all entries so far. It comes first, and again from time to time. */
+  onClone(keyspace: Keyspace): void;
+  /** Returns true if it needs a new clone. */
+  onEntry(entry: Entry): boolean;
+  /** Entries are missing from here on. */
+  onGap(reason: string): void;
+}
+
+type Waiting = { readonly index: number } & ({ readonly entry: Entry } | { readonly clone: Keyspace });
+
+export class CommittedEntries implements ReplicaComponent {
+  static readonly #byReplica = new WeakMap<Replica, CommittedEntries>();
+  readonly #replica: Replica;
+  readonly #followers = new Set<Follower>();
+
+  private constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  static of(replica: Replica): CommittedEntries {
+    const known = this.#byReplica.get(replica);
+    if (known) return known;
+    const created = new CommittedEntries(replica);
+    this.#byReplica.set(replica, created);
+    replica.register(created);
+    return created;
+  }
+
+  /** The listener is called in later turns of the member, until the returned function is. */
+  follow(listener: EntryListener, waitingBytesMax: number): () => void {
+    const follower = new Follower(this.#replica, listener, waitingBytesMax);
+    this.#followers.add(follower);
+    this.#replica.wake();
+    return () => {
+      follower.stop();
+      this.#followers.delete(follower);
+    };
+  }
+
+  applied(entry: Entry): void {
+    if (this.#followers.size > 0 && entry.kind === 'command') for (const follower of this.#followers) follower.add(entry);
+  }
+
+  installed(): void {
+    for (const follower of this.#followers) follower.listener.onGap('the member has installed a snapshot');
+  }
+
+  settle({ commitIndex }: CoreStatus): void {
+    if (this.#followers.size > 0) for (const follower of this.#followers) follower.release(commitIndex);
+  }
+}
+
+class Follower {
+  readonly listener: EntryListener;
+  readonly #replica: Replica;
+  readonly #waitingBytesMax: number;
+  #waiting: Waiting[] = [];
+  #waitingBytes = 0;
+  #bytesSinceClone = 0;
+  #needsClone = true;
+  #hasWaitingClone = false;
+
+  constructor(replica: Replica, listener: EntryListener, waitingBytesMax: number) {
+    this.listener = listener;
+    this.#replica = replica;
+    this.#waitingBytesMax = waitingBytesMax;
+    this.#maybeClone();
+  }
+
+  add(entry: Entry): void {
+    this.#waiting.push({ index: entry.index, entry });
+    this.#waitingBytes += entry.payload.length;
+    this.#bytesSinceClone += entry.payload.length;
+    this.#needsClone ||= this.#bytesSinceClone > ENTRY_BYTES_PER_CLONE_MAX;
+    if (this.#waitingBytes > this.#waitingBytesMax) this.listener.onGap('too many entries are not committed yet');
+  }
+
+  release(commitIndex: number): void {
+    for (let [next] = this.#waiting; next && next.index <= commitIndex; [next] = this.#waiting) {
+      this.#waiting.shift();
+      if ('clone' in next) {
+        [this.#needsClone, this.#hasWaitingClone, this.#bytesSinceClone] = [false, false, 0];
+        this.listener.onClone(next.clone);
+      } else {
+        this.#waitingBytes -= next.entry.payload.length;
+        if (this.listener.onEntry(next.entry)) this.#needsClone = true;
+      }
+    }
+    this.#maybeClone();
+  }
+
+  stop(): void {
+    [this.#waiting, this.#hasWaitingClone] = [[], true];
+  }
+
+  #maybeClone(): void {
+    if (!this.#needsClone || this.#hasWaitingClone) return;
+    this.#hasWaitingClone = true;
+    this.#waiting.push({ index: this.#replica.appliedIndex, clone: this.#replica.state.frozenKeys() });
+  }
+}

@@ -1,0 +1,105 @@
+/** The commands for the edits of a large hash, set, sorted set or list. Each function gets the collection after its edits. */
+import { ChangeReader } from '../../store/changes/bytes.ts';
+import { EDIT } from '../../store/changes/kinds.ts';
+import type { ElementTree } from '../../store/element-tree.ts';
+import type { HashValue } from '../../store/values/hash.ts';
+import type { ListValue } from '../../store/values/list.ts';
+import type { SetValue } from '../../store/values/set.ts';
+import type { SortedSetValue } from '../../store/values/sorted-set.ts';
+import { scoreText } from '../rdb/restore.ts';
+import type { Words } from '../rdb/restore.ts';
+
+const NO_BYTES: Buffer = Buffer.alloc(0);
+
+interface Edit {
+  readonly kind: number;
+  /** An order or a rank. */
+  readonly place: number;
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
+
+export function* editsOf(tree: ElementTree | undefined): Generator<Edit, void, undefined> {
+  const reader = new ChangeReader(Buffer.concat(tree?.edits?.pieces() ?? []));
+  while (!reader.isAtEnd) {
+    const [kind, place] = [reader.byte(), reader.number()];
+    const key = kind === EDIT.set || kind === EDIT.delete ? reader.bytes() : NO_BYTES;
+    yield { kind, place, key, value: kind === EDIT.delete || kind === EDIT.deleteAt ? NO_BYTES : reader.bytes() };
+  }
+}
+
+/** Removals come last: if the collection were empty in between, the replica would delete the key with its deadline. */
+function* byName(tree: ElementTree | undefined, add: (name: Buffer) => Words | null, remove: Words): Iterable<Words> {
+  const removed: Buffer[] = [];
+  for (const { key: name } of editsOf(tree)) {
+    const words = add(name);
+    if (words) yield words;
+    else removed.push(name);
+  }
+  for (const name of removed) yield [...remove, name];
+}
+
+export function hashCommands(key: Buffer, hash: HashValue): Iterable<Words> {
+  const add = (field: Buffer): Words | null => {
+    const value = hash.get(field);
+    return value ? ['HSET', key, field, value] : null;
+  };
+  return byName(hash.trees[0], add, ['HDEL', key]);
+}
+
+export function setCommands(key: Buffer, set: SetValue): Iterable<Words> {
+  return byName(set.trees[0], (member) => (set.has(member) ? ['SADD', key, member] : null), ['SREM', key]);
+}
+
+export function sortedSetCommands(key: Buffer, set: SortedSetValue): Iterable<Words> {
+  const add = (member: Buffer): Words | null => {
+    const score = set.score(member);
+    return score === undefined ? null : ['ZADD', key, scoreText(score), member];
+  };
+  // The second tree has the members by name.
+  return byName(set.trees[1], add, ['ZREM', key]);
+}
+
+/**
+ * Redis inserts and removes by value, not by position. So the element at the position is first replaced with a marker.
+ *
+ * @returns null if the edits have no such translation
+ */
+export function listCommands(key: Buffer, list: ListValue, marker: string): readonly Words[] | null {
+  const edits = [...editsOf(list.trees[0])];
+  const countOf = (wanted: number): number => edits.reduce((sum, { kind }) => sum + Number(kind === wanted), 0);
+  let size = list.size - countOf(EDIT.insertAt) + countOf(EDIT.deleteAt);
+  const commands: Words[] = [];
+  /** Elements that are replaced with the marker, and their lowest and highest index. One LREM removes them all. */
+  let [marked, lowest, highest] = [0, 0, 0];
+  const removeMarked = (): void => {
+    if (marked > 0) commands.push(['LREM', key, String(marked), marker]);
+    marked = 0;
+  };
+  for (const [at, { kind, place, value }] of edits.entries()) {
+    if (kind !== EDIT.deleteAt || (place >= lowest && place + marked <= highest)) removeMarked();
+    if (kind === EDIT.replaceAt) commands.push(['LSET', key, String(place), value]);
+    else if (kind === EDIT.insertAt) {
+      const next = at === edits.length - 1 ? list.at(place + 1) : undefined;
+      if (place === 0 || place === size) commands.push([place === 0 ? 'LPUSH' : 'RPUSH', key, value]);
+      else if (!next) return null;
+      else {
+        commands.push(['LSET', key, String(place), marker], ['LINSERT', key, 'BEFORE', marker, value]);
+        commands.push(['LSET', key, String(place + 1), next]);
+      }
+      size += 1;
+    } else {
+      size -= 1;
+      if (size === 0) return null;
+      if (marked === 0 && (place === 0 || place === size)) commands.push([place === 0 ? 'LPOP' : 'RPOP', key]);
+      else {
+        const index = place < lowest ? place : place + marked;
+        [lowest, highest] = marked === 0 ? [index, index] : [Math.min(lowest, index), Math.max(highest, index)];
+        marked += 1;
+        commands.push(['LSET', key, String(index), marker]);
+      }
+    }
+  }
+  removeMarked();
+  return commands;
+}

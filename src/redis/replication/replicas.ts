@@ -1,0 +1,179 @@
+/**
+ * The servers and tools that copy this member's data with PSYNC or SYNC. They are no members: no write waits for them. While there are none,
+ * nothing here runs.
+ */
+import { errorMessage } from '../../base/error-message.ts';
+import { errorReply } from '../../base/reply.ts';
+import type { Reply } from '../../base/reply.ts';
+import type { Log } from '../../member/log.ts';
+import type { RunningMember } from '../../member/running-member.ts';
+import type { StorageNode } from '../../member/storage-node.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import type { RdbContent } from '../rdb/write-file.ts';
+import { CommittedEntries } from './committed-entries.ts';
+import { Feed } from './feed.ts';
+import { backlogBytesMax, PING_MS, REPLICAS_MAX, RESUME_MS_MAX } from './limits.ts';
+import { ReplicaLink } from './replica-link.ts';
+import type { TakeOver } from './replica-link.ts';
+
+const ID_DIGITS = 40;
+
+/** After NOMASTERLINK, a replica tries again without logging an error. */
+export const NOT_READY = errorReply("NOMASTERLINK Can't SYNC while this member is not in contact with a leader");
+const TOO_MANY_REPLICAS = errorReply(`ERR a member serves at most ${REPLICAS_MAX} replicas; connect to another member`);
+const NEEDS_LEVEL_2 = errorReply(
+  'ERR a replica can only follow a cluster at feature level 2; raise the level, or take a single copy with `quorate export`',
+);
+export const SEVERAL_SHARDS = 'ERR this cluster has several shards';
+const SHARDED = errorReply(
+  `${SEVERAL_SHARDS}, and a member has the keys of one; use \`quorate export\`, or follow each shard on its port for cluster clients`,
+);
+
+export interface SyncRequest {
+  /** `host:port`, with the port on which the replica listens if it has said so. */
+  readonly address: string;
+  readonly content: RdbContent;
+  readonly knowsEndMark: boolean;
+  /** It wants no commands after the copy. */
+  readonly isCopyOnly: boolean;
+  /** A cluster client expects only the keys of this shard. */
+  readonly isClusterClient: boolean;
+  /** The arguments of PSYNC, with the offset up to which it has the stream. Null for SYNC. */
+  readonly resume: { readonly id: string; readonly offset: number } | null;
+  readonly takeOver: TakeOver;
+  /** Whether its user still has the permission. */
+  readonly isAllowed: () => boolean;
+}
+
+export class Replicas {
+  readonly #node: StorageNode;
+  readonly #log: Log;
+  readonly #links = new Map<ReplicaLink, SyncRequest>();
+  /** Requests that wait until their copy is committed, and how to refuse them. */
+  readonly #waiting = new Map<() => void, RunningMember>();
+  #feed: Feed | null = null;
+  #feedUsedAtMs = 0;
+  #cancelCheck: (() => void) | null = null;
+
+  constructor(node: StorageNode, log: Log) {
+    this.#node = node;
+    this.#log = log;
+  }
+
+  /** Takes the connection over and resolves with null, or resolves with an error. The copy has all that this member has applied. */
+  async serve(request: SyncRequest): Promise<Reply | null> {
+    const member = this.#node.serving;
+    if (!member || !this.#serves(member)) return NOT_READY;
+    if (this.#links.size + this.#waiting.size >= REPLICAS_MAX) return TOO_MANY_REPLICAS;
+    if (!request.isCopyOnly && member.replica.state.featureLevel === 1) return NEEDS_LEVEL_2;
+    if (member.replica.state.shard?.isSharded && !request.isClusterClient) return SHARDED;
+    this.#cancelCheck ??= this.#node.ports.clock.schedule(PING_MS, () => this.#check());
+    if (request.isCopyOnly) {
+      const copy = await this.#committedCopy(member);
+      return copy ? this.#start(request, null, copy) : NOT_READY;
+    }
+    const feed = this.#feedOf(member);
+    if (!(await feed.isReady)) return NOT_READY;
+    if (this.#links.size >= REPLICAS_MAX) return TOO_MANY_REPLICAS;
+    if (request.resume?.id === feed.id && feed.has(request.resume.offset)) return this.#start(request, feed, null);
+    const copy = feed.copy();
+    return copy ? this.#start(request, feed, copy) : NOT_READY;
+  }
+
+  /** For INFO. A replica has caught up when it is online, and its offset has reached `external_repl_offset`. */
+  fields(): readonly (readonly [string, string | number])[] {
+    const replicas = [...this.#links].map(([{ state, acknowledgedOffset, silentMs }, { address }], at) => {
+      const [host, port] = [address.slice(0, address.lastIndexOf(':')), address.slice(address.lastIndexOf(':') + 1)];
+      const progress = `state=${state},offset=${acknowledgedOffset},lag=${Math.floor(silentMs / 1000)}`;
+      return [`external_replica${at}`, `ip=${host},port=${port},${progress}`] as const;
+    });
+    return [['external_replicas', replicas.length], ...replicas, ['external_repl_offset', this.#feed?.offset ?? 0]];
+  }
+
+  close(): void {
+    const reason = 'the member is stopping';
+    this.#cancelCheck?.();
+    this.#feed?.end(reason);
+    for (const link of this.#links.keys()) link.close(reason);
+    for (const refuse of this.#waiting.keys()) refuse();
+  }
+
+  /** Otherwise its replicas would look healthy while they miss writes. They reconnect, and a Service sends them to another member. */
+  #serves(member: RunningMember): boolean {
+    return this.#node.serving === member && !member.replica.isStopped && this.#node.readiness().ready;
+  }
+
+  get #bytesMax(): number {
+    return backlogBytesMax(this.#node.config.limits.dataBytesMax);
+  }
+
+  #feedOf(member: RunningMember): Feed {
+    if (this.#feed?.member !== member) this.#feed?.end('the member has reopened its data');
+    if (!this.#feed || this.#feed.hasEnded) this.#feed = new Feed(member, this.#node.ports.random.hex(ID_DIGITS), this.#bytesMax);
+    this.#feedUsedAtMs = this.#node.ports.clock.monotonicMs();
+    return this.#feed;
+  }
+
+  #committedCopy(member: RunningMember): Promise<Keyspace | null> {
+    return new Promise((resolve) => {
+      const finish = (copy: Keyspace | null): void => {
+        stop();
+        this.#waiting.delete(refuse);
+        resolve(copy);
+      };
+      const refuse = (): void => finish(null);
+      const listener = { onClone: finish, onEntry: () => false, onGap: refuse };
+      const stop = CommittedEntries.of(member.replica).follow(listener, this.#bytesMax);
+      this.#waiting.set(refuse, member);
+    });
+  }
+
+  /** @param copy null if the replica resumes */
+  #start(request: SyncRequest, feed: Feed | null, copy: Keyspace | null): null {
+    const { address, resume } = request;
+    const link = new ReplicaLink({
+      clock: this.#node.ports.clock,
+      acknowledges: resume !== null,
+      closed: (reason) => {
+        this.#links.delete(link);
+        this.#log.info({ event: 'replica-disconnected', address, reason }, 'a replica is disconnected');
+      },
+    });
+    this.#links.set(link, request);
+    if (feed) link.join(feed, copy || !resume ? feed.offset : resume.offset);
+    this.#log.info({ event: 'replica-connected', address, isFullCopy: copy !== null }, 'a replica has connected');
+    // Two steps, so that the copy is freed while the commands are sent.
+    this.#sendStart(link, request, feed, copy).then(link.sendCommands.bind(link)).catch(closerOf(link));
+    return null;
+  }
+
+  async #sendStart(link: ReplicaLink, request: SyncRequest, feed: Feed | null, copy: Keyspace | null): Promise<void> {
+    const { random } = this.#node.ports;
+    const id = feed?.id ?? random.hex(ID_DIGITS);
+    await link.open(request.takeOver);
+    if (request.resume) await link.sendLine(copy ? `+FULLRESYNC ${id} ${link.offset}` : `+CONTINUE ${id}`);
+    if (copy) await link.sendCopy(copy, request.content, request.knowsEndMark ? random.hex(ID_DIGITS) : null);
+  }
+
+  #check(): void {
+    const { clock } = this.#node.ports;
+    const feed = this.#feed;
+    for (const [refuse, member] of this.#waiting) if (!this.#serves(member)) refuse();
+    for (const [link, { isAllowed }] of this.#links) {
+      if (isAllowed()) link.check();
+      else link.close('its user has lost the permission');
+    }
+    if (feed && !this.#serves(feed.member)) feed.end('the member is not ready');
+    else if (feed && feed.readers.size > 0) {
+      this.#feedUsedAtMs = clock.monotonicMs();
+      feed.ping();
+    } else if (clock.monotonicMs() - this.#feedUsedAtMs > RESUME_MS_MAX) feed?.end('no replica is connected');
+    if (feed?.hasEnded) this.#feed = null;
+    const isUsed = this.#feed !== null || this.#links.size + this.#waiting.size > 0;
+    this.#cancelCheck = isUsed ? clock.schedule(PING_MS, () => this.#check()) : null;
+  }
+}
+
+function closerOf(link: ReplicaLink): (error: unknown) => void {
+  return (error) => link.close(errorMessage(error));
+}
