@@ -81,6 +81,24 @@ test('the flags for leases and scripts reach the member, whose status states the
   expect([await wrong.closed, wrong.output]).toEqual([2, expect.stringContaining('Expected one of: Quorum, Lease')]);
 });
 
+test('the flags for a cache reach the member, and CONFIG SET changes them', async () => {
+  await serve(`--port ${port} --maxmemory 1mb --maxmemory-policy allkeys-lru --evict-prefix page: --evict-prefix é:`).ready();
+  const ask = (...words: string[]): Promise<string> => askStore({ port }, ...words);
+  const value = 'v'.repeat(100_000);
+  expect(await ask('SET', 'job', value)).toBe('OK');
+  for (let number = 0; number < 30; number += 1)
+    expect(await ask('SET', `${number % 2 ? 'page' : 'é'}:${number}`, value)).toBe('OK');
+  expect([await ask('GET', 'job'), await ask('GET', 'page:29')]).toEqual([value, value]);
+  expect(await ask('INFO')).toMatch(/maxmemory:1048576\r.*maxmemory_policy:allkeys-lru\r.*evicted_keys:2\d\r/s);
+
+  expect(await ask('CONFIG', 'SET', 'maxmemory', '2mb')).toContain('at most 1048576 bytes');
+  expect(await ask('CONFIG', 'SET', 'maxmemory', '1kb', 'maxmemory-policy', 'lru')).toContain('must be one of');
+  expect(await ask('CONFIG', 'SET', 'maxmemory', '150kb', 'maxmemory-policy', 'ALLKEYS-LFU')).toBe('OK');
+  await eventually('only the job is left', async () => (await ask('DBSIZE')).includes('"value":1}'));
+  expect(await ask('INFO', 'memory')).toMatch(/maxmemory:153600\r.*maxmemory_policy:allkeys-lfu/s);
+  expect(await ask('SET', 'page:1', value)).toContain('OOM');
+});
+
 test('one member grows to a local cluster, which survives a crash and the loss of a folder', async () => {
   const alone = await serve(`--port ${port}`).ready();
   await askStore({ port }, 'SET', 'key', 'first');
@@ -165,6 +183,8 @@ test('a second store is refused in the same folder and on the same port', async 
 });
 
 test.each([
+  ['--evict-prefix page:', 'need --maxmemory-policy'],
+  ['--memory 512Mi --maxmemory 1gb', 'needs --memory 2560Mi'],
   ['--bind 0.0.0.0', 'set a password with --requirepass'],
   ['--bind ::', 'set a password with --requirepass'],
   ['--join localhost', '--join needs --secret-file'],
