@@ -25,11 +25,6 @@ function descriptionOf({ id }: Mutant): readonly string[] {
 
 export async function detectAll(run: Run, mutants: readonly Mutant[], detectors: Detectors): Promise<void> {
   const { simulate, testsOf, bySimulationMin } = detectors;
-  const unchanged = runsTests ? await failingTest({ id: 'unchanged', edits: [] }, mutants.flatMap(testsOf)) : null;
-  if (unchanged !== null) {
-    run.fail(`the unchanged code fails ${unchanged}`);
-    return;
-  }
   const results = await inParallel(mutants, async (mutant) => {
     const simulation = await simulate(mutant);
     const failure = simulation ?? (runsTests ? await failingTest(mutant, testsOf(mutant)) : null);

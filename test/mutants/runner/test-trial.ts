@@ -24,19 +24,42 @@ const sources = digest(
     .flatMap((path) => [path, readFileSync(path)]),
 );
 
-/** Names a test that fails, or returns null. A test counts only if it fails again on its own: a busy machine can cause failures, too. */
+/**
+ * Names a test that fails, or returns null. It counts only if it fails again on its own, because a busy machine can cause failures too,
+ * and if it passes without the mutant.
+ */
 export async function failingTest(mutant: Mutant, folders: readonly string[]): Promise<string | null> {
-  const paths = [...new Set(folders)];
+  for (const files of likelyFirst(mutant, folders)) {
+    const failure = await confirmedFailure(mutant, files);
+    if (!failure) continue;
+    const unchanged = await confirmedFailure({ id: `${mutant.id}-unchanged`, edits: [] }, failure.file ? [failure.file] : files);
+    if (unchanged) throw new Error(`the unchanged code fails ${unchanged.file}: ${unchanged.test}`);
+    return `${failure.file ?? 'a test file'}: ${failure.test}`;
+  }
+  return null;
+}
+
+/** The test files in groups: quick ones before long ones, and first those that are named like a changed file or its folder. */
+function likelyFirst({ edits }: Mutant, folders: readonly string[]): string[][] {
+  const words = edits.flatMap(({ file }) => file.replace('.ts', '').split('/').slice(2));
+  const files = [...new Set(folders)]
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
+    .filter((file) => file.endsWith('.test.ts'));
+  const rankOf = (file: string): number =>
+    2 * Number(file.includes('.long.')) + Number(!words.some((word) => file.includes(word)));
+  return [0, 1, 2, 3].map((rank) => files.filter((file) => rankOf(file) === rank)).filter(({ length }) => length > 0);
+}
+
+async function confirmedFailure(mutant: Mutant, files: readonly string[]): Promise<Failure | null> {
   const ledger = new Ledger<Failure | null>(
     FOLDER,
-    digest([process.version, sources, JSON.stringify(mutant.edits), paths.join()]),
+    digest([process.version, sources, JSON.stringify(mutant.edits), files.join()]),
   );
   if (ledger.entries.length === 0) {
-    const first = await runJest(mutant, paths);
+    const first = await runJest(mutant, files);
     ledger.add(first?.file ? await runJest(mutant, [first.file]) : first);
   }
-  const [failure] = ledger.entries;
-  return failure ? `${failure.file ?? 'a test file'}: ${failure.test}` : null;
+  return ledger.entries[0] ?? null;
 }
 
 async function runJest({ id, edits }: Mutant, paths: readonly string[]): Promise<Failure | null> {
