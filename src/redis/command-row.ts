@@ -109,6 +109,8 @@ export interface DataRow extends CommandRow {
   /** See `CommandDefinition.isFast`. The flag `fast` implies it. */
   readonly isFast?: true;
   readonly parse: Parse;
+  /** If the command has gained options since release 0.2.0: `parse` without them. It must reject them with the same errors. */
+  readonly parseAtLevel1?: Parse;
   /** 1 by default. A new command needs a level that no release has, so that older members never receive it (rule S16). */
   readonly sinceFeatureLevel?: number;
 }

@@ -18,7 +18,7 @@ const NO_BYTES = Buffer.alloc(0);
 export interface StoredCollection {
   readonly packed: Packed | null;
   readonly trees: readonly ElementTree[];
-  /** The metadata of a stream; empty for other types. */
+  /** Empty, except for a large hash with deadlines. */
   readonly header: Buffer;
 }
 
@@ -32,6 +32,8 @@ export abstract class Collection implements StoredCollection {
   #owner: object | null = null;
   /** `length` when the collection was last stored. The keyspace needs it after a change in place. */
   storedLength = 0;
+  /** The same for `firstDeadlineMs`. */
+  storedDeadlineMs: number | null = null;
   #source: Collection | null = null;
   /** The trees that record their edits. A change may replace them. */
   #trackedTrees: readonly ElementTree[] | null = null;
@@ -59,6 +61,11 @@ export abstract class Collection implements StoredCollection {
     return bytes;
   }
 
+  /** The earliest deadline of an element. Only the fields of hashes can have one. */
+  get firstDeadlineMs(): number | null {
+    return null;
+  }
+
   /** Replaces the packed elements. If they have become too long, they move to trees. */
   protected repack(packed: Packed): void {
     if (packed.bytes.length <= PACKED_BYTES_MAX) this.packed = packed;
@@ -84,6 +91,7 @@ export abstract class Collection implements StoredCollection {
   onStored(owner: object): void {
     this.#owner ??= owner;
     this.storedLength = this.length;
+    this.storedDeadlineMs = this.firstDeadlineMs;
   }
 
   /** From now on, the trees record their edits for the log. @param source what this is a clone of; null if it is stored itself */

@@ -26,6 +26,9 @@ export const STRING_TOO_LONG = errorReply('ERR string exceeds maximum allowed si
 export const EXPIRE_OPTIONS_CLASH = errorReply('ERR NX and XX, GT or LT options at the same time are not compatible');
 export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the same time are not compatible');
 
+export const NEEDS_FEATURE_LEVEL = errorReply(
+  'ERR this command or option needs feature level 2; finish the upgrade of all members, and raise the feature level',
+);
 export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
 export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);

@@ -16,7 +16,7 @@ export interface Expiry {
   at(nowMs: number, commandName: string): Result<number, Reply>;
 }
 
-function isUnit(option: string): option is ExpiryUnit {
+export function isUnit(option: string): option is ExpiryUnit {
   return option === 'EX' || option === 'PX' || option === 'EXAT' || option === 'PXAT';
 }
 
@@ -36,11 +36,25 @@ export function deadlineOf(command: CommandArguments, at: number, unit: ExpiryUn
   return { unit, reason: null, at: (nowMs, name) => deadlineAt(milliseconds, isRelative ? nowMs : 0, name) };
 }
 
+const ABSOLUTE_UNITS = new Map<string, ExpiryUnit>(
+  Object.entries({ expireat: 'EXAT', pexpireat: 'PXAT', hexpireat: 'EXAT', hpexpireat: 'PXAT' } as const),
+);
+
+/** Where the options of a valid command begin, if they can include an expiry. */
+function optionsAt(name: string, words: CommandArguments): number {
+  if (name === 'set') return 3;
+  if (name === 'msetex') return 2 + 2 * Number(integerAt(words, 1));
+  return ['getex', 'hgetex', 'hsetex', 'increx'].includes(name) ? 2 : words.length;
+}
+
 /** The deadline that a command sets, if it names a valid one as a Unix time; otherwise null. */
 export function absoluteDeadlineOf({ definition: { name }, arguments: words }: Command): number | null {
-  let expiry = name === 'expireat' || name === 'pexpireat' ? deadlineOf(words, 2, name === 'expireat' ? 'EXAT' : 'PXAT') : null;
-  const optionsAt = name === 'set' ? 3 : name === 'getex' ? 2 : words.length;
-  for (let at = optionsAt; at < words.length; at += 1) expiry = parseExpiryOption(words, at) ?? expiry;
+  const unit = ABSOLUTE_UNITS.get(name);
+  let expiry = unit ? deadlineOf(words, 2, unit) : null;
+  for (let at = optionsAt(name, words); at < words.length; at += 1) {
+    if (name.startsWith('h') && optionAt(words, at) === 'FIELDS') at += 1 + Number(integerAt(words, at + 1)) * (name === 'hsetex' ? 2 : 1);
+    else expiry = parseExpiryOption(words, at) ?? expiry;
+  }
   const deadline = expiry?.unit === 'EXAT' || expiry?.unit === 'PXAT' ? expiry.at(0, name) : null;
   return deadline?.ok ? deadline.value : null;
 }

@@ -23,13 +23,13 @@ import { valueReply } from './strings.ts';
 
 type Condition = 'NX' | 'XX' | 'GT' | 'LT';
 
-function isCondition(option: string): option is Condition {
+export function isCondition(option: string): option is Condition {
   return option === 'NX' || option === 'XX' || option === 'GT' || option === 'LT';
 }
 
-function parseConditions(command: CommandArguments): ReadonlySet<Condition> | Reply {
+export function parseConditions(command: CommandArguments, first: number): ReadonlySet<Condition> | Reply {
   const conditions = new Set<Condition>();
-  for (let at = 3; at < command.length; at += 1) {
+  for (let at = first; at < command.length; at += 1) {
     const option = optionAt(command, at);
     if (!isCondition(option)) return unsupportedOption(textOf(argumentAt(command, at)));
     conditions.add(option);
@@ -39,7 +39,7 @@ function parseConditions(command: CommandArguments): ReadonlySet<Condition> | Re
   return conditions;
 }
 
-function allows(conditions: ReadonlySet<Condition>, currentMs: number | null, deadlineMs: number): boolean {
+export function allows(conditions: ReadonlySet<Condition>, currentMs: number | null, deadlineMs: number): boolean {
   if (conditions.has('NX') && currentMs !== null) return false;
   if (conditions.has('XX') && currentMs === null) return false;
   // A key without a deadline counts as one that expires last.
@@ -55,7 +55,7 @@ function parseExpire(commandName: ExpireName): CommandDefinition['parse'] {
   const isRelative = commandName === 'expire' || commandName === 'pexpire';
   return (command, keys) => {
     const key = keyAt(keys, 0);
-    const conditions = parseConditions(command);
+    const conditions = parseConditions(command, 3);
     if ('type' in conditions) return invalid(conditions);
     const time = integerAt(command, 2);
     if (time === null) return invalid(NOT_AN_INTEGER);

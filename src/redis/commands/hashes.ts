@@ -5,7 +5,7 @@ import { argumentAt, integerAt, optionAt, parseInteger, textOf } from '../../sto
 import { FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
   NOT_A_FLOAT,
   NOT_AN_INTEGER,
@@ -25,13 +25,25 @@ import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 
+/** The hash at a key, without its expired fields. */
+export function hashAt(view: KeyspaceView, key: Key): HashValue {
+  return collectionAt(view, key, HashValue).asOf(view.nowMs);
+}
+
+/** Like `editable`. Expired fields count as missing. */
+export function editableHash(writer: KeyspaceWriter, key: Key): ReturnType<typeof editable<HashValue>> {
+  const found = editable(writer, key, HashValue);
+  found.value.expireAt(writer.nowMs);
+  return found;
+}
+
 /** HSET and HMSET. */
 function parseHset(name: 'hset' | 'hmset', reply: (added: number) => Reply): CommandDefinition['parse'] {
   return (command, keys) => {
     if (command.length % 2 !== 0) return invalid(wrongNumberOfArguments(name));
     const key = keyAt(keys, 0);
     return growingWrite((writer) => {
-      const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+      const { value: hash, deadlineMs } = editableHash(writer, key);
       let added = 0;
       for (let at = 2; at < command.length; at += 2) {
         if (hash.set(argumentAt(command, at), argumentAt(command, at + 1))) added += 1;
@@ -47,7 +59,7 @@ function parseHsetnx(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   const field = argumentAt(command, 2);
   return growingWrite((writer) => {
-    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const { value: hash, deadlineMs } = editableHash(writer, key);
     if (hash.has(field)) return integerReply(0);
     hash.set(field, argumentAt(command, 3));
     writer.put(key, hash, deadlineMs);
@@ -58,12 +70,12 @@ function parseHsetnx(command: CommandArguments, keys: readonly Key[]): Action {
 
 function parseHget(command: CommandArguments, keys: readonly Key[]): Action {
   const field = argumentAt(command, 2);
-  return read((view) => elementReply(view, collectionAt(view, keyAt(keys, 0), HashValue).get(field)));
+  return read((view) => elementReply(view, hashAt(view, keyAt(keys, 0)).get(field)));
 }
 
 function parseHmget(command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
-    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    const hash = hashAt(view, keyAt(keys, 0));
     const values = command.slice(2).map((field) => elementReply(view, hash.get(field)));
     return values.includes(REPLY_TOO_LONG) ? REPLY_TOO_LONG : arrayReply(values);
   });
@@ -72,7 +84,7 @@ function parseHmget(command: CommandArguments, keys: readonly Key[]): Action {
 function parseHdel(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return write((writer) => {
-    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const { value: hash, deadlineMs } = editableHash(writer, key);
     const removed = command.slice(2).filter((field) => hash.delete(field)).length;
     if (removed > 0) {
       writer.notify('h', 'hdel', key);
@@ -83,22 +95,22 @@ function parseHdel(command: CommandArguments, keys: readonly Key[]): Action {
 }
 
 function parseHlen(_command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).size));
+  return read((view) => integerReply(hashAt(view, keyAt(keys, 0)).size));
 }
 
 function parseHexists(command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).has(argumentAt(command, 2)) ? 1 : 0));
+  return read((view) => integerReply(hashAt(view, keyAt(keys, 0)).has(argumentAt(command, 2)) ? 1 : 0));
 }
 
 function parseHstrlen(command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => integerReply(collectionAt(view, keyAt(keys, 0), HashValue).get(argumentAt(command, 2))?.length ?? 0));
+  return read((view) => integerReply(hashAt(view, keyAt(keys, 0)).get(argumentAt(command, 2))?.length ?? 0));
 }
 
 /** HGETALL, HKEYS and HVALS. */
 function parseHgetall(part: 'all' | 'fields' | 'values'): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
-      const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+      const hash = hashAt(view, keyAt(keys, 0));
       const streamed = streamedReply(view, hash, part === 'all' ? 'map' : 'array', hash.size, function* (clone) {
         for (const [field, value] of clone.from()) {
           if (part !== 'values') yield bulkReply(field);
@@ -137,13 +149,13 @@ function parseHincrby(command: CommandArguments, keys: readonly Key[]): Action {
   const amount = integerAt(command, 3);
   if (amount === null) return invalid(NOT_AN_INTEGER);
   return growingWrite((writer) => {
-    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const { value: hash, deadlineMs } = editableHash(writer, key);
     const current = hash.get(field);
     const before = current ? parseInteger(current) : 0;
     if (before === null) return NOT_AN_INTEGER_FIELD;
     const sum = addIntegers(before, amount);
     if (sum === null) return OVERFLOW;
-    hash.set(field, Buffer.from(String(sum), 'latin1'));
+    hash.set(field, Buffer.from(String(sum), 'latin1'), true);
     writer.put(key, hash, deadlineMs);
     writer.notify('h', 'hincrby', key);
     return integerReply(sum);
@@ -158,10 +170,10 @@ function parseHincrbyfloat(command: CommandArguments, keys: readonly Key[]): Act
   if (amount === null) return invalid(NOT_A_FLOAT);
   if (amount === 'infinite') return invalid(errorReply('ERR value is NaN or Infinity'));
   return growingWrite((writer) => {
-    const { value: hash, deadlineMs } = editable(writer, key, HashValue);
+    const { value: hash, deadlineMs } = editableHash(writer, key);
     const sum = addFloat(writer, hash.get(field), amount);
     if (!sum.ok) return sum.reason === NOT_A_FLOAT ? NOT_A_FLOAT_FIELD : sum.reason;
-    hash.set(field, sum.value);
+    hash.set(field, sum.value, true);
     writer.put(key, hash, deadlineMs);
     writer.notify('h', 'hincrbyfloat', key);
     return bulkReply(sum.value);
@@ -175,7 +187,7 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
   if (command.length > 4 || (withValues && optionAt(command, 3) !== 'WITHVALUES')) return invalid(SYNTAX_ERROR);
   if (Math.abs(count) > Number.MAX_SAFE_INTEGER / 2) return invalid(errorReply('ERR value is out of range'));
   return read((view) => {
-    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    const hash = hashAt(view, keyAt(keys, 0)).ranked();
     if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
     if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
     if (count > 0 && count < hash.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
@@ -194,7 +206,7 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
 
 function parseHscan(command: CommandArguments, keys: readonly Key[]): Action {
   return parseCollectionScan(command, (view, position) => {
-    const hash = collectionAt(view, keyAt(keys, 0), HashValue);
+    const hash = hashAt(view, keyAt(keys, 0));
     return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
   });
 }

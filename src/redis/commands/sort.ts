@@ -69,7 +69,7 @@ function lookUp(view: KeyspaceView, pattern: Buffer, element: Buffer, database: 
   if (!entry) return undefined;
   if (!hasField) return entry.type === 'string' ? valueBytes(entry.string) : undefined;
   const { value } = entry;
-  return value instanceof HashValue ? value.get(pattern.subarray(arrow + ARROW.length)) : undefined;
+  return value instanceof HashValue ? value.asOf(view.nowMs).get(pattern.subarray(arrow + ARROW.length)) : undefined;
 }
 
 /** As in Redis, a pattern without a star leaves the elements in their order. */

@@ -1,9 +1,9 @@
-/** The commands that are too large for an entry of format 2. */
+/** The commands that are too large or too new for an entry of format 2. */
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt } from '../arguments.ts';
 import { commandBytes, isKeyAt } from '../command.ts';
 import type { Command, CommandArguments, CommandDefinition } from '../command.ts';
-import { STRING_TOO_LONG } from '../errors.ts';
+import { NEEDS_FEATURE_LEVEL, STRING_TOO_LONG } from '../errors.ts';
 import type { Operation } from '../operation.ts';
 import {
   COMMAND_BYTES_MAX,
@@ -35,10 +35,16 @@ export function resultError({ definition: { name }, arguments: words, action }: 
   return length > VALUE_BYTES_MAX ? STRING_TOO_LONG : null;
 }
 
+function levelError({ definition, arguments: words, keys, database }: Command): Reply | null {
+  const isNew = definition.sinceFeatureLevel > 1 || definition.parseAtLevel1?.(words, keys, database).type === 'invalid';
+  return isNew ? NEEDS_FEATURE_LEVEL : null;
+}
+
 /** The member that received the operation has checked this, unless it belongs to a shard with a higher feature level. */
 export function operationSizeError(operation: Operation): Reply | null {
   if (operation.type === 'blocking') return operationSizeError(operation.command);
-  if (operation.type === 'command') return sizeError(operation.definition, operation.arguments) ?? resultError(operation);
+  if (operation.type === 'command')
+    return levelError(operation) ?? sizeError(operation.definition, operation.arguments) ?? resultError(operation);
   if (operation.type !== 'transaction') return null;
   const bytes = operation.commands.reduce((sum, command) => sum + commandBytes(command.arguments), 0);
   if (bytes > COMMAND_BYTES_MAX) return COMMAND_TOO_LONG;
