@@ -129,6 +129,8 @@ export interface Wait {
   readonly group?: string;
   /** Whether the wait ends because of this changed key. It saves running a command that looks at many keys. */
   readonly endsAt?: (view: KeyspaceView, key: Key) => boolean;
+  /** The command also runs again at this log time, which it moves each time. Only the leader knows it; a new one starts with 0. */
+  readonly retry?: { atMs: number };
   /** The keys that it waits for, if that isn't all of them. */
   readonly keys?: readonly Key[];
   /**
@@ -208,6 +210,8 @@ export interface CommandDefinition extends CommandInformation {
    * @param database the number of the selected database
    */
   readonly parse: (command: CommandArguments, keys: readonly Key[], database: number) => Action;
+  /** For a command with options that feature level 1 lacks: `parse` without them (rule S16). */
+  readonly parseAtLevel1: CommandDefinition['parse'] | null;
 }
 
 /** A command with its keys. The member that receives it computes their positions, which are then stored in the log. */

@@ -37,6 +37,8 @@ export class Database {
   readonly number: number;
   records = new RecordTree();
   deadlines = new Deadlines();
+  /** The hashes whose fields have deadlines, by the earliest one. */
+  fieldDeadlines = new Deadlines();
   tombstones = new Tombstones();
   /** Accounted size of all keys and values (rule S17). */
   dataBytes = 0;
@@ -57,20 +59,34 @@ export class Database {
   /** Adds a valid record of a snapshot that contains its value. Returns its accounted size. */
   restoreRecord(key: Key, bytes: Buffer, start: number, length: number): number {
     const { size } = this.records;
-    const { length: valueLength, deadlineMs } = new Entry(bytes, start, key.position, null);
+    const { length: valueLength, deadlineMs, fieldDeadlineMs } = new Entry(bytes, start, key.position, null);
     if (deadlineMs !== null) this.deadlines.add(deadlineMs, key.bytes);
     loadRecord(bytes, start, length);
     this.records.set(key.position, key.bytes, length);
     assert(this.records.size > size, 'a snapshot has each key once');
     const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);
     this.account(key, accounted, deadlineMs !== null);
-    return accounted;
+    return accounted + this.listHash(key, null, fieldDeadlineMs);
+  }
+
+  /** Call this when the earliest deadline of a key's fields changes. Returns the accounted bytes that this adds. */
+  listHash(key: Key, beforeMs: number | null, afterMs: number | null): number {
+    if (beforeMs === afterMs) return 0;
+    if (beforeMs !== null) this.fieldDeadlines.remove(beforeMs, key.bytes);
+    if (afterMs !== null) this.fieldDeadlines.add(afterMs, key.bytes);
+    const bytes = (Number(afterMs !== null) - Number(beforeMs !== null)) * entryBytes(key.bytes.length, 0, false);
+    this.#add(key, bytes);
+    return bytes;
   }
 
   /** @param bytes negative if the key has become smaller */
   account(key: Key, bytes: number, hasDeadline: boolean): void {
-    this.dataBytes += bytes;
     if (this.#matching?.filter.matches(key, hasDeadline)) this.#matching.bytes += bytes;
+    this.#add(key, bytes);
+  }
+
+  #add(key: Key, bytes: number): void {
+    this.dataBytes += bytes;
     const slot = slotAt(key.position);
     (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;
   }
@@ -124,6 +140,7 @@ export class Database {
     const copy = new Database(number);
     copy.records = this.records.clone();
     copy.deadlines = this.deadlines.clone();
+    copy.fieldDeadlines = this.fieldDeadlines.clone();
     copy.tombstones = this.tombstones.clone();
     copy.dataBytes = this.dataBytes;
     copy.#slotBytes = this.#slotBytes?.slice() ?? null;

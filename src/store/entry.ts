@@ -27,12 +27,16 @@ import type { RecordLocation } from './record-tree.ts';
 import type { ReplyMemory } from './reply-memory.ts';
 import { LargeValue } from './value.ts';
 import type { ExternalValue, StringValue, Value } from './value.ts';
+import { hasPackedDeadlines } from './values/field-deadlines.ts';
 
 const HAS_DEADLINE = 1;
 /** The value has its own buffer. */
 const IS_LARGE = 2;
 /** The value is a collection with trees. */
 const HAS_TREES = 4;
+
+/** Its index in TYPES. */
+const HASH = 1;
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -115,6 +119,16 @@ export class Entry {
     const outside = this.outside;
     if (!outside) return this.#end - this.#valueStart;
     return outside instanceof Collection ? outside.storedLength : outside.length;
+  }
+
+  /** The earliest deadline of a field, when the hash was last stored; null if there is none, and for other types. */
+  get fieldDeadlineMs(): number | null {
+    if (this.#first >>> 4 !== HASH) return null;
+    const { outside } = this;
+    if (outside instanceof Collection) return outside.storedDeadlineMs;
+    if (!hasPackedDeadlines(outside ? outside.byteAt(0) : (this.#bytes[this.#valueStart] ?? 0))) return null;
+    if (outside) return readInteger(outside.lend(null), outside.length - INTEGER_BYTES);
+    return readInteger(this.#bytes, this.#end - INTEGER_BYTES);
   }
 
   get value(): Value {

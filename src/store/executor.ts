@@ -69,6 +69,7 @@ export abstract class Executor {
     keyspace.advanceTime(timeMs);
     keyspace.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
     for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
+    if (hasTick) keyspace.waiters.retryAt(keyspace.nowMs);
   }
 
   readonly #runForScript = (words: CommandArguments, database: number, isReadOnly: boolean): Reply =>

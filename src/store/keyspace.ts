@@ -18,8 +18,9 @@ import { Database, DATABASES } from './database.ts';
 import { buildEntry, Entry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
 import { EvictionSettings } from './eviction/settings.ts';
+import { hashIn, hasNoFieldLeft, removeExpiredFields, removeExpiredFieldsIn } from './field-expiry.ts';
 import { drawFrom, hashOf, Key, slotAt } from './key.ts';
-import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
+import { EXPIRIES_PER_ENTRY_MAX, FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
 import { Pace } from './pace.ts';
@@ -347,7 +348,7 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   isExpired(entry: Entry): boolean {
-    return entry.deadlineMs !== null && entry.deadlineMs <= this.#timeMs;
+    return (entry.deadlineMs !== null && entry.deadlineMs <= this.#timeMs) || hasNoFieldLeft(entry, this.#timeMs);
   }
 
   find(key: Key): Entry | undefined {
@@ -390,7 +391,12 @@ export class Keyspace implements KeyspaceWriter {
   liveKeys(number: number, walk: ScanBudget): number {
     const [database, slots] = [this.databaseAt(number), this.#shard?.served];
     const keys = slots ? database.keysIn(slots) : database.records.size;
-    return keys - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
+    const emptied = database.fieldDeadlines.expiredAt(this.#timeMs, Infinity).filter((bytes) => {
+      const key = new Key(bytes, number);
+      const isCounted = (this.held(key)?.deadlineMs ?? Infinity) > this.#timeMs && this.#shard?.serves(slotAt(key.position)) !== false;
+      return isCounted && !this.find(key);
+    });
+    return keys - emptied.length - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
   }
 
   *entriesFrom(number: number, position: number, walk: ScanBudget, prefix?: Buffer): Generator<Entry, void, undefined> {
@@ -411,12 +417,15 @@ export class Keyspace implements KeyspaceWriter {
     return place ? place.page.sortKeyAt(place.at) : 0;
   }
 
-  /** The first deadline of a key after a time; null if there is none. */
+  /** No key or field that exists at a time expires before the result; null if none expires. */
   deadlineAfter(momentMs: number): number | null {
     let first: number | null = null;
-    for (const { deadlines } of this.#databases) {
+    for (const { deadlines, fieldDeadlines } of this.#databases) {
       const next = deadlines.size > 0 ? deadlines.after(momentMs) : null;
       if (next !== null && (first === null || next < first)) first = next;
+      // While a hash has expired fields, its next deadline isn't listed, and could be any time.
+      const field = fieldDeadlines.size > 0 ? fieldDeadlines.after(-1) : null;
+      if (field !== null) first = Math.min(first ?? Infinity, Math.max(field, momentMs + 1));
     }
     return first;
   }
@@ -426,16 +435,18 @@ export class Keyspace implements KeyspaceWriter {
     return (this.#nextDeadlineMs ??= this.deadlineAfter(this.#timeMs) ?? Infinity);
   }
 
-  /** Whether a key exists now and will have expired at a later time. */
+  /** Whether a key or one of its fields exists now and will have expired at a later time. */
   expiresBefore(key: Key, laterMs: number): boolean {
-    const deadlineMs = this.find(key)?.deadlineMs ?? null;
-    return deadlineMs !== null && deadlineMs <= laterMs;
+    const entry = this.find(key);
+    if (!entry) return false;
+    const fieldMs = (entry.fieldDeadlineMs ?? Infinity) <= laterMs ? hashIn(entry).deadlineAfter(this.#timeMs) : null;
+    return Math.min(entry.deadlineMs ?? Infinity, fieldMs ?? Infinity) <= laterMs;
   }
 
-  /** Whether a key has expired at a given time and wasn't removed yet. */
+  /** Whether a key or one of its fields has expired at a given time and wasn't removed yet. */
   containsExpired(key: Key, momentMs: number): boolean {
-    const deadlineMs = this.held(key)?.deadlineMs ?? null;
-    return deadlineMs !== null && deadlineMs <= momentMs;
+    const entry = this.held(key);
+    return Math.min(entry?.deadlineMs ?? Infinity, entry?.fieldDeadlineMs ?? Infinity) <= momentMs;
   }
 
   /** The revision that last changed a key, whether or not the key exists. */
@@ -509,6 +520,7 @@ export class Keyspace implements KeyspaceWriter {
   #write(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, revision: number): Buffer | ExternalValue {
     const stored = storedForm(value);
     if (before) this.#forget(key, before, deadlineMs);
+    this.#listHash(key, before, value instanceof Collection ? value.firstDeadlineMs : null);
     if (stored instanceof Collection) stored.onStored(this.#editor);
     else if (stored instanceof LargeValue) stored.forgetPatches();
     this.#remember(key, stored.length, deadlineMs, before?.deadlineMs);
@@ -522,6 +534,19 @@ export class Keyspace implements KeyspaceWriter {
     this.#account(key, entryBytes(key.bytes.length, length, deadlineMs !== null), deadlineMs !== null);
     if (deadlineMs === null) return;
     if (deadlineMs !== previousDeadlineMs) this.databaseAt(key.database).deadlines.add(deadlineMs, key.bytes);
+    this.#expect(deadlineMs);
+  }
+
+  /** Call this before a key's record changes. @param deadlineMs the earliest one of its fields afterwards */
+  #listHash(key: Key, before: Entry | undefined, deadlineMs: number | null): void {
+    const beforeMs = before?.fieldDeadlineMs ?? null;
+    if (beforeMs === deadlineMs) return;
+    this.#dataBytes += this.databaseAt(key.database).listHash(key, beforeMs, deadlineMs);
+    if (deadlineMs !== null) this.#expect(deadlineMs);
+    if (deadlineMs !== null && deadlineMs <= this.#timeMs) this.#nextDeadlineMs = null;
+  }
+
+  #expect(deadlineMs: number): void {
     if (deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
     else if (this.#nextDeadlineMs !== null && deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = deadlineMs;
   }
@@ -550,10 +575,12 @@ export class Keyspace implements KeyspaceWriter {
     const outside = typeof value === 'function' ? value(current?.outside ?? null, this.#owner) : value;
     if (current) this.#forget(key, current, null);
     if (!records) {
+      this.#listHash(key, current, null);
       tree.delete(key.position, key.bytes);
       return;
     }
     const earlier = new Entry(records, start, key.position, outside);
+    this.#listHash(key, current, earlier.fieldDeadlineMs);
     this.#remember(key, earlier.length, earlier.deadlineMs);
     tree.set(key.position, key.bytes, earlier.copyToScratch(key.bytes), outside);
   }
@@ -578,6 +605,7 @@ export class Keyspace implements KeyspaceWriter {
       else this.#undo.addTombstone(key);
     }
     this.#forget(key, before, null);
+    this.#listHash(key, before, null);
     records.delete(key.position, key.bytes);
     tombstones.add(key.position, this.#revision);
     this.#changed(REMOVED, key, NO_BYTES, null);
@@ -691,14 +719,15 @@ export class Keyspace implements KeyspaceWriter {
       this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
   }
 
-  /** Removes up to `countMax` expired keys from each database, the earliest deadline first. */
+  /** Removes up to `countMax` expired keys from each database, the earliest deadline first, and as many fields. */
   removeExpired(countMax: number): void {
     this.#mayContainExpired = false;
-    for (const { number, deadlines } of this.#databases) {
-      if (deadlines.size === 0) continue;
+    for (const { number, deadlines, fieldDeadlines } of this.#databases) {
+      if (deadlines.size + fieldDeadlines.size === 0) continue;
       const due = deadlines.expiredAt(this.#timeMs, countMax);
       for (const key of due) this.#expire(new Key(key, number));
-      this.#mayContainExpired ||= due.length === countMax;
+      const hasMoreFields = fieldDeadlines.size > 0 && removeExpiredFieldsIn(this, number, countMax);
+      this.#mayContainExpired ||= due.length === countMax || hasMoreFields;
     }
   }
 
@@ -720,7 +749,11 @@ export class Keyspace implements KeyspaceWriter {
   /** Removes the expired keys among a command's arguments, so that they count as changed before the command runs (rule S14). */
   removeExpiredAmong(keys: readonly Key[]): void {
     if (!this.#mayContainExpired) return;
-    for (const key of keys) if (this.containsExpired(key, this.#timeMs)) this.#expire(key);
+    for (const key of keys) {
+      const entry = this.held(key);
+      if ((entry?.deadlineMs ?? Infinity) <= this.#timeMs) this.#expire(key);
+      else if ((entry?.fieldDeadlineMs ?? Infinity) <= this.#timeMs) removeExpiredFields(this, key, EXPIRIES_PER_ENTRY_MAX);
+    }
   }
 
   #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {

@@ -289,10 +289,11 @@ export class StateMachine {
   }
 
   /** Whether the read involves a key that has expired by now. If so, log time must advance before the read is answered (rule S13). */
-  mustTickFirst({ action, keys, definition }: Command, nowMs: number): boolean {
+  mustTickFirst({ action, keys, definition, arguments: words }: Command, nowMs: number): boolean {
     if (this.#keyspace.nextDeadlineMs > nowMs || action.type !== 'read') return false;
-    // A script can read keys that it doesn't name.
-    return action.wholeKeyspace || definition.isScript || keys.some((key) => this.#keyspace.expiresBefore(key, nowMs));
+    // A script, or SORT with a pattern, can read keys that it doesn't name.
+    if (action.wholeKeyspace || definition.isScript || definition.patternOptionOf?.(words)) return true;
+    return keys.some((key) => this.#keyspace.expiresBefore(key, nowMs));
   }
 
   /**

@@ -24,6 +24,9 @@ function nameOf({ member, process, request }: WaiterId): string {
 const ranks = new WeakMap<Waiter, number>();
 let lastRank = 0;
 
+/** A command doesn't run if an earlier one of its group has found nothing. It then has its next turn after this time. */
+const SKIPPED_RETRY_MS = 1000;
+
 export class Waiters {
   #isUnsorted = false;
   /** In the order in which they began to wait. */
@@ -90,9 +93,20 @@ export class Waiters {
   }
 
   nextDeadlineMs(): number | null {
-    let next: number | null = null;
-    for (const { deadlineMs } of this.#all.values()) if (deadlineMs !== null) next = Math.min(next ?? Infinity, deadlineMs);
-    return next;
+    let next = Infinity;
+    for (const { deadlineMs, command } of this.#all.values())
+      next = Math.min(next, deadlineMs ?? Infinity, waitOf(command).retry?.atMs ?? Infinity);
+    return next === Infinity ? null : next;
+  }
+
+  /** Makes `serveChanged` run the commands that wait for this time. */
+  retryAt(timeMs: number): void {
+    for (const { command } of this.#all.values()) {
+      const { retry, type } = waitOf(command);
+      if (!retry || retry.atMs > timeMs) continue;
+      retry.atMs = timeMs + SKIPPED_RETRY_MS;
+      for (const key of command.keys) this.keyChanged(key, type);
+    }
   }
 
   /** @param type the type of the key's new value; null if the key was removed */

@@ -11,6 +11,7 @@ import type { Key } from '../../store/key.ts';
 import { valueBytes, valueOf } from '../../store/value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
@@ -54,8 +55,8 @@ function parseBitRange(command: CommandArguments, at: number): FindBits | Reply 
 /** Scanning this many bits takes about as long as copying an element. */
 const BITS_PER_ELEMENT = 1024;
 
-function parseBitcount(command: CommandArguments, keys: readonly Key[]): Action {
-  if (command.length === 3) return invalid(SYNTAX_ERROR);
+function parseBitcount(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
+  if (command.length === 3 && !hasNewOptions) return invalid(SYNTAX_ERROR);
   const find = parseBitRange(command, 2);
   if (typeof find !== 'function') return invalid(find);
   return read((view) => {
@@ -106,17 +107,27 @@ function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
 
 type Combine = (left: number, right: number) => number;
 
-const operations: Readonly<Record<'AND' | 'OR' | 'XOR', Combine>> = {
+/** These combine the union of the other sources with the first one. */
+const AGAINST_OTHERS = ['DIFF', 'DIFF1', 'ANDOR'] as const;
+
+const operations = {
   AND: (left, right) => left & right,
   OR: (left, right) => left | right,
   XOR: (left, right) => left ^ right,
-};
+  /** The bits that several sources have are removed afterwards. */
+  ONE: (left, right) => left | right,
+  DIFF: (others, first) => first & ~others,
+  DIFF1: (others, first) => others & ~first,
+  ANDOR: (others, first) => first & others,
+} satisfies Record<string, Combine>;
 
 const ONE_SOURCE = errorReply('ERR BITOP NOT must be called with a single source key.');
 
-function parseBitop(command: CommandArguments, [target, ...sources]: readonly Key[]): Action {
-  const name = choiceAt(command, 1, ['AND', 'OR', 'XOR', 'NOT']);
+function parseBitop(command: CommandArguments, [target, ...sources]: readonly Key[], hasNewOptions: boolean): Action {
+  const name = choiceAt(command, 1, ['AND', 'OR', 'XOR', 'NOT', ...(hasNewOptions ? (['ONE', ...AGAINST_OTHERS] as const) : [])]);
   if (!name) return invalid(SYNTAX_ERROR);
+  const isAgainstOthers = AGAINST_OTHERS.some((each) => each === name);
+  if (isAgainstOthers && sources.length < 2) return invalid(errorReply(`ERR BITOP ${name} must be called with at least two source keys.`));
   if (name === 'NOT' && sources.length !== 1) return invalid(ONE_SOURCE);
   return growingWrite((writer) => {
     if (sources.some((key) => (writer.find(key)?.type ?? 'string') !== 'string')) return WRONG_TYPE;
@@ -128,12 +139,16 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
     }
     if (!writer.budget.spendGeneratedBytes(length * (sources.length + 1))) return writer.budget.noRoomForResult;
     const result = Buffer.alloc(length);
-    for (const [at, key] of sources.entries()) {
+    const repeated = Buffer.alloc(name === 'ONE' ? length : 0);
+    for (const [at, key] of (isAgainstOthers ? sources.toReversed() : sources).entries()) {
       const value = bytesAt(writer, key);
+      const combine = operations[name === 'NOT' || (isAgainstOthers && at < sources.length - 1) ? 'OR' : name];
+      for (let byte = 0; byte < repeated.length; byte += 1) repeated[byte] = (repeated[byte] ?? 0) | ((result[byte] ?? 0) & (value[byte] ?? 0));
       if (name === 'NOT') for (let byte = 0; byte < length; byte += 1) result[byte] = ~(value[byte] ?? 0);
       else if (at === 0) value.copy(result);
-      else for (let byte = 0; byte < length; byte += 1) result[byte] = operations[name](result[byte] ?? 0, value[byte] ?? 0);
+      else for (let byte = 0; byte < length; byte += 1) result[byte] = combine(result[byte] ?? 0, value[byte] ?? 0);
     }
+    for (let byte = 0; byte < repeated.length; byte += 1) result[byte] = (result[byte] ?? 0) & ~(repeated[byte] ?? 0);
     writer.put(target, valueOf(result, writer.owner), null);
     writer.notify('$', 'set', target);
     return integerReply(length);
@@ -142,13 +157,13 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
 
 // prettier-ignore
 export const bitRangeCommands = dataCommands('bitmap', [
-  { name: 'bitcount', syntax: 'key [start:int end:int [BYTE | BIT]]', since: '2.6.0',
+  { name: 'bitcount', syntax: 'key [start:int [end:int [BYTE | BIT]]]', since: '2.6.0',
     summary: 'Counts the 1 bits in a string or in a part of it',
-    opcode: 280, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseBitcount },
+    opcode: 280, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'string', ...withNewOptions(parseBitcount) },
   { name: 'bitpos', syntax: 'key bit:int [start:int [end:int [BYTE | BIT]]]', since: '2.8.7',
     summary: 'Finds where a string has its first 0 or 1 bit',
     opcode: 281, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'string', parse: parseBitpos },
   { name: 'bitop', syntax: 'operation destkey:key key...', since: '2.6.0',
     summary: 'Combines strings bit by bit, and stores the result',
-    opcode: 282, arity: -4, flags: GROW, keys: [2, -1, 1], access: 'W R', parse: parseBitop },
+    opcode: 282, arity: -4, flags: GROW, keys: [2, -1, 1], access: 'W R', ...withNewOptions(parseBitop) },
 ]);

@@ -108,14 +108,16 @@ function isShort({ name, rest }: Scannable): boolean {
  * HSCAN, SSCAN and ZSCAN. As for SCAN, the cursor is the hash of the next element. A small collection is returned in one reply.
  *
  * @param elementsFrom elements ordered by hash, starting at a position
+ * @param namesOption the option with which the reply has only names
  */
 export function parseCollectionScan(
   command: CommandArguments,
   elementsFrom: (view: KeyspaceView, position: number) => { readonly isPacked: boolean; readonly elements: Iterable<Scannable> },
+  namesOption: 'NOVALUES' | 'NOSCORES' | null = null,
 ): Action {
   const cursor = parseCursor(argumentAt(command, 2));
   if (cursor === null) return invalid(INVALID_CURSOR);
-  const options = parseScanOptions(command, 3, false);
+  const options = parseScanOptions(command, 3, namesOption);
   if (!('count' in options)) return invalid(options);
   return read((view) => {
     const glob = globOf(options.pattern);
@@ -132,7 +134,8 @@ export function parseCollectionScan(
         : all.filter(({ position }) => position >= cursor).sort((one, other) => one.position - other.position);
     }
     let [looked, last, next] = [0, -1, 0];
-    for (const { position, name, rest } of elements) {
+    for (const { position, name, rest: stored } of elements) {
+      const rest = options.onlyNames ? null : stored;
       if (!isWhole && looked >= options.count && position !== last) {
         next = position;
         break;

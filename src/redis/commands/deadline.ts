@@ -8,6 +8,8 @@ import { invalidExpireTime, NOT_AN_INTEGER } from '../../store/errors.ts';
 
 export type ExpiryUnit = 'EX' | 'PX' | 'EXAT' | 'PXAT';
 
+export const TIME_SYNTAX = 'EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time';
+
 export interface Expiry {
   readonly unit: ExpiryUnit;
   /** Creates the error reply if the time is invalid regardless of the current time. */
@@ -53,6 +55,7 @@ export function absoluteDeadlineOf({ definition: { name }, arguments: words }: C
   let expiry = unit ? deadlineOf(words, 2, unit) : null;
   for (let at = optionsAt(name, words); at < words.length; at += 1) {
     if (name.startsWith('h') && optionAt(words, at) === 'FIELDS') at += 1 + Number(integerAt(words, at + 1)) * (name === 'hsetex' ? 2 : 1);
+    else if (optionAt(words, at).startsWith('IF')) at += 1;
     else expiry = parseExpiryOption(words, at) ?? expiry;
   }
   const deadline = expiry?.unit === 'EXAT' || expiry?.unit === 'PXAT' ? expiry.at(0, name) : null;

@@ -15,6 +15,8 @@ import type { Scored } from '../../store/values/sorted-set.ts';
 import { collectionAt, parseFloat64, take, store } from './collections.ts';
 import { distanceReply, pointAt, pointReply, unitAt } from './geo.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { contains, polygonAt } from './geo-polygon.ts';
+import { withNewOptions } from './new-options.ts';
 
 const NO_MEMBER = errorReply('ERR could not decode requested zset member');
 
@@ -25,6 +27,8 @@ type Extent = { readonly radius: number } | { readonly width: number; readonly h
 interface Search {
   centre: Centre | null;
   extent: Extent | null;
+  /** The polygon inside the extent, if there is one. */
+  vertices: readonly Position[] | null;
   /** The unit of distances, in metres. */
   unit: number;
   order: 'ASC' | 'DESC' | null;
@@ -47,6 +51,7 @@ interface Form {
   readonly firstOption: number;
   readonly kind: 'search' | 'search-store' | 'radius' | 'radius-by-member';
   readonly canStore: boolean;
+  readonly hasPolygons?: boolean;
 }
 
 /** Reads lengths, followed by their unit. */
@@ -74,7 +79,7 @@ function readExtent(command: CommandArguments, at: number, isBox: boolean, searc
 }
 
 /** Reads the option at this position. Returns the number of its arguments, or the error to reply. */
-function readOption(command: CommandArguments, at: number, { kind, canStore }: Form, search: Search): number | Reply {
+function readOption(command: CommandArguments, at: number, { kind, canStore, hasPolygons }: Form, search: Search): number | Reply {
   const option = optionAt(command, at);
   const left = command.length - at - 1;
   const isSearch = kind === 'search' || kind === 'search-store';
@@ -104,16 +109,22 @@ function readOption(command: CommandArguments, at: number, { kind, canStore }: F
     const isBox = option === 'BYBOX';
     if (left < (isBox ? 3 : 2)) return SYNTAX_ERROR;
     return readExtent(command, at + 1, isBox, search) ?? (isBox ? 3 : 2);
+  } else if (hasPolygons && option === 'BYPOLYGON' && !search.extent && !search.centre) {
+    const polygon = polygonAt(command, at + 1);
+    if ('type' in polygon) return polygon;
+    [search.centre, search.extent, search.vertices] = [polygon.centre, { radius: polygon.radius }, polygon.vertices];
+    return 1 + 2 * polygon.vertices.length;
   } else return SYNTAX_ERROR;
   return 0;
 }
 
 function parseSearch(command: CommandArguments, form: Form): Search | Reply {
-  if (command.length > WORDS_MAX) return SYNTAX_ERROR;
+  if (command.length > WORDS_MAX && !form.hasPolygons) return SYNTAX_ERROR;
   const { kind, firstOption } = form;
   const search: Search = {
     centre: null,
     extent: null,
+    vertices: null,
     unit: 1,
     order: null,
     count: 0,
@@ -153,7 +164,7 @@ interface Found extends Scored {
 
 /** The members that were found, or the error to reply. */
 function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly Found[] | Reply {
-  const { centre, extent, any, count } = search;
+  const { centre, extent, vertices, any, count } = search;
   const score = Buffer.isBuffer(centre) ? set.score(centre) : null;
   if (score === undefined || !centre || !extent) return NO_MEMBER;
   const shape: Shape = { centre: Buffer.isBuffer(centre) ? positionAt(score ?? 0) : centre, ...extent };
@@ -165,6 +176,7 @@ function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly
       const position = positionAt(scored.score);
       const metres = distanceWithin(shape, position);
       if (metres === null) continue;
+      if (vertices && !(view.budget.spendElements(vertices.length >>> 4) && contains(vertices, position))) continue;
       found.push({ ...scored, position, metres });
       if (found.length > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
       if (any && found.length === count) return ordered(found, search);
@@ -240,11 +252,15 @@ function storedKeys(firstOption: number): MovableKeys {
   };
 }
 
+function withPolygons(form: Form): ReturnType<typeof withNewOptions> {
+  return withNewOptions((command, keys, hasPolygons) => parseGeo({ ...form, hasPolygons })(command, keys, 0));
+}
+
 const RADIUS = 6;
 const RADIUS_BY_MEMBER = 5;
 
-const search = parseGeo({ firstOption: 2, kind: 'search', canStore: false });
-const searchStore = parseGeo({ firstOption: 3, kind: 'search-store', canStore: true });
+const search = withPolygons({ firstOption: 2, kind: 'search', canStore: false });
+const searchStore = withPolygons({ firstOption: 3, kind: 'search-store', canStore: true });
 const radius = (canStore: boolean): CommandDefinition['parse'] => parseGeo({ firstOption: RADIUS, kind: 'radius', canStore });
 const byMember = (canStore: boolean): CommandDefinition['parse'] =>
   parseGeo({ firstOption: RADIUS_BY_MEMBER, kind: 'radius-by-member', canStore });
@@ -252,13 +268,13 @@ const byMember = (canStore: boolean): CommandDefinition['parse'] =>
 // prettier-ignore
 export const geoSearchCommands = dataCommands('geo', [
   { name: 'geosearch',
-    syntax: 'key (FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)) ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI))) [ASC | DESC] [COUNT:count:int [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
-    since: '6.2.0', summary: 'Finds the places inside a circle or a box',
-    opcode: 354, arity: -7, flags: READ, keys: ONE_KEY, parse: search },
+    syntax: 'key [FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)] ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI)) | (BYPOLYGON:num-vertices:int (longitude:float latitude:float)...)) [ASC | DESC] [COUNT:count:int [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]',
+    since: '6.2.0', summary: 'Finds the places inside a circle, a box or a polygon',
+    opcode: 354, arity: -7, flags: READ, keys: ONE_KEY, ...search },
   { name: 'geosearchstore',
-    syntax: 'destination:key source:key (FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)) ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI))) [ASC | DESC] [COUNT:count:int [ANY]] [STOREDIST]',
+    syntax: 'destination:key source:key [FROMMEMBER:member | FROMLONLAT:(longitude:float latitude:float)] ((BYRADIUS:radius:float (M | KM | FT | MI)) | (BYBOX:width:float height:float (M | KM | FT | MI)) | (BYPOLYGON:num-vertices:int (longitude:float latitude:float)...)) [ASC | DESC] [COUNT:count:int [ANY]] [STOREDIST]',
     since: '6.2.0', summary: 'Stores the result of GEOSEARCH',
-    opcode: 355, arity: -8, flags: GROW, keys: TWO_KEYS, access: 'W R', parse: searchStore },
+    opcode: 355, arity: -8, flags: GROW, keys: TWO_KEYS, access: 'W R', ...searchStore },
   { name: 'georadius',
     syntax: 'key longitude:float latitude:float radius:float (M | KM | FT | MI) [WITHCOORD] [WITHDIST] [WITHHASH] [COUNT:count:int [ANY]] [ASC | DESC] [STORE:key] [STOREDIST:key]',
     since: '3.2.0', summary: 'Finds the places around a point, and can store them',

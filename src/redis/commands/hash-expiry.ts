@@ -11,7 +11,7 @@ import type { Key } from '../../store/key.ts';
 import type { HashValue } from '../../store/values/hash.ts';
 import { dataCommands, FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import { countAt, elementReply } from './collections.ts';
-import { deadlineOf, isUnit } from './deadline.ts';
+import { deadlineOf, isUnit, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry, ExpiryUnit } from './deadline.ts';
 import { allows, isCondition, parseConditions } from './expiry.ts';
 import { editableHash, hashAt } from './hashes.ts';
@@ -259,7 +259,6 @@ function parseHsetex(command: CommandArguments, keys: readonly Key[]): Action {
 
 const FIELDS = 'FIELDS:(numfields:int field...)';
 const CONDITION = `[NX | XX | GT | LT] ${FIELDS}`;
-const TIMES = 'EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time';
 const ON_HASH = { keys: ONE_KEY, valueType: 'hash', sinceFeatureLevel: 2 } as const;
 const EXPIRES = { ...ON_HASH, since: '7.4.0', arity: -6, flags: FAST_WRITE, access: 'W' } as const;
 const TELLS = { ...ON_HASH, syntax: `key ${FIELDS}`, since: '7.4.0', arity: -5, flags: FAST_READ } as const;
@@ -285,10 +284,10 @@ export const hashExpiryCommands = dataCommands('hash', [
     opcode: 368, arity: -5, flags: FAST_WRITE, access: 'W', ...ON_HASH, parse: parseHpersist },
   { name: 'hgetdel', syntax: `key ${FIELDS}`, since: '8.0.0', summary: 'Reads fields and removes them in one step',
     opcode: 369, arity: -5, flags: FAST_WRITE, ...ON_HASH, parse: parseHgetdel },
-  { name: 'hgetex', syntax: `key [${TIMES} | PERSIST] ${FIELDS}`, since: '8.0.0',
+  { name: 'hgetex', syntax: `key [${TIME_SYNTAX} | PERSIST] ${FIELDS}`, since: '8.0.0',
     summary: 'Reads fields, and sets or removes their expiry',
     opcode: 370, arity: -5, flags: FAST_WRITE, ...ON_HASH, parse: parseHgetex },
-  { name: 'hsetex', syntax: `key [NX | XX] [FNX | FXX] [${TIMES} | KEEPTTL] FIELDS:(numfields:int (field value)...)`,
+  { name: 'hsetex', syntax: `key [NX | XX] [FNX | FXX] [${TIME_SYNTAX} | KEEPTTL] FIELDS:(numfields:int (field value)...)`,
     since: '8.0.0', summary: 'Stores fields, optionally on a condition or with an expiry',
     opcode: 371, arity: -6, flags: FAST_GROW, access: 'W', ...ON_HASH, parse: parseHsetex },
 ]);

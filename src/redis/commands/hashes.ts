@@ -24,6 +24,7 @@ import type { Scannable } from './collections.ts';
 import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
 
 /** The hash at a key, without its expired fields. */
 export function hashAt(view: KeyspaceView, key: Key): HashValue {
@@ -204,11 +205,11 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
   });
 }
 
-function parseHscan(command: CommandArguments, keys: readonly Key[]): Action {
+function parseHscan(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
   return parseCollectionScan(command, (view, position) => {
     const hash = hashAt(view, keyAt(keys, 0));
     return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
-  });
+  }, hasNewOptions ? 'NOVALUES' : null);
 }
 
 function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, undefined> {
@@ -249,7 +250,7 @@ export const hashCommands = dataCommands('hash', [
     opcode: 77, arity: 4, flags: FAST_GROW, keys: ONE_KEY, valueType: 'hash', parse: parseHincrbyfloat },
   { name: 'hrandfield', syntax: 'key [count:int [WITHVALUES]]', since: '6.2.0', summary: 'Picks fields of a hash at random',
     opcode: 78, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHrandfield },
-  { name: 'hscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int]', since: '2.8.0',
+  { name: 'hscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int] [NOVALUES]', since: '2.8.0',
     summary: 'Reads a hash a page at a time',
-    opcode: 79, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'hash', parse: parseHscan },
+    opcode: 79, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'hash', ...withNewOptions(parseHscan) },
 ]);

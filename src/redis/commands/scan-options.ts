@@ -35,20 +35,23 @@ export interface ScanOptions {
   readonly count: number;
   readonly pattern: Buffer | null;
   readonly type: string | null;
+  readonly onlyNames: boolean;
 }
 
 /**
  * @param first the index of the first option
- * @param hasType whether TYPE is an option
+ * @param extra the option that only this command has, if any
  */
-export function parseScanOptions(command: CommandArguments, first: number, hasType: boolean): ScanOptions | Reply {
+export function parseScanOptions(command: CommandArguments, first: number, extra: 'TYPE' | 'NOVALUES' | 'NOSCORES' | null): ScanOptions | Reply {
   let count = SCAN_COUNT_DEFAULT;
   let pattern: Buffer | null = null;
   let type: string | null = null;
+  let onlyNames = false;
   for (let at = first; at < command.length; at += 2) {
     const option = optionAt(command, at);
-    if (at + 1 >= command.length) return SYNTAX_ERROR;
-    if (option === 'COUNT') {
+    if (option === extra && extra !== 'TYPE') [onlyNames, at] = [true, at - 1];
+    else if (at + 1 >= command.length) return SYNTAX_ERROR;
+    else if (option === 'COUNT') {
       const asked = integerAt(command, at + 1);
       if (asked === null) return NOT_AN_INTEGER;
       if (asked < 1) return SYNTAX_ERROR;
@@ -56,8 +59,8 @@ export function parseScanOptions(command: CommandArguments, first: number, hasTy
     } else if (option === 'MATCH') {
       pattern = argumentAt(command, at + 1);
       if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
-    } else if (option === 'TYPE' && hasType) type = textOf(argumentAt(command, at + 1)).toLowerCase();
+    } else if (option === extra) type = textOf(argumentAt(command, at + 1)).toLowerCase();
     else return SYNTAX_ERROR;
   }
-  return { count, pattern, type };
+  return { count, pattern, type, onlyNames };
 }

@@ -54,7 +54,7 @@ function parseKeys(command: CommandArguments): Action {
 function parseScan(command: CommandArguments): Action {
   const cursor = parseCursor(argumentAt(command, 1));
   if (cursor === null) return invalid(INVALID_CURSOR);
-  const options = parseScanOptions(command, 2, true);
+  const options = parseScanOptions(command, 2, 'TYPE');
   return 'count' in options ? readAll((view) => scan(view, cursor, options)) : invalid(options);
 }
 

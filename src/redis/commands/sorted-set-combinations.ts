@@ -5,7 +5,7 @@ import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, GROW, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
 import { SetValue } from '../../store/values/set.ts';
@@ -15,8 +15,9 @@ import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf,
 import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
 
-type Aggregate = 'SUM' | 'MIN' | 'MAX';
+type Aggregate = 'SUM' | 'MIN' | 'MAX' | 'COUNT';
 
 const NOT_A_WEIGHT = errorReply('ERR weight value is not a float');
 
@@ -36,7 +37,7 @@ function keyCountAt(command: CommandArguments, at: number): number | Reply {
   );
 }
 
-function parseOptions(command: CommandArguments, countIndex: number, kind: Combination, isStored: boolean): Options | Reply {
+function parseOptions(command: CommandArguments, countIndex: number, kind: Combination, isStored: boolean, hasCount: boolean): Options | Reply {
   const keyCount = keyCountAt(command, countIndex);
   if (typeof keyCount !== 'number') return keyCount;
   const first = countIndex + 1 + keyCount;
@@ -53,8 +54,8 @@ function parseOptions(command: CommandArguments, countIndex: number, kind: Combi
       weights = given.map((weight) => weight ?? 0);
       at += keyCount;
     } else if (option === 'AGGREGATE' && kind !== 'difference' && at + 1 < command.length) {
-      const chosen = choiceAt(command, at + 1, ['SUM', 'MIN', 'MAX']);
-      if (!chosen) return SYNTAX_ERROR;
+      const chosen = choiceAt(command, at + 1, ['SUM', 'MIN', 'MAX', 'COUNT']);
+      if (!chosen || (chosen === 'COUNT' && !hasCount)) return SYNTAX_ERROR;
       aggregate = chosen;
       at += 1;
     } else return SYNTAX_ERROR;
@@ -116,17 +117,18 @@ const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => nu
   SUM: (left, right) => orZero(left + right),
   MIN: Math.min,
   MAX: Math.max,
+  COUNT: (left, right) => orZero(left + right),
 };
 
 /** A union clones a larger first source, which saves adding each member. The clone of a smaller one might keep trees that it doesn't need. */
 const UNCLONED_MEMBERS_MAX = 1024;
 
 function combine(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
-  const weighted = (score: number, at: number): number => orZero(score * (weights[at] ?? 1));
+  const weighted = (score: number, at: number): number => orZero((aggregate === 'COUNT' ? 1 : score) * (weights[at] ?? 1));
   const merge = aggregates[aggregate];
   const [first, ...others] = sources;
   const clone =
-    kind === 'union' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX ? first.sortedSet?.clone() : null;
+    kind === 'union' && aggregate !== 'COUNT' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX ? first.sortedSet?.clone() : null;
   const result = clone ?? new SortedSetValue();
   if (kind === 'union') {
     for (const [at, source] of sources.entries()) {
@@ -159,9 +161,9 @@ function* common(sources: readonly Source[]): Generator<Buffer, void, undefined>
 }
 
 /** ZUNION, ZINTER and ZDIFF. */
-function parseCombination(kind: Combination): CommandDefinition['parse'] {
-  return (command, keys) => {
-    const options = parseOptions(command, 1, kind, false);
+function parseCombination(kind: Combination): ReturnType<typeof withNewOptions> {
+  return withNewOptions((command, keys, hasNewOptions) => {
+    const options = parseOptions(command, 1, kind, false, hasNewOptions);
     if ('type' in options) return invalid(options);
     return read((view) => {
       const sources = sourcesAt(view, keys);
@@ -169,13 +171,13 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
       if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
     });
-  };
+  });
 }
 
 /** ZUNIONSTORE, ZINTERSTORE and ZDIFFSTORE. */
-function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
-  return (command, keys) => {
-    const options = parseOptions(command, 2, kind, true);
+function parseStoredCombination(kind: Combination): ReturnType<typeof withNewOptions> {
+  return withNewOptions((command, keys, hasNewOptions) => {
+    const options = parseOptions(command, 2, kind, true, hasNewOptions);
     if ('type' in options) return invalid(options);
     const event = argumentAt(command, 0).toString('latin1').toLowerCase();
     return growingWrite((writer) => {
@@ -184,7 +186,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
       if (!writer.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
     });
-  };
+  });
 }
 
 function parseZintercard(command: CommandArguments, keys: readonly Key[]): Action {
@@ -217,25 +219,25 @@ function withoutScores(source: Source): Members {
 
 // prettier-ignore
 export const sortedSetCombinationCommands = dataCommands('sorted-set', [
-  { name: 'zunion', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)] [WITHSCORES]',
+  { name: 'zunion', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX | COUNT)] [WITHSCORES]',
     since: '6.2.0', summary: 'Lists the members that are in any of the sorted sets, with combined scores',
-    opcode: 188, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('union') },
-  { name: 'zinter', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)] [WITHSCORES]',
+    opcode: 188, arity: -3, flags: READ, keys: countedKeys(1), ...parseCombination('union') },
+  { name: 'zinter', syntax: 'numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX | COUNT)] [WITHSCORES]',
     since: '6.2.0', summary: 'Lists the members that are in all of the sorted sets, with combined scores',
-    opcode: 189, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('intersection') },
+    opcode: 189, arity: -3, flags: READ, keys: countedKeys(1), ...parseCombination('intersection') },
   { name: 'zdiff', syntax: 'numkeys:int key... [WITHSCORES]', since: '6.2.0',
     summary: 'Lists the members that only the first sorted set has',
-    opcode: 190, arity: -3, flags: READ, keys: countedKeys(1), parse: parseCombination('difference') },
-  { name: 'zunionstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)]',
+    opcode: 190, arity: -3, flags: READ, keys: countedKeys(1), ...parseCombination('difference') },
+  { name: 'zunionstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX | COUNT)]',
     since: '2.0.0', summary: 'Stores the result of ZUNION',
-    opcode: 191, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R', parse: parseStoredCombination('union') },
-  { name: 'zinterstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX)]',
+    opcode: 191, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R', ...parseStoredCombination('union') },
+  { name: 'zinterstore', syntax: 'destination:key numkeys:int key... [WEIGHTS:weight:int]... [AGGREGATE:(SUM | MIN | MAX | COUNT)]',
     since: '2.0.0', summary: 'Stores the result of ZINTER',
     opcode: 192, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R',
-    parse: parseStoredCombination('intersection') },
+    ...parseStoredCombination('intersection') },
   { name: 'zdiffstore', syntax: 'destination:key numkeys:int key...', since: '6.2.0', summary: 'Stores the result of ZDIFF',
     opcode: 193, arity: -4, flags: GROW, keys: countedKeys(2, true), access: 'W R',
-    parse: parseStoredCombination('difference') },
+    ...parseStoredCombination('difference') },
   { name: 'zintercard', syntax: 'numkeys:int key... [LIMIT:limit:int]', since: '7.0.0',
     summary: 'Counts the members that are in all of the sorted sets',
     opcode: 194, arity: -3, flags: READ, keys: countedKeys(1), parse: parseZintercard },

@@ -18,6 +18,7 @@ import { scoredReply, scoreReply, scoreText } from './scores.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { parseTimeout } from './timeout.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
 
 const NOT_A_NUMBER = errorReply('ERR resulting score is not a number (NaN)');
 const OPTIONS_CLASH = errorReply('ERR GT, LT, and/or NX options at the same time are not compatible');
@@ -237,11 +238,11 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
   });
 }
 
-function parseZscan(command: CommandArguments, keys: readonly Key[]): Action {
+function parseZscan(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
   return parseCollectionScan(command, (view, position) => {
     const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
     return { isPacked: set.packed !== null, elements: scannable(set.byPosition(position)) };
-  });
+  }, hasNewOptions ? 'NOSCORES' : null);
 }
 
 function* scannable(members: Iterable<Scored>): Generator<Scannable, void, undefined> {
@@ -293,7 +294,7 @@ export const sortedSetCommands = dataCommands('sorted-set', [
   { name: 'zrandmember', syntax: 'key [count:int [WITHSCORES]]', since: '6.2.0',
     summary: 'Picks members of a sorted set at random',
     opcode: 186, arity: -2, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZrandmember },
-  { name: 'zscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int]', since: '2.8.0',
+  { name: 'zscan', syntax: 'key cursor:int [MATCH:pattern:pattern] [COUNT:count:int] [NOSCORES]', since: '2.8.0',
     summary: 'Reads a sorted set a page at a time',
-    opcode: 187, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'zset', parse: parseZscan },
+    opcode: 187, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'zset', ...withNewOptions(parseZscan) },
 ]);

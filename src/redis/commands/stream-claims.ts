@@ -15,7 +15,7 @@ import type { Consumer, Group, PendingEntry } from '../../store/values/consumer-
 import { StreamValue } from '../../store/values/stream.ts';
 import { editable } from './collections.ts';
 import { entryReply, idReply, INVALID_ID, startAt } from './stream-ids.ts';
-import { hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
+import { deliveriesAfter, hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
 import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
 
 interface ClaimOptions {
@@ -96,7 +96,7 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
       if (!reply) hasChanged = groups.removePending(group, id) || hasChanged;
       if (!reply || !(pending || isForced) || (pending && nowMs - pending.deliveredMs < idleMsMin)) continue;
       consumer ??= activeConsumer(writer, key, stream, group, consumerName);
-      const counted = (pending?.deliveries ?? 1n) + (onlyIds ? 0n : 1n);
+      const counted = onlyIds ? (pending?.deliveries ?? 1n) : deliveriesAfter(writer, pending?.deliveries ?? 1n);
       groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries: deliveries ?? counted });
       claimed.push(reply);
       hasChanged = true;
@@ -177,7 +177,7 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
     if (claimed.length > 0) {
       const consumer = activeConsumer(writer, key, stream, group, consumerName);
       for (const { pending } of claimed) {
-        const deliveries = pending.deliveries + (onlyIds ? 0n : 1n);
+        const deliveries = onlyIds ? pending.deliveries : deliveriesAfter(writer, pending.deliveries);
         groups.setPending(group, { id: pending.id, consumer: consumer.number, deliveredMs: nowMs, deliveries });
       }
     }

@@ -19,7 +19,7 @@ import type { Key } from '../../store/key.ts';
 import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
 import { isAfter, parseAnyId, parseId } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
-import { UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
+import { NO_CONSUMER, UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
 import type { Group } from '../../store/values/consumer-groups.ts';
 import { StreamValue } from '../../store/values/stream.ts';
 import { collectionAt, editable } from './collections.ts';
@@ -187,7 +187,8 @@ function pendingReply(view: KeyspaceView, { groups }: StreamValue, group: Group,
     if (range.idleMs > 0 && idleMs < range.idleMs) continue;
     const name = groups.consumerName(owner);
     if (!view.budget.spendReplyBytes(name.length, 5)) return REPLY_TOO_LONG;
-    items.push(arrayReply([idReply(id), bulkReply(name), integerReply(Math.max(0, idleMs)), integerReply(narrow(deliveries))]));
+    const idle = integerReply(owner === NO_CONSUMER ? -1 : Math.max(0, idleMs));
+    items.push(arrayReply([idReply(id), bulkReply(name), idle, integerReply(narrow(deliveries))]));
     if (items.length === range.count) break;
   }
   return arrayReply(items);

@@ -1,7 +1,7 @@
 /** XREAD and XREADGROUP. */
-import { arrayReply, bulkReply, errorReply, NULL_ARRAY } from '../../base/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { argumentAt, clampToSafe, integerAt, optionAt, textOf } from '../../store/arguments.ts';
+import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../../store/arguments.ts';
 import { NO_KEYS, dataCommands } from '../command-row.ts';
 import type { MovableKeys } from '../command-row.ts';
 import { BLOCKED, blocking, invalid, keyAt, read, write } from '../../store/command.ts';
@@ -10,16 +10,17 @@ import { NOT_AN_INTEGER, noSuchGroup, REPLY_TOO_LONG, SYNTAX_ERROR } from '../..
 import { entryBytes } from '../../store/entry.ts';
 import type { Key } from '../../store/key.ts';
 import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
-import { idText, LAST_ID, nextId, parseId } from '../../store/stream-id.ts';
+import { FIRST_ID, idText, LAST_ID, nextId, parseId } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
-import type { Consumer, Group } from '../../store/values/consumer-groups.ts';
+import type { Consumer, Group, PendingEntry } from '../../store/values/consumer-groups.ts';
 import { GroupProgress } from '../../store/values/group-progress.ts';
-import { StreamValue } from '../../store/values/stream.ts';
+import { countAfter, StreamValue } from '../../store/values/stream.ts';
 import type { StreamEntry } from '../../store/values/stream.ts';
 import { keyId } from '../../store/waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { deletedEntryReply, entriesReply, entryReply, INVALID_ID } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
 
 const unbalanced = (name: string, sign: string): Reply =>
   errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
@@ -29,14 +30,15 @@ const NO_GROUP = errorReply('ERR Missing GROUP option for XREADGROUP');
 const NEW_OF_XREAD = errorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
 );
-const LAST_OF_XREADGROUP = errorReply(
-  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
+const CLAIM_OF_XREAD = errorReply('ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.');
+const meaningless = (sign: string): Reply => errorReply(
+  `ERR The ${sign} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${sign} ID would just return an empty result set.`,
 );
 const NOT_A_TIMEOUT = errorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = errorReply('ERR timeout is negative');
 
 /** How many words each option takes. */
-const OPTION_WORDS: Readonly<Record<string, number>> = { BLOCK: 2, COUNT: 2, GROUP: 3, NOACK: 1 };
+const OPTION_WORDS: Readonly<Record<string, number>> = { BLOCK: 2, CLAIM: 2, COUNT: 2, GROUP: 3, NOACK: 1 };
 /** STREAMS must come before this word. All options together need fewer. */
 const STREAMS_AT_MAX = 16;
 
@@ -69,14 +71,17 @@ interface ReadOptions {
   readonly group: Buffer | null;
   readonly consumer: Buffer;
   readonly isAcknowledged: boolean;
+  /** With CLAIM, pending entries that have been idle this long come before new ones. */
+  readonly idleMsMin: number | null;
   /** The position of the first id. */
   readonly idsAt: number;
 }
 
-function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOptions | Reply {
+function parseReadOptions(command: CommandArguments, isGroup: boolean, hasNewOptions: boolean): ReadOptions | Reply {
   let [count, timeoutMs]: [number, number | null] = [Infinity, null];
   let [group, consumer]: [Buffer | null, Buffer] = [null, argumentAt(command, command.length)];
   let isAcknowledged = false;
+  let idleMsMin: number | null = null;
   let at = 1;
   for (let option = optionAt(command, at); option !== 'STREAMS'; option = optionAt(command, at)) {
     const words = OPTION_WORDS[option];
@@ -84,6 +89,13 @@ function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOpti
     if (option === 'GROUP') {
       if (!isGroup) return GROUP_OF_XREAD;
       [group, consumer] = [argumentAt(command, at + 1), argumentAt(command, at + 2)];
+    } else if (option === 'CLAIM') {
+      if (!hasNewOptions) return SYNTAX_ERROR;
+      if (!isGroup) return CLAIM_OF_XREAD;
+      const given = integerAt(command, at + 1);
+      if (given === null) return errorReply('ERR min-idle-time is not an integer or out of range');
+      if (given < 0) return errorReply('ERR min-idle-time must be a positive integer');
+      idleMsMin = Math.min(clampToSafe(given), TIMEOUT_MS_MAX);
     } else if (option === 'NOACK') {
       if (!isGroup) return NOACK_OF_XREAD;
       isAcknowledged = true;
@@ -100,7 +112,7 @@ function parseReadOptions(command: CommandArguments, isGroup: boolean): ReadOpti
   if ((command.length - at) % 2 === 0) return isGroup ? unbalanced('xreadgroup', '>') : unbalanced('xread', '$');
   if (isGroup && !group) return NO_GROUP;
   if (Math.max(group?.length ?? 0, consumer.length) > GROUP_NAME_BYTES_MAX) return NAME_TOO_LONG;
-  return { count, timeoutMs, group, consumer, isAcknowledged, idsAt: at + 1 + (command.length - at - 1) / 2 };
+  return { count, timeoutMs, group, consumer, isAcknowledged, idleMsMin, idsAt: at + 1 + (command.length - at - 1) / 2 };
 }
 
 /** More than a century. Keeps deadlines within the range of safe integers. */
@@ -110,19 +122,25 @@ const TIMEOUT_MS_MAX = 2 ** 42;
 const LAST = 'last';
 /** Entries that were not delivered to the group yet. */
 const NEW = 'new';
+/** The last entry itself. */
+const LATEST = 'latest';
+
+type ReadId = StreamId | typeof LAST | typeof NEW | typeof LATEST;
 
 function parseReadIds(
   command: CommandArguments,
   idsAt: number,
   isGroup: boolean,
-): readonly (StreamId | typeof LAST | typeof NEW)[] | Reply {
-  const ids: (StreamId | typeof LAST | typeof NEW)[] = [];
+  hasNewOptions: boolean,
+): readonly ReadId[] | Reply {
+  const ids: ReadId[] = [];
   for (let at = idsAt; at < command.length; at += 1) {
     const bytes = argumentAt(command, at);
     const text = bytes.length === 1 ? textOf(bytes) : '';
-    if (text === '$' && isGroup) return LAST_OF_XREADGROUP;
+    const isLatest = text === '+' && hasNewOptions;
+    if ((text === '$' || isLatest) && isGroup) return meaningless(text);
     if (text === '>' && !isGroup) return NEW_OF_XREAD;
-    const id = text === '$' ? LAST : text === '>' ? NEW : parseId(bytes);
+    const id = text === '$' ? LAST : text === '>' ? NEW : isLatest ? LATEST : parseId(bytes);
     if (!id) return INVALID_ID;
     ids.push(id);
   }
@@ -137,11 +155,11 @@ function entriesAfter(stream: StreamValue, id: StreamId): { readonly count: numb
   return { count: stream.size - rank, entries: stream.entriesFrom(rank) };
 }
 
-function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
-  const options = parseReadOptions(command, false);
+function parseXread(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
+  const options = parseReadOptions(command, false, hasNewOptions);
   if ('type' in options) return invalid(options);
   const { count, timeoutMs, idsAt } = options;
-  const ids = parseReadIds(command, idsAt, false);
+  const ids = parseReadIds(command, idsAt, false, hasNewOptions);
   if ('type' in ids) return invalid(ids);
   const lastIdOf = (view: KeyspaceView, key: Key): StreamId => collectionAt(view, key, StreamValue).summary.lastId;
   const run = (view: KeyspaceView): Reply => {
@@ -149,8 +167,9 @@ function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
     for (const [at, key] of keys.entries()) {
       const id = ids[at];
       // There is nothing after the last entry.
-      if (!Buffer.isBuffer(id)) continue;
-      const after = entriesAfter(collectionAt(view, key, StreamValue), id);
+      if (!Buffer.isBuffer(id) && id !== LATEST) continue;
+      const stream = collectionAt(view, key, StreamValue);
+      const after = id === LATEST ? { count: stream.size, entries: stream.entriesFrom(stream.size - 1) } : entriesAfter(stream, id);
       if (after.count === 0) continue;
       const reply = entriesReply(view, take(after.entries, count));
       if (reply.type === 'error') return reply;
@@ -160,12 +179,15 @@ function parseXread(command: CommandArguments, keys: readonly Key[]): Action {
   };
   if (timeoutMs === null) return read(run);
   const repeated = (view: KeyspaceView): CommandArguments =>
-    command.map((word, at) => (ids[at - idsAt] === LAST ? Buffer.from(idText(lastIdOf(view, keyAt(keys, at - idsAt)))) : word));
+    command.map((word, at) => (ids[at - idsAt] === LAST || ids[at - idsAt] === LATEST ? Buffer.from(idText(lastIdOf(view, keyAt(keys, at - idsAt)))) : word));
   return read(run, { timeoutMs, repeated });
 }
 
 /** Approximate size of a pending entry. */
 export const PENDING_BYTES = 192;
+
+/** A blocked read with a shorter CLAIM time looks for idle entries at this interval, unless it knows one that is due earlier. */
+const CLAIM_RETRY_MS_MIN = 250;
 
 /** The work for each further stream of XREADGROUP, in elements. Long names of the group and the consumer add to it. */
 const STREAM_WORK = { elements: 4, nameBytesPerElement: 512 };
@@ -176,19 +198,22 @@ interface Delivery {
   readonly reply: Reply;
   /** Ids that are delivered for the first time. */
   readonly fresh: readonly StreamId[];
-  /** Ids that the consumer had already received. */
+  /** Ids that were pending before. */
   readonly repeated: readonly StreamId[];
 }
 
-function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Action {
-  const options = parseReadOptions(command, true);
+function parseXreadgroup(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
+  const options = parseReadOptions(command, true, hasNewOptions);
   if ('type' in options) return invalid(options);
-  const ids = parseReadIds(command, options.idsAt, true);
+  const ids = parseReadIds(command, options.idsAt, true, hasNewOptions);
   if ('type' in ids) return invalid(ids);
   const groupName = options.group ?? options.consumer;
   const streamWork =
     STREAM_WORK.elements + Math.floor((groupName.length + options.consumer.length) / STREAM_WORK.nameBytesPerElement);
+  const retry = { atMs: 0 };
   const run = (writer: KeyspaceWriter): Reply => {
+    // An entry that is delivered from now on can't become idle earlier.
+    retry.atMs = writer.nowMs + Math.max(options.idleMsMin ?? 0, CLAIM_RETRY_MS_MIN);
     if (keys.length > 1 && !writer.budget.spendElements((keys.length - 1) * streamWork)) return ELEMENTS_EXCEEDED;
     const deliveries: Delivery[] = [];
     const growth = { bytes: 0 };
@@ -206,7 +231,9 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
       }
       const delivery = Buffer.isBuffer(id)
         ? readHistory(writer, key, stream, group, id, options)
-        : readNew(writer, key, stream, group, options, growth);
+        : options.idleMsMin === null
+          ? readNew(writer, key, stream, group, options, growth)
+          : readIdleAndNew(writer, key, stream, group, options, growth, retry);
       if (delivery && 'type' in delivery) return delivery;
       if (delivery) deliveries.push(delivery);
     }
@@ -225,14 +252,10 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[]): Actio
     const group = stream?.groups.find(groupName);
     return !stream || !group || entriesAfter(stream, group.lastId).count > 0;
   };
-  const { timeoutMs } = options;
-  return timeoutMs === null
-    ? write(run)
-    : blocking(
-        { type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), endsAt, nothing: NULL_ARRAY },
-        false,
-        run,
-      );
+  const { timeoutMs, idleMsMin } = options;
+  if (timeoutMs === null) return write(run);
+  const wait = { type: 'stream', timeoutMs, group: keyId({ database: 0, bytes: groupName }), nothing: NULL_ARRAY } as const;
+  return blocking(idleMsMin === null ? { ...wait, endsAt } : { ...wait, group: `${idleMsMin}/${wait.group}`, retry }, false, run);
 }
 
 function isEmpty({ fresh, repeated }: Delivery): boolean {
@@ -272,6 +295,48 @@ function readNew(
     fresh.push(entry.id);
   }
   return { key, reply: arrayReply(items), fresh, repeated: [] };
+}
+
+/**
+ * With CLAIM: the pending entries that have been idle for longest, and then new ones. Each comes with its idle time and earlier deliveries.
+ *
+ * @param retry is moved to the time when another entry will have been idle for long enough
+ */
+function readIdleAndNew(
+  writer: KeyspaceWriter,
+  key: Key,
+  stream: StreamValue,
+  group: Group,
+  options: ReadOptions,
+  growth: { bytes: number },
+  retry: { atMs: number },
+): Delivery | Reply | null {
+  const { nowMs, budget } = writer;
+  const idle: PendingEntry[] = [];
+  for (const pending of stream.groups.pendingFrom(group, FIRST_ID)) {
+    budget.spendElements(1);
+    const dueMs = pending.deliveredMs === 0 ? 0 : pending.deliveredMs + (options.idleMsMin ?? 0);
+    if (dueMs > nowMs) retry.atMs = Math.min(retry.atMs, dueMs);
+    else if (stream.has(pending.id)) idle.push({ ...pending, id: Buffer.from(pending.id) });
+  }
+  const claimed = idle.sort((left, right) => left.deliveredMs - right.deliveredMs).slice(0, options.count);
+  if (claimed.length > 0 && !hasRoomForConsumer(writer, stream, group, options.consumer)) return budget.noRoomForResult;
+  const unread = readNew(writer, key, stream, group, { ...options, count: options.count - claimed.length }, growth);
+  if (unread && 'type' in unread) return unread;
+  const fresh = unread?.fresh ?? [];
+  const items: Reply[] = [];
+  for (const { id, deliveredMs, deliveries } of [...claimed, ...fresh.map((each) => ({ id: each, deliveredMs: nowMs, deliveries: 0n }))]) {
+    const entry = stream.entry(id);
+    const item = entry && entryReply(writer, entry);
+    if (item?.type !== 'array') return REPLY_TOO_LONG;
+    items.push(arrayReply([...item.items, integerReply(nowMs - deliveredMs), integerReply(narrow(deliveries))]));
+  }
+  return items.length === 0 ? null : { key, reply: arrayReply(items), fresh, repeated: claimed.map(({ id }) => id) };
+}
+
+/** XNACK can set the highest count, which must not overflow. */
+export function deliveriesAfter({ budget }: KeyspaceWriter, deliveries: bigint): bigint {
+  return budget.isFormat2 ? deliveries + 1n : countAfter(deliveries);
 }
 
 /** The entries after an id that the consumer has received and not acknowledged. For deleted ones, only the id is left. */
@@ -319,7 +384,7 @@ function deliver(
     if (!isAcknowledged) groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries: 1n });
   }
   for (const id of repeated) {
-    const deliveries = (groups.pendingEntry(group, id)?.deliveries ?? 0n) + 1n;
+    const deliveries = deliveriesAfter(writer, groups.pendingEntry(group, id)?.deliveries ?? 0n);
     groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries });
   }
   if (fresh.length > 0) {
@@ -355,10 +420,10 @@ export function seenConsumer(writer: KeyspaceWriter, key: Key, { groups }: Strea
 export const streamReadCommands = dataCommands('stream', [
   { name: 'xread', syntax: '[COUNT:count:int] [BLOCK:milliseconds:int] STREAMS:(key... id...)', since: '5.0.0',
     summary: 'Reads the entries after an ID from streams, and can wait for them',
-    opcode: 215, arity: -4, flags: ['readonly', 'blocking'], keys: STREAM_KEYS, valueType: 'stream', parse: parseXread },
+    opcode: 215, arity: -4, flags: ['readonly', 'blocking'], keys: STREAM_KEYS, valueType: 'stream', ...withNewOptions(parseXread) },
   { name: 'xreadgroup',
-    syntax: 'GROUP:(group consumer) [COUNT:count:int] [BLOCK:milliseconds:int] [NOACK] STREAMS:(key... id...)', since: '5.0.0',
-    summary: 'Delivers entries to a consumer of a group, and can wait for them',
+    syntax: 'GROUP:(group consumer) [COUNT:count:int] [BLOCK:milliseconds:int] [CLAIM:min-idle-time:int] [NOACK] STREAMS:(key... id...)',
+    since: '5.0.0', summary: 'Delivers entries to a consumer of a group, and can wait for them',
     opcode: 216, arity: -7, flags: ['write', 'blocking'], keys: STREAM_KEYS, access: 'R', valueType: 'stream',
-    parse: parseXreadgroup },
+    ...withNewOptions(parseXreadgroup) },
 ]);

@@ -15,9 +15,12 @@ import { encodeFields, StreamValue } from '../../store/values/stream.ts';
 import type { StreamEntry } from '../../store/values/stream.ts';
 import { NODE_ENTRIES_MAX, place, wholeNodes } from '../../store/values/stream-nodes.ts';
 import type { Placement, TrimmedNodes } from '../../store/values/stream-nodes.ts';
-import { collectionAt, editable, take, streamedReply } from './collections.ts';
+import { choiceAt, collectionAt, editable, take, streamedReply } from './collections.ts';
 import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt, streamedEntries } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { withNewOptions } from './new-options.ts';
+import { POLICIES, POLICY_SYNTAX, trimByPolicy } from './stream-references.ts';
+import type { Policy } from './stream-references.ts';
 
 const TWO_STRATEGIES = errorReply('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
 const NEGATIVE_LENGTH = errorReply('ERR The MAXLEN argument must be >= 0.');
@@ -28,6 +31,7 @@ const LIMIT_OF_EXACT = errorReply('ERR syntax error, LIMIT cannot be used withou
 const ID_IS_ZERO = errorReply('ERR The ID specified in XADD must be greater than 0-0');
 const ID_TOO_LOW = errorReply('ERR The ID specified in XADD is equal or smaller than the target stream top item');
 const NO_IDS_LEFT = errorReply('ERR The stream has exhausted the last possible ID, unable to add more items');
+const NOT_IDEMPOTENT = errorReply('ERR IDMP and IDMPAUTO are not supported; use an explicit ID, which the stream accepts only once');
 
 const APPROXIMATE_LIMIT = 100 * NODE_ENTRIES_MAX;
 
@@ -43,15 +47,18 @@ interface TrimOptions {
   /** The number of entries that may be removed; 0 if there is no limit. */
   readonly limit: number;
   readonly createsKey: boolean;
+  /** Null for KEEPREF. */
+  readonly policy: Policy | null;
   /** The position of the id in XADD. */
   readonly idAt: number;
 }
 
 /** @param isAdd for XADD, whose options end with the id */
-function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOptions | Reply {
+function parseTrimOptions(command: CommandArguments, isAdd: boolean, hasNewOptions: boolean): TrimOptions | Reply {
   let trimming: Trimming | null = null;
   let limit: number | null = null;
   let createsKey = true;
+  let policy: Policy | null = null;
   let at = 2;
   for (; at < command.length; at += 1) {
     const option = optionAt(command, at);
@@ -71,13 +78,16 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOption
       if (given < 0) return NEGATIVE_LIMIT;
       limit = clampToSafe(given);
     } else if (option === 'NOMKSTREAM' && isAdd) createsKey = false;
+    else if (hasNewOptions && !policy && choiceAt(command, at, POLICIES)) policy = choiceAt(command, at, POLICIES);
+    else if (hasNewOptions && isAdd && (option === 'IDMP' || option === 'IDMPAUTO')) return NOT_IDEMPOTENT;
     else if (isAdd) break;
     else return SYNTAX_ERROR;
   }
   if (limit && !trimming) return LIMIT_ALONE;
   if (!isAdd && !trimming) return NO_STRATEGY;
   if (limit !== null && !trimming?.isApproximate) return LIMIT_OF_EXACT;
-  return { trimming, limit: limit ?? (trimming?.isApproximate ? APPROXIMATE_LIMIT : 0), createsKey, idAt: at };
+  if (policy === 'KEEPREF') policy = null;
+  return { trimming, policy, limit: limit ?? (trimming?.isApproximate ? APPROXIMATE_LIMIT : 0), createsKey, idAt: at };
 }
 
 /**
@@ -88,11 +98,11 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean): TrimOption
 function planTrim(
   writer: KeyspaceWriter,
   stream: StreamValue,
-  { trimming, limit }: TrimOptions,
+  { trimming, policy, limit }: TrimOptions,
   added: Placement | null,
 ): TrimmedNodes | null {
   const { firstNodeEntries } = stream.summary;
-  if (!trimming) return { count: 0, firstNodeEntries };
+  if (!trimming || policy) return { count: 0, firstNodeEntries };
   const { keep, isApproximate } = trimming;
   const size = stream.size + (added ? 1 : 0);
   const isAddedBefore = added && Buffer.isBuffer(keep) && isAfter(keep, added.id);
@@ -104,6 +114,11 @@ function planTrim(
     );
   if (!writer.budget.spendElements(Math.min(excess, stream.count - excess))) return null;
   return { count: excess, firstNodeEntries: Math.max(0, firstNodeEntries - excess) };
+}
+
+/** With a policy, `planTrim` removes nothing, and this does. Returns the number of removed entries. */
+function trimReferenced(writer: KeyspaceWriter, stream: StreamValue, { trimming, policy, limit }: TrimOptions): number {
+  return trimming && policy ? trimByPolicy(writer, stream, policy, trimming.keep, limit || Infinity) : 0;
 }
 
 /** Returns the id of a new entry; null if it would not be greater than the last one. */
@@ -125,9 +140,9 @@ function parseNewId(bytes: Buffer): NewId | Reply {
   };
 }
 
-function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
+function parseXadd(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
   const key = keyAt(keys, 0);
-  const options = parseTrimOptions(command, true);
+  const options = parseTrimOptions(command, true, hasNewOptions);
   if ('type' in options) return invalid(options);
   const { idAt, createsKey } = options;
   const newId = idAt < command.length ? parseNewId(argumentAt(command, idAt)) : INVALID_ID;
@@ -150,25 +165,26 @@ function parseXadd(command: CommandArguments, keys: readonly Key[]): Action {
     if (!trimmed) return ELEMENTS_EXCEEDED;
     stream.add(placement, encoded);
     if (options.trimming) stream.trim(trimmed);
+    const count = trimmed.count + trimReferenced(writer, stream, options);
     writer.put(key, stream, deadlineMs);
     writer.notify('t', 'xadd', key);
-    if (trimmed.count > 0) writer.notify('t', 'xtrim', key);
+    if (count > 0) writer.notify('t', 'xtrim', key);
     return idReply(id);
   });
   return { ...action, addedBytes: encoded.length };
 }
 
-function parseXtrim(command: CommandArguments, keys: readonly Key[]): Action {
+function parseXtrim(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
   const key = keyAt(keys, 0);
-  const options = parseTrimOptions(command, false);
+  const options = parseTrimOptions(command, false, hasNewOptions);
   if ('type' in options) return invalid(options);
   return write((writer) => {
     const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
     const trimmed = planTrim(writer, stream, options, null);
     if (!trimmed) return ELEMENTS_EXCEEDED;
-    const { count } = trimmed;
+    if (trimmed.count > 0) stream.trim(trimmed);
+    const count = trimmed.count + trimReferenced(writer, stream, options);
     if (count > 0) {
-      stream.trim(trimmed);
       writer.putQuietly(key, stream, deadlineMs);
       writer.notify('t', 'xtrim', key);
     }
@@ -274,16 +290,17 @@ function parseXsetid(command: CommandArguments, keys: readonly Key[]): Action {
 
 // prettier-ignore
 export const streamCommands = dataCommands('stream', [
-  { name: 'xadd', syntax: 'key [NOMKSTREAM] [(MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int]] (* | id) (field value)...',
+  { name: 'xadd',
+    syntax: `key [NOMKSTREAM] ${POLICY_SYNTAX} [(MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int]] (* | id) (field value)...`,
     since: '5.0.0', summary: 'Adds an entry at the end of a stream, and can trim it',
-    opcode: 208, arity: -5, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXadd },
+    opcode: 208, arity: -5, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', ...withNewOptions(parseXadd) },
   { name: 'xlen', syntax: 'key', since: '5.0.0', summary: 'Counts the entries of a stream',
     opcode: 209, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'stream', parse: parseXlen },
   { name: 'xdel', syntax: 'key id...', since: '5.0.0', summary: 'Removes entries from a stream by ID',
     opcode: 210, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXdel },
-  { name: 'xtrim', syntax: 'key ((MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int])', since: '5.0.0',
+  { name: 'xtrim', syntax: `key ((MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int]) ${POLICY_SYNTAX}`, since: '5.0.0',
     summary: 'Removes the oldest entries of a stream',
-    opcode: 211, arity: -4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', parse: parseXtrim },
+    opcode: 211, arity: -4, flags: WRITE, keys: ONE_KEY, access: 'W', valueType: 'stream', ...withNewOptions(parseXtrim) },
   { name: 'xrange', syntax: 'key start end [COUNT:count:int]', since: '5.0.0',
     summary: 'Reads the entries between two IDs, oldest first',
     opcode: 212, arity: -4, flags: READ, keys: ONE_KEY, valueType: 'stream', parse: parseXrange(false) },

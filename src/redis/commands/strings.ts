@@ -1,9 +1,9 @@
 /** Commands that read and write strings. */
-import { arrayReply, bulkReply, integerReply, NULL, OK } from '../../base/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
-import { ALL_KEYS, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, PAIRS, READ } from '../command-row.ts';
+import { ALL_KEYS, FAST_GROW, FAST_READ, FAST_WRITE, GROW, NO_KEYS, ONE_KEY, PAIRS, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import type { Entry } from '../../store/entry.ts';
@@ -20,8 +20,13 @@ import type { Key } from '../../store/key.ts';
 import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { ReplyMemory } from '../../store/reply-memory.ts';
 import { EMPTY_VALUE, valueOf, writeIntoValue } from '../../store/value.ts';
-import { deadlineOf, parseExpiryOption } from './deadline.ts';
+import { deadlineOf, parseExpiryOption, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry } from './deadline.ts';
+import { countAt } from './collections.ts';
+import { COMPARISON_SYNTAX, comparisonAt, COMPARISONS, holds } from './comparisons.ts';
+import type { Comparison } from './comparisons.ts';
+import { withNewOptions } from './new-options.ts';
+import type { MovableKeys } from '../command-row.ts';
 
 /** Returns REPLY_TOO_LONG if the value doesn't fit into the reply. A write must then change nothing. */
 export function valueReply(view: KeyspaceView, entry: Entry | undefined, memory: ReplyMemory | null = null): Reply {
@@ -57,19 +62,19 @@ function parseMget(_command: CommandArguments, keys: readonly Key[]): Action {
 }
 
 interface SetOptions {
-  readonly condition: 'NX' | 'XX' | null;
+  readonly condition: 'NX' | 'XX' | Comparison | null;
   readonly expiry: Expiry | null;
   readonly keepDeadline: boolean;
   readonly get: boolean;
 }
 
 /** Null if an option is unknown or contradicts another. */
-function parseSetOptions(command: CommandArguments): SetOptions | null {
-  let condition: 'NX' | 'XX' | null = null;
+function parseSetOptions(command: CommandArguments, first: number, hasComparisons: boolean): SetOptions | null {
+  let condition: SetOptions['condition'] = null;
   let expiry: Expiry | null = null;
   let keepDeadline = false;
   let get = false;
-  for (let at = 3; at < command.length; at += 1) {
+  for (let at = first; at < command.length; at += 1) {
     const option = optionAt(command, at);
     if (option === 'NX' || option === 'XX') {
       if (condition !== null && condition !== option) return null;
@@ -78,8 +83,11 @@ function parseSetOptions(command: CommandArguments): SetOptions | null {
     else if (option === 'KEEPTTL') keepDeadline = true;
     else {
       const next = parseExpiryOption(command, at);
-      if (!next || (expiry && expiry.unit !== next.unit)) return null;
-      expiry = next;
+      if (next && (!expiry || expiry.unit === next.unit)) expiry = next;
+      else {
+        condition = hasComparisons && condition === null ? comparisonAt(command, at) : null;
+        if (!condition) return null;
+      }
       at += 1;
     }
   }
@@ -87,8 +95,8 @@ function parseSetOptions(command: CommandArguments): SetOptions | null {
   return { condition, expiry, keepDeadline, get };
 }
 
-function parseSet(command: CommandArguments, keys: readonly Key[]): Action {
-  const options = parseSetOptions(command);
+function parseSet(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
+  const options = parseSetOptions(command, 3, hasNewOptions);
   if (!options) return invalid(SYNTAX_ERROR);
   if (options.expiry?.reason) return invalid(options.expiry.reason('set'));
   return setWrite(keyAt(keys, 0), argumentAt(command, 2), options, 'set');
@@ -125,7 +133,10 @@ function setWrite(key: Key, bytes: Buffer, options: SetOptions, commandName: str
     if (get && current && current.type !== 'string') return WRONG_TYPE;
     const before = get ? valueReply(writer, current) : null;
     if (before === REPLY_TOO_LONG) return before;
-    if (condition !== null && (condition === 'NX') === (current !== undefined)) return before ?? NULL;
+    if (condition !== null) {
+      const isAllowed = typeof condition === 'string' ? (condition === 'NX') === !current : holds(writer, condition, current);
+      if (isAllowed !== true) return isAllowed === false ? (before ?? NULL) : isAllowed;
+    }
     const kept = keepDeadline ? (current?.deadlineMs ?? null) : null;
     writer.put(key, valueOf(bytes, writer.owner), deadline ? deadline.value : kept);
     writer.notify('$', 'set', key);
@@ -162,6 +173,34 @@ function parseMset(name: 'mset' | 'msetnx'): CommandDefinition['parse'] {
       return name === 'mset' ? OK : integerReply(1);
     });
   };
+}
+
+/** The keys of MSETEX: the first words of as many pairs as its first argument says. */
+const COUNTED_PAIRS: MovableKeys = {
+  find: (words, at) => at >= 2 && at % 2 === 0 && at <= 2 * (countAt(words, 1) ?? 0),
+  fixed: NO_KEYS,
+};
+
+function parseMsetex(command: CommandArguments, keys: readonly Key[]): Action {
+  const count = countAt(command, 1, 1);
+  if (count === null) return invalid(errorReply('ERR invalid numkeys value'));
+  if (2 + 2 * count > command.length) return invalid(errorReply('ERR wrong number of key-value pairs'));
+  const options = parseSetOptions(command, 2 + 2 * count, false);
+  if (!options || options.get) return invalid(SYNTAX_ERROR);
+  const { condition, expiry, keepDeadline } = options;
+  if (expiry?.reason) return invalid(expiry.reason('msetex'));
+  return growingWrite((writer) => {
+    const deadline = expiry?.at(writer.nowMs, 'msetex');
+    if (deadline && !deadline.ok) return deadline.reason;
+    if (condition !== null && keys.some((key) => (condition === 'XX') === !writer.find(key))) return integerReply(0);
+    for (const [at, key] of keys.entries()) {
+      const kept = keepDeadline ? (writer.find(key)?.deadlineMs ?? null) : null;
+      writer.put(key, valueOf(argumentAt(command, 2 * at + 3), writer.owner), deadline ? deadline.value : kept);
+      writer.notify('$', 'set', key);
+      if (deadline) writer.notify('g', 'expire', key);
+    }
+    return integerReply(1);
+  });
 }
 
 function parseAppend(command: CommandArguments, keys: readonly Key[]): Action {
@@ -239,6 +278,9 @@ export const stringCommands = dataCommands('string', [
     opcode: 38, arity: -2, flags: FAST_READ, keys: ALL_KEYS, parse: parseMget },
   { name: 'mset', syntax: '(key value)...', since: '1.0.1', summary: 'Stores several strings in one step',
     opcode: 39, arity: -3, flags: GROW, keys: PAIRS, access: 'W', parse: parseMset('mset') },
+  { name: 'msetex', syntax: `numkeys:int (key value)... [NX | XX] [${TIME_SYNTAX} | KEEPTTL]`, since: '8.4.0',
+    summary: 'Stores several strings, optionally on a condition or with an expiry',
+    opcode: 375, arity: -4, flags: GROW, keys: COUNTED_PAIRS, access: 'W', sinceFeatureLevel: 2, parse: parseMsetex },
   { name: 'msetnx', syntax: '(key value)...', since: '1.0.1',
     summary: 'Stores several strings, unless any of their keys exists',
     opcode: 40, arity: -3, flags: GROW, keys: PAIRS, access: 'W', parse: parseMset('msetnx') },
@@ -246,10 +288,10 @@ export const stringCommands = dataCommands('string', [
     summary: 'Stores a string that expires after some milliseconds',
     opcode: 45, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('psetex') },
   { name: 'set',
-    syntax: 'key value [NX | XX] [GET] [EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time | KEEPTTL]',
+    syntax: `key value [NX | XX | ${COMPARISON_SYNTAX}] [GET] [${TIME_SYNTAX} | KEEPTTL]`,
     since: '1.0.0', summary: 'Stores a string, optionally on a condition or with an expiry',
-    opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET'], from: 3 } },
-    isFast: true, parse: parseSet },
+    opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET', ...COMPARISONS], from: 3 } },
+    isFast: true, ...withNewOptions(parseSet) },
   { name: 'setex', syntax: 'key seconds:int value', since: '2.0.0', summary: 'Stores a string that expires after some seconds',
     opcode: 53, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('setex') },
   { name: 'setnx', syntax: 'key value', since: '1.0.0', summary: 'Stores a string unless the key exists',

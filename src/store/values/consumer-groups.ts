@@ -28,6 +28,9 @@ const NO_KEY: Buffer = Buffer.alloc(0);
 /** The value of `entriesRead` if the number is unknown. */
 export const UNKNOWN_COUNT = -1n;
 
+/** In place of the number of a consumer, for a pending entry that XNACK has released. */
+export const NO_CONSUMER = 0;
+
 export interface Group {
   readonly name: Buffer;
   readonly number: number;
@@ -48,7 +51,7 @@ export interface Consumer {
 /** An entry that was delivered and not acknowledged. */
 export interface PendingEntry {
   readonly id: StreamId;
-  /** The number of the consumer. */
+  /** The number of the consumer, or NO_CONSUMER. */
   readonly consumer: number;
   readonly deliveredMs: number;
   readonly deliveries: bigint;
@@ -94,6 +97,7 @@ export class ConsumerGroups {
 
   destroy(group: Group): void {
     for (const consumer of [...this.consumers(group)]) this.deleteConsumer(group, consumer);
+    for (const { key } of [...this.#within(PENDING + group.number)]) this.#records.delete(PENDING + group.number, key);
     this.#records.delete(NAMES + group.number);
     this.#records.delete(GROUPS, group.name);
   }
@@ -173,7 +177,7 @@ export class ConsumerGroups {
   setPending(group: Group, { id, consumer, deliveredMs, deliveries }: PendingEntry): void {
     const before = this.pendingEntry(group, id);
     if (before && before.consumer !== consumer) this.#records.delete(OWNED + before.consumer, id);
-    if (before?.consumer !== consumer) this.#records.set(OWNED + consumer, id);
+    if (before?.consumer !== consumer && consumer !== NO_CONSUMER) this.#records.set(OWNED + consumer, id);
     const value = Buffer.allocUnsafe(NUMBER_BYTES + TIME_BYTES + 8);
     value.writeUIntBE(consumer, 0, NUMBER_BYTES);
     value.writeUIntBE(deliveredMs, NUMBER_BYTES, TIME_BYTES);
@@ -253,4 +257,6 @@ export function* recreateGroup(
       yield ['XCLAIM', key, name, consumer.name, '0', idText(id), ...details];
     }
   }
+  for (const { id, consumer, deliveries } of groups.pendingFrom(group, Buffer.alloc(STREAM_ID_BYTES)))
+    if (consumer === NO_CONSUMER) yield ['XNACK', key, name, 'FAIL', 'IDS', '1', idText(id), 'RETRYCOUNT', String(deliveries), 'FORCE'];
 }

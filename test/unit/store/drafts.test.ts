@@ -31,6 +31,12 @@ const COMMANDS = `
   FUNCTION LOAD REPLACE :LIBRARY | FUNCTION DELETE :LIBRARYNAME`
   .split('|')
   .map((line) => line.trim().split(' '));
+/** From feature level 2 on. */
+const NEWER_COMMANDS = `HSETEX h:KEY PX :MS FIELDS 1 :NAME :VALUE | HSETEX h:KEY PX :MS FIELDS 2 a 1 count 2 |
+  HPEXPIRE h:KEY :MS FIELDS 3 :NAME :NAME a | HPERSIST h:KEY FIELDS 2 a :NAME | HGETDEL h:KEY FIELDS 2 a :NAME |
+  XTRIM x:KEY MAXLEN :SMALL ACKED | XADD x:KEY DELREF MAXLEN :SMALL * f v | XREADGROUP GROUP g d CLAIM :MS BLOCK 900 STREAMS x:KEY >`
+  .split('|')
+  .map((line) => line.trim().split(' '));
 const RARE_COMMANDS = [['FLUSHDB'], ['SWAPDB', '0', '1'], ['SCRIPT', 'FLUSH'], ['FUNCTION', 'FLUSH']];
 
 /** Runs the commands in its arguments, each after its number of words. With `forever` at the end, it has to be stopped. */
@@ -80,7 +86,8 @@ class Operations {
   }
 
   #words(): string[] {
-    return this.#pick(this.#random.below(150) === 0 ? RARE_COMMANDS : COMMANDS).flatMap((word) => this.#fill(word));
+    const usual = this.#level > 1 && this.#random.below(8) === 0 ? NEWER_COMMANDS : COMMANDS;
+    return this.#pick(this.#random.below(150) === 0 ? RARE_COMMANDS : usual).flatMap((word) => this.#fill(word));
   }
 
   #fill(word: string): string | string[] {

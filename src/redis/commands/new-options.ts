@@ -1,0 +1,12 @@
+/** For commands of release 0.2.0 that have gained options since. */
+import type { Action, CommandArguments } from '../../store/command.ts';
+import type { Key } from '../../store/key.ts';
+import type { Parse } from '../command-row.ts';
+
+/** @param parse without `hasNewOptions`, it must reject the new ones with the errors of that release (rule S16) */
+export function withNewOptions(parse: (words: CommandArguments, keys: readonly Key[], hasNewOptions: boolean) => Action): {
+  readonly parse: Parse;
+  readonly parseAtLevel1: Parse;
+} {
+  return { parse: (words, keys) => parse(words, keys, true), parseAtLevel1: (words, keys) => parse(words, keys, false) };
+}
