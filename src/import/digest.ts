@@ -15,7 +15,17 @@ const CACHED_COUNT_END = 16;
 
 export class Digest {
   readonly #sum = Buffer.alloc(HASH_BYTES);
+  readonly #soonMs: number;
+  readonly #resumed: (deadlineMs: number) => number;
   #listLength = 0;
+
+  /**
+   * @param soonMs leaves out hash fields that expire up to this time, because only one side may still have them
+   * @param resumed converts the deadlines of hash fields
+   */
+  constructor(soonMs = 0, resumed = (deadlineMs: number): number => deadlineMs) {
+    [this.#soonMs, this.#resumed] = [soonMs, resumed];
+  }
 
   add(...words: readonly Word[]): void {
     const hash = createHash('sha1');
@@ -40,7 +50,10 @@ export class Digest {
         for (const { member, score } of part.members) this.add(member, scoreText(score));
         return;
       case 'hash':
-        for (const { field, value } of part.fields) this.add(field, value);
+        for (const { field, value, deadlineMs } of part.fields) {
+          const resumedMs = deadlineMs === null ? Infinity : Math.min(this.#resumed(deadlineMs), Number.MAX_SAFE_INTEGER);
+          if (resumedMs > this.#soonMs) this.add(field, value, String(resumedMs));
+        }
         return;
       case 'messages':
         for (const { id, fields } of part.messages) this.add(id, ...fields);

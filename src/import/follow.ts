@@ -5,7 +5,7 @@ import type { Words } from '../redis/rdb/restore.ts';
 import type { Clock } from '../base/clock.ts';
 import { RespReplyParser } from '../redis/client/reply-parser.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
-import { inOlderForm } from './newer-commands.ts';
+import { simplified } from './newer-commands.ts';
 import type { TtlPause } from './paused-ttls.ts';
 import type { Problems } from './problems.ts';
 import type { Replica } from './replica.ts';
@@ -96,13 +96,13 @@ class Follower {
     else if (name === 'REPLCONF') this.#parts.replica.acknowledge();
     if (NOT_DATA.has(name)) return;
     const { target, ttlPause, clock, totals } = this.#parts;
-    for (const command of inOlderForm(name, words)) {
-      const olderName = nameOf(command);
-      const selected = await this.#selected(olderName, command);
+    for (const command of simplified(name, words)) {
+      const newName = nameOf(command);
+      const selected = await this.#selected(newName, command);
       if (selected === null) continue;
       totals.commands += 1;
-      if (olderName === 'RESTORE' || olderName === 'RESTORE-ASKING') this.#restore(command);
-      else target.add(ttlPause.command(olderName, selected, clock.wallMs()), command[olderName === 'EVAL' ? 3 : 1] ?? null);
+      if (newName === 'RESTORE' || newName === 'RESTORE-ASKING') this.#restore(command);
+      else target.add(ttlPause.command(newName, selected, clock.wallMs()), command[newName === 'EVAL' ? 3 : 1] ?? null);
     }
   }
 
@@ -115,7 +115,7 @@ class Follower {
     const restorer = new KeyRestorer(key, ttlPause.deadline(deadlineMs));
     if (names.includes('REPLACE')) target.add(['DEL', key], key);
     for (const part of partsOfDump(payload)) {
-      const commands = restorer.part(part);
+      const commands = restorer.part(ttlPause.part(part));
       if (commands === null) this.#refuse(key, unknownTypeReason(part));
       for (const words of commands ?? []) target.add(words, key);
     }

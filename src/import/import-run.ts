@@ -44,7 +44,6 @@ export interface ImportPlan {
   readonly compare: number;
   /** Copy nothing. */
   readonly compareOnly: boolean;
-  readonly dropsFieldTtls: boolean;
   readonly report: string | null;
 }
 
@@ -126,7 +125,6 @@ class ImportRun {
         clock: environment.clock,
         problems: this.#problems,
         id: `${id}-${index}`,
-        dropsFieldTtls: plan.dropsFieldTtls,
         trailer: () => this.#ttlPause?.record ?? [],
         warn: (text) => environment.progress.say(text),
       });
@@ -269,7 +267,7 @@ class ImportRun {
       const totals = { restored: 0 };
       this.#environment.progress.show(() => `restored ${totals.restored} TTLs`);
       try {
-        await restoreTtls(this.#target, new Set([this.#ttlPause.range]), totals);
+        await restoreTtls(this.#target, new Set(this.#ttlPause.marks), totals);
       } catch (error) {
         const advice = `imported keys don't expire until you run ${RESTORE_COMMAND}`;
         throw new CommandError(EXIT_FAILED, `failed to restore the TTLs (${errorMessage(error)}); ${advice}`, { cause: error });
@@ -402,7 +400,7 @@ class ImportRun {
       problems: this.#problems,
       totals: this.#compared,
       expectsWrites: this.#plan.once && !this.#plan.compareOnly,
-      resumedTtl: (ttlMs) => this.#ttlPause?.resumedTtl(ttlMs, clock.wallMs()) ?? ttlMs,
+      resumedDeadline: (deadlineMs) => this.#ttlPause?.resumed(deadlineMs) ?? deadlineMs,
       share: Math.min(1, this.#plan.compare / Math.max(1, keys)),
     };
   }

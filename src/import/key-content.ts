@@ -34,7 +34,9 @@ export async function* contentOf(ask: Ask, key: Buffer, type: string): AsyncGene
       return;
     case 'hash':
       for await (const flat of elementsOf(ask, key, { count: 'HLEN', whole: 'HGETALL', scan: 'HSCAN', size: 2 })) {
-        yield { kind: 'hash', fields: pairsOf(flat).map(([field, value]) => ({ field, value, deadlineMs: null })) };
+        const pairs = pairsOf(flat);
+        const deadlines = await deadlinesOf(ask, key, pairs.map(([field]) => field));
+        yield { kind: 'hash', fields: pairs.map(([field, value], at) => ({ field, value, deadlineMs: deadlines[at] ?? null })) };
       }
       return;
     case 'stream':
@@ -43,6 +45,14 @@ export async function* contentOf(ask: Ask, key: Buffer, type: string): AsyncGene
     default:
       yield { kind: 'module', module: type };
   }
+}
+
+/** The deadlines of hash fields. Empty if the server lacks the command, and so has none. */
+export async function deadlinesOf(ask: Ask, key: Buffer, fields: readonly Buffer[]): Promise<readonly (number | null)[]> {
+  if (fields.length === 0) return [];
+  const reply = await ask(['HPEXPIRETIME', key, 'FIELDS', String(fields.length), ...fields]);
+  const items = reply.type === 'array' ? reply.items : [];
+  return items.map((item) => (item.type === 'integer' && item.value >= 0n ? Number(item.value) : null));
 }
 
 /** @param size number of strings for one item */

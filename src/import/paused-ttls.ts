@@ -1,13 +1,14 @@
 /**
- * Keeps keys from expiring in the target during a live import. Only the source knows whether a key has expired: a command that renews the
+ * Keeps keys and hash fields from expiring in the target during a live import. Only the source knows whether a key has expired: a command that renews the
  * TTL may still be on its way. So the import adds a large offset to every deadline, applies the source's DEL as any replica does, and
  * subtracts the offset at the end. The deadlines stay in the target, so they need no memory here and survive a killed import.
  */
 import { IMPORT_KEY_PREFIX } from '../base/import-keys.ts';
+import type { ValuePart } from '../redis/rdb/events.ts';
 import type { Words } from '../redis/rdb/restore.ts';
 import type { Random } from '../base/random.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
-import { itemsIn, textOf } from './key-content.ts';
+import { deadlinesOf, itemsIn, textOf } from './key-content.ts';
 import type { SteadyConnection } from './steady-connection.ts';
 import { databasesOf } from './verify.ts';
 
@@ -16,6 +17,8 @@ export const PAUSED_KEY = `${IMPORT_KEY_PREFIX}paused-ttls`;
 /** Each import moves deadlines into its own range, so that it restores only its own. The first one starts in the year 144,683. */
 const RANGES = 1_000;
 const FIRST_RANGE_MS = 2 ** 52;
+/** The set also has a range plus this number if the range may have deadlines of hash fields. */
+const WITH_FIELDS = RANGES;
 /** Deadlines after the year 2109 don't fit into a range, and need no pause. */
 const RANGE_MS = 2 ** 42;
 const SCAN_COUNT = 1_000;
@@ -38,6 +41,7 @@ export class TtlPause {
   readonly range: number;
   readonly #onFirstUse: () => void;
   #isUsed = false;
+  #hasFields = false;
 
   constructor(taken: ReadonlySet<number>, random: Random, onFirstUse: () => void) {
     const free = Array.from({ length: RANGES }, (_, range) => range).filter((range) => !taken.has(range));
@@ -49,9 +53,14 @@ export class TtlPause {
     return this.#isUsed;
   }
 
+  /** Its members of the set at PAUSED_KEY. */
+  get marks(): readonly number[] {
+    return this.#hasFields ? [this.range, this.range + WITH_FIELDS] : [this.range];
+  }
+
   /** Commands for the end of every transaction, because FLUSHALL of the source may have deleted the record. */
   get record(): readonly Words[] {
-    return this.#isUsed ? [['SADD', PAUSED_KEY, String(this.range)]] : [];
+    return this.#isUsed ? [['SADD', PAUSED_KEY, ...this.marks.map(String)]] : [];
   }
 
   deadline(deadlineMs: number | null): number | null {
@@ -61,9 +70,16 @@ export class TtlPause {
     return offsetOf(this.range) + Math.max(0, deadlineMs);
   }
 
-  /** The remaining time of a key in the target, as it will be after the pause. */
-  resumedTtl(ttlMs: number, nowMs: number): number {
-    return rangeOf(nowMs + ttlMs) === this.range ? ttlMs - offsetOf(this.range) : ttlMs;
+  /** A deadline in the target, as it will be after the pause. */
+  resumed(deadlineMs: number): number {
+    return rangeOf(deadlineMs) === this.range ? deadlineMs - offsetOf(this.range) : deadlineMs;
+  }
+
+  /** Pauses the deadlines of hash fields. */
+  part(part: ValuePart): ValuePart {
+    if (part.kind !== 'hash' || part.fields.every(({ deadlineMs }) => deadlineMs === null)) return part;
+    this.#hasFields = true;
+    return { ...part, fields: part.fields.map((field) => ({ ...field, deadlineMs: this.deadline(field.deadlineMs) })) };
   }
 
   /** Pauses the deadline that a command of the source sets, if any. @param name in upper case */
@@ -78,10 +94,16 @@ export class TtlPause {
     if (expire !== undefined) return ['PEXPIREAT', key, paused(second, expire)];
     const set = SET_COMMANDS.get(name);
     if (set !== undefined) return ['SET', key, third, 'PXAT', paused(second, set)];
-    if (name !== 'SET') return words;
-    for (let at = 3; at < words.length - 1; at += 1) {
-      const format = SET_OPTIONS.get(String(words[at]).toUpperCase());
+    const fieldExpire = name.startsWith('H') ? EXPIRE_COMMANDS.get(name.slice(1)) : undefined;
+    this.#hasFields ||= fieldExpire !== undefined;
+    if (fieldExpire !== undefined) return ['HPEXPIREAT', key, paused(second, fieldExpire), ...words.slice(3)];
+    if (name !== 'SET' && name !== 'HSETEX') return words;
+    for (let at = name === 'SET' ? 3 : 2; at < words.length - 1; at += 1) {
+      const option = String(words[at]).toUpperCase();
+      if (option === 'FIELDS') at += 1 + 2 * Number(String(words[at + 1]));
+      const format = SET_OPTIONS.get(option);
       if (format === undefined) continue;
+      this.#hasFields ||= name === 'HSETEX';
       return [...words.slice(0, at), 'PXAT', paused(words[at + 1] ?? '', format), ...words.slice(at + 2)];
     }
     return words;
@@ -93,7 +115,8 @@ function offsetOf(range: number): number {
 }
 
 function rangeOf(deadlineMs: number): number {
-  return Math.floor((deadlineMs - FIRST_RANGE_MS) / RANGE_MS);
+  const range = Math.floor((deadlineMs - FIRST_RANGE_MS) / RANGE_MS);
+  return range < RANGES ? range : -1;
 }
 
 /** The ranges of imports that are still running or were killed. */
@@ -122,20 +145,43 @@ export async function restoreTtls(
   const databases = [...(await databasesOf(target)).keys()];
   for (const database of databases) {
     await target.ask(['SELECT', String(database)]);
-    let cursor = '0';
-    do {
-      const [next, page] = itemsIn(await askAboutKey(target, ['SCAN', cursor, 'COUNT', String(SCAN_COUNT)]));
-      cursor = textOf(next);
-      const keys = (page === undefined ? [] : itemsIn(page)).flatMap((item) => (item.type === 'bulk' ? [item.bytes] : []));
+    for await (const keys of pagesOf(target, (cursor) => ['SCAN', cursor])) {
       const restored = await Promise.all(keys.map((key) => restoreTtl(target, key, ranges)));
       totals.restored += restored.filter(Boolean).length;
-    } while (cursor !== '0');
+    }
+    if (![...ranges].some((range) => range >= WITH_FIELDS)) continue;
+    for await (const keys of pagesOf(target, (cursor) => ['SCAN', cursor, 'TYPE', 'hash']))
+      for (const count of await Promise.all(keys.map((key) => restoreFieldTtls(target, key, ranges)))) totals.restored += count;
   }
   // Only now, because MOVE can take a paused key to a database that has no record.
   for (const database of databases) {
     await target.ask(['SELECT', String(database)]);
     await askAboutKey(target, ['SREM', PAUSED_KEY, ...[...ranges].map(String)]);
   }
+}
+
+async function* pagesOf(target: SteadyConnection, scan: (cursor: string) => Words): AsyncGenerator<readonly Buffer[]> {
+  let cursor = '0';
+  do {
+    const [next, page] = itemsIn(await askAboutKey(target, [...scan(cursor), 'COUNT', String(SCAN_COUNT)]));
+    cursor = next === undefined ? '0' : textOf(next);
+    yield (page === undefined ? [] : itemsIn(page)).flatMap((item) => (item.type === 'bulk' ? [item.bytes] : []));
+  } while (cursor !== '0');
+}
+
+/** Returns the number of fields. */
+async function restoreFieldTtls(target: SteadyConnection, key: Buffer, ranges: ReadonlySet<number>): Promise<number> {
+  let count = 0;
+  for await (const fields of pagesOf(target, (cursor) => ['HSCAN', key, cursor, 'NOVALUES'])) {
+    const deadlines = await deadlinesOf((words) => askAboutKey(target, words), key, fields);
+    const commands = fields.flatMap((field, at) => {
+      const pausedMs = deadlines[at] ?? -1;
+      const range = rangeOf(pausedMs);
+      return ranges.has(range) ? [['HPEXPIREAT', key, String(pausedMs - offsetOf(range)), 'FIELDS', '1', field]] : [];
+    });
+    count += (await Promise.all(commands.map((words) => askAboutKey(target, words)))).length;
+  }
+  return count;
 }
 
 async function restoreTtl(target: SteadyConnection, key: Buffer, ranges: ReadonlySet<number>): Promise<boolean> {

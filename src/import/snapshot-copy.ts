@@ -161,7 +161,7 @@ class SnapshotCopy {
 
   async #part(current: CurrentKey, part: ValuePart): Promise<void> {
     const { name, writer, restorer } = current;
-    const commands = restorer.part(part);
+    const commands = restorer.part(this.#parts.ttlPause?.part(part) ?? part);
     if (commands === null) {
       this.#report(name, unknownTypeReason(part));
       this.#current = null;

@@ -33,7 +33,6 @@ const MARKER_RULES = `~${IMPORT_KEY_PREFIX}* +@transaction +get +set +del +sadd 
 /** Errors that would affect all further commands. */
 const FATAL = /^(MISCONF|NOAUTH) /;
 const FULL_ADVICE = 'The target is full and has only a part of the data. Give it more memory, and import again.';
-const FIELD_TTL = 'a field was imported without its TTL, which Quorate lacks; --drop-field-ttls accepts this';
 
 export interface TargetCommand {
   readonly words: Words;
@@ -49,8 +48,6 @@ export interface TargetParts {
   readonly id: string;
   /** Commands to add to every transaction. */
   readonly trailer: () => readonly Words[];
-  /** If false, hash fields that lose their TTL are reported. */
-  readonly dropsFieldTtls: boolean;
   readonly warn: (text: string) => void;
 }
 
@@ -88,10 +85,6 @@ export class TargetWriter {
   }
 
   add(words: Words, key: Buffer | null): void {
-    if (String(words[0]).toUpperCase() === 'HPEXPIREAT') {
-      if (!this.#parts.dropsFieldTtls) this.#report(key, FIELD_TTL);
-      return;
-    }
     this.#queue.push({ words, key });
     for (const word of words) this.#queueBytes += word.length + ARGUMENT_OVERHEAD_BYTES;
   }

@@ -20,6 +20,9 @@ const TRIES_MAX = 5;
 const RETRY_MS = 500;
 /** Tolerates different clocks and the time between the two reads. */
 const TTL_DIFFERENCE_MS_MAX = 5_000;
+/** Hash fields that expire within this time aren't compared. It is longer than all tries. */
+const FIELD_TTL_MS_MIN = 10_000;
+const NO_CONTENT = new Digest().text;
 
 export interface VerifyParts {
   readonly target: SteadyConnection;
@@ -33,8 +36,8 @@ export interface VerifyParts {
   /** The fraction of keys to compare, from 0 to 1. */
   readonly share: number;
   readonly random: Random;
-  /** Converts a TTL of the target, where a running import has paused it. */
-  readonly resumedTtl: (ttlMs: number) => number;
+  /** Converts a deadline of the target, where a running import has paused it. */
+  readonly resumedDeadline: (deadlineMs: number) => number;
 }
 
 /** How to treat keys that exist only in the target. */
@@ -46,7 +49,10 @@ export async function compareServers(source: SteadyConnection, extraKeys: ExtraK
   const databases = new Set([...(await databasesOf(source)).keys(), ...(await databasesOf(target)).keys()]);
   for (const database of [...databases].filter((each) => selection.hasDatabase(each)).sort((one, other) => one - other)) {
     if (!(await selectBoth(source, target, database, problems))) continue;
-    const compare = (key: Buffer): Promise<void> => compareKey(parts, database, key, () => summaryOf(askOn(source), key));
+    const compare = (key: Buffer): Promise<void> => {
+      const soonMs = parts.clock.wallMs() + FIELD_TTL_MS_MIN;
+      return compareKey(parts, database, key, soonMs, () => summaryOf(askOn(source), key, new Digest(soonMs)));
+    };
     await forEachKey(source, parts, (key) => compare(key));
     if (extraKeys === 'ignore') continue;
     await forEachKey(target, parts, async (key) => {
@@ -113,6 +119,7 @@ class FileComparison {
   #isMissingDatabase = false;
   #key: { readonly name: Buffer; readonly deadlineMs: number | null } | null = null;
   #type = '';
+  #soonMs = 0;
   #digest = new Digest();
   #running: Promise<void>[] = [];
 
@@ -151,7 +158,8 @@ class FileComparison {
     const isExpired = deadlineMs !== null && deadlineMs <= clock.wallMs();
     if (isWanted && !isExpired) this.keys += 1;
     this.#key = isWanted && !isExpired && random.fraction() < share ? { name: Buffer.from(key), deadlineMs } : null;
-    this.#digest = new Digest();
+    this.#soonMs = clock.wallMs() + FIELD_TTL_MS_MIN;
+    this.#digest = new Digest(this.#soonMs);
   }
 
   #compare(key: Buffer, deadlineMs: number | null): void {
@@ -159,7 +167,7 @@ class FileComparison {
     const summary = { type: this.#type, digest: this.#digest.text };
     const ttlMs = (): number | null => (deadlineMs === null ? null : deadlineMs - clock.wallMs());
     const summarize = (): Promise<Summary> => Promise.resolve({ ...summary, ttlMs: ttlMs() });
-    this.#running.push(compareKey(this.#parts, this.#database, key, summarize));
+    this.#running.push(compareKey(this.#parts, this.#database, key, this.#soonMs, summarize));
   }
 }
 
@@ -196,16 +204,17 @@ async function forEachKey(
 }
 
 async function compareKey(
-  { target, problems, totals, clock, signal, resumedTtl, expectsWrites }: VerifyParts,
+  { target, problems, totals, clock, signal, resumedDeadline, expectsWrites }: VerifyParts,
   database: number,
   key: Buffer,
+  soonMs: number,
   summarize: () => Promise<Summary>,
 ): Promise<void> {
   let before: Summary | null = null;
   let hadSameType = false;
   for (let tries = 1; ; tries += 1) {
-    const [there, here] = await Promise.all([summaryOf(askOn(target), key), summarize()]);
-    const difference = differenceOf(here, resumed(there, resumedTtl));
+    const [there, here] = await Promise.all([summaryOf(askOn(target), key, new Digest(soonMs, resumedDeadline)), summarize()]);
+    const difference = differenceOf(here, resumed(there, resumedDeadline, clock.wallMs()));
     if (difference === null) break;
     // Writes don't explain a key that the target never has.
     hadSameType ||= here.type === there.type;
@@ -248,11 +257,10 @@ interface Summary {
   readonly ttlMs: number | null;
 }
 
-async function summaryOf(ask: Ask, key: Buffer): Promise<Summary> {
+async function summaryOf(ask: Ask, key: Buffer, digest: Digest): Promise<Summary> {
   // Most keys are strings, so request the value together with the type to save a second round trip.
   const [type, ttl, value] = await Promise.all([ask(['TYPE', key]), ask(['PTTL', key]), ask(['GET', key])]);
   const name = textOf(type);
-  const digest = new Digest();
   try {
     if (name === 'string' && value.type === 'bulk') digest.part({ kind: 'string', value: value.bytes });
     else if (name !== 'none') for await (const part of contentOf(ask, key, name)) digest.part(part);
@@ -265,8 +273,8 @@ async function summaryOf(ask: Ask, key: Buffer): Promise<Summary> {
   return { type: name, digest: digest.text, ttlMs };
 }
 
-function resumed(summary: Summary, resumedTtl: (ttlMs: number) => number): Summary {
-  return summary.ttlMs === null ? summary : { ...summary, ttlMs: resumedTtl(summary.ttlMs) };
+function resumed(summary: Summary, resumedDeadline: (deadlineMs: number) => number, nowMs: number): Summary {
+  return summary.ttlMs === null ? summary : { ...summary, ttlMs: resumedDeadline(nowMs + summary.ttlMs) - nowMs };
 }
 
 function differenceOf(source: Summary, target: Summary): string | null {
@@ -278,6 +286,8 @@ function differenceOf(source: Summary, target: Summary): string | null {
     const differenceMs = Math.abs((source.ttlMs ?? 0) - (target.ttlMs ?? 0));
     return differenceMs > TTL_DIFFERENCE_MS_MAX ? `expires ${Math.round(differenceMs / 1000)} s earlier or later` : null;
   }
+  // A hash may be gone on one side if all its fields expire soon.
+  if ([source, target].every(({ type, digest }) => type === 'none' || (type === 'hash' && digest === NO_CONTENT))) return null;
   if (target.type === 'none') return 'missing in the target';
   // A read replica hides an expired key before its primary deletes it.
   if (source.type === 'none') return target.ttlMs !== null && target.ttlMs <= 0 ? null : 'missing in the source';

@@ -3,6 +3,7 @@
  * is added in its place, claimed and deleted. The file has the messages before the groups, so all parts are held back until the end.
  */
 import { assertNever } from '../../base/assert.ts';
+import { DELIVERIES_MAX } from './events.ts';
 import type { StreamConsumer, StreamMessage, StreamPart, StreamState } from './events.ts';
 import type { Words } from './restore.ts';
 
@@ -78,10 +79,12 @@ export class StreamRestorer {
 
   #consumer({ group, consumer, pending }: StreamConsumer): readonly Words[] {
     if (pending.length === 0) return [['XGROUP', 'CREATECONSUMER', this.#key, group, consumer]];
-    return pending.map(({ id, deliveredMs, deliveries }) => [
-      ...['XCLAIM', this.#key, group, consumer, '0', id],
-      ...['TIME', String(deliveredMs), 'RETRYCOUNT', String(deliveries), 'FORCE', 'JUSTID'],
-    ]);
+    return pending.map(({ id, deliveredMs, deliveries }) => {
+      const count = ['RETRYCOUNT', String(deliveries === DELIVERIES_MAX ? 2n ** 63n - 1n : deliveries), 'FORCE'];
+      const isReleased = consumer.length === 0 && deliveredMs === 0;
+      if (isReleased) return ['XNACK', this.#key, group, 'FAIL', 'IDS', '1', id, ...count];
+      return ['XCLAIM', this.#key, group, consumer, '0', id, 'TIME', String(deliveredMs), ...count, 'JUSTID'];
+    });
   }
 }
 

@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { RdbParser } from '../../../src/redis/rdb/parser.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
-import { startQuorate } from './import-servers.ts';
+import { runAll, startQuorate } from './import-servers.ts';
 import type { Server } from './import-servers.ts';
 
 /** The signature, the end, and no checksum. */
@@ -54,8 +54,7 @@ describe.each([
   test.each(['file', 'live'] as const)('a %s import copies everything, or reports the key', async (kind) => {
     const target = await startQuorate();
     const ran = await imports[kind](target);
-    expect([ran.code, reportedKeys(ran)]).toEqual([1, [...unsupported, 'login', 'long-login']]);
-    expect(ran.out).toContain('--drop-field-ttls');
+    expect([ran.code, reportedKeys(ran)]).toEqual([unsupported.length, unsupported]);
     expect(reportedKeys(await runQuorate(['import', rdb, '--to', target.address, '--verify-only']))).toEqual(unsupported);
     const reads = [
       'MGET first second third',
@@ -67,10 +66,14 @@ describe.each([
     expect(await Promise.all(reads.map(target.run))).toEqual(['3 4 null', '4102444800000', '4 3.5 null null', log, payments]);
   });
 
-  test.each(['file', 'live'] as const)('a %s import with --drop-field-ttls accepts the loss of those TTLs only', async (kind) => {
+  test.each(['file', 'live'] as const)('a %s import keeps the deadlines of fields, and a comparison checks them', async (kind) => {
     const target = await startQuorate();
-    const ran = await imports[kind](target, '--drop-field-ttls');
-    expect([ran.code, reportedKeys(ran), await target.run('HGET login user')]).toEqual([unsupported.length, unsupported, '7']);
+    await imports[kind](target);
+    const reads = ['HPEXPIRETIME login FIELDS 2 user role', 'HPEXPIRETIME long-login FIELDS 1 token'];
+    expect(await Promise.all(reads.map(target.run))).toEqual(['4102444800000 -1', '4102444800000']);
+    await runAll(target, 'HPERSIST login FIELDS 1 user', 'HPEXPIREAT long-login 4102444900000 FIELDS 1 token');
+    const compared = await runQuorate(['import', rdb, '--to', target.address, '--verify-only']);
+    expect(reportedKeys(compared)).toEqual([...unsupported, 'login', 'long-login']);
   });
 
   test('its file can arrive byte by byte', () => {
