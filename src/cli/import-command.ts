@@ -32,7 +32,6 @@ export function addImportCommand(program: CommandUnknownOpts, context: CommandCo
       databaseNumber(text),
     ])
     .option('--key <PATTERN...>', 'import only keys that match one of these patterns, such as "user:*"')
-    .option('--drop-field-ttls', 'accept that hash fields lose their own TTLs, instead of reporting their keys')
     .option('--verify [KEYS]', 'then compare all keys, or a random sample of this size', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--verify-only', 'compare, but copy nothing')
     .option('--restore-ttls', 'let keys expire again after a live import was killed; takes no SOURCE')
@@ -95,7 +94,6 @@ Examples:
               ? Infinity
               : 0,
         compareOnly: options.verifyOnly === true,
-        dropsFieldTtls: options.dropFieldTtls === true,
         report: options.report ?? null,
       };
       if (isServer && new URL(source).pathname === '/0' && options.database === undefined)

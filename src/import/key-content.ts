@@ -35,7 +35,11 @@ export async function* contentOf(ask: Ask, key: Buffer, type: string): AsyncGene
     case 'hash':
       for await (const flat of elementsOf(ask, key, { count: 'HLEN', whole: 'HGETALL', scan: 'HSCAN', size: 2 })) {
         const pairs = pairsOf(flat);
-        const deadlines = await deadlinesOf(ask, key, pairs.map(([field]) => field));
+        const deadlines = await deadlinesOf(
+          ask,
+          key,
+          pairs.map(([field]) => field),
+        );
         yield { kind: 'hash', fields: pairs.map(([field, value], at) => ({ field, value, deadlineMs: deadlines[at] ?? null })) };
       }
       return;

@@ -9,13 +9,16 @@ import { commandNameOf } from './command-name.ts';
 import { bitFieldCommands } from './commands/bit-fields.ts';
 import { bitRangeCommands } from './commands/bit-ranges.ts';
 import { bitCommands } from './commands/bits.ts';
+import { boundedCounterCommands } from './commands/bounded-counters.ts';
 import { channelCommands } from './commands/channels.ts';
+import { comparisonCommands } from './commands/comparisons.ts';
 import { databaseCommands } from './commands/databases.ts';
 import { dumpCommands } from './commands/dump.ts';
 import { expiryCommands } from './commands/expiry.ts';
 import { functionCommands } from './commands/functions.ts';
 import { geoSearchCommands } from './commands/geo-search.ts';
 import { geoCommands } from './commands/geo.ts';
+import { hashExpiryCommands } from './commands/hash-expiry.ts';
 import { hashCommands } from './commands/hashes.ts';
 import { hyperLogLogCommands } from './commands/hyperloglog.ts';
 import { keyCommands } from './commands/keys.ts';
@@ -35,10 +38,11 @@ import { streamClaimCommands } from './commands/stream-claims.ts';
 import { streamGroupCommands } from './commands/stream-groups.ts';
 import { streamInfoCommands } from './commands/stream-info.ts';
 import { streamReadCommands } from './commands/stream-reads.ts';
+import { streamReferenceCommands } from './commands/stream-references.ts';
 import { stringCommands } from './commands/strings.ts';
 import { Command, commandBytes, fitsArity, invalid, mayWait } from '../store/command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
-import { ARGUMENT_TOO_LONG, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
+import { ARGUMENT_TOO_LONG, NEEDS_FEATURE_LEVEL, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
 import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from '../store/format-2/limits.ts';
 import { resultError, sizeError } from '../store/format-2/sizes.ts';
 import { VALUE_BYTES_MAX } from '../store/limits.ts';
@@ -50,7 +54,9 @@ import { errorReply } from '../base/reply.ts';
 /** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
 const rows = [
   ...stringCommands,
+  ...comparisonCommands,
   ...numberCommands,
+  ...boundedCounterCommands,
   ...bitCommands,
   ...bitRangeCommands,
   ...bitFieldCommands,
@@ -64,6 +70,7 @@ const rows = [
   ...expiryCommands,
   ...scanCommands,
   ...hashCommands,
+  ...hashExpiryCommands,
   ...listCommands,
   ...sortCommands,
   ...setCommands,
@@ -78,6 +85,7 @@ const rows = [
   ...streamReadCommands,
   ...streamGroupCommands,
   ...streamClaimCommands,
+  ...streamReferenceCommands,
   ...streamInfoCommands,
 ];
 
@@ -99,6 +107,7 @@ const definitions = rows.map((row): CommandDefinition & CommandDescription & { r
     absoluteDeadlineOf,
     valueType,
     parse,
+    parseAtLevel1: row.parseAtLevel1 ?? null,
     ...description,
     sinceFeatureLevel,
   };
@@ -136,14 +145,22 @@ export type RefusedCommand =
  * @param featureLevel the active feature level (rule S16)
  * @param database the number of the selected database
  */
-export function prepareCommand(words: CommandArguments, featureLevel: number, database = 0): Command | RefusedCommand {
+export function prepareCommand(
+  words: CommandArguments,
+  featureLevel: number,
+  database = 0,
+  isInScript = false,
+): Command | RefusedCommand {
   const definition = definitionOf(words, featureLevel);
-  if (!definition) return { type: 'unknown', reply: unknownCommand(words) };
+  if (!definition) return { type: 'unknown', reply: definitionOf(words, Infinity) ? NEEDS_FEATURE_LEVEL : unknownCommand(words) };
   if (!fitsArity(definition.arity, words.length)) return { type: 'wrong-arity', reply: wrongNumberOfArguments(definition.name) };
   const tooLong = featureLevel === 1 && sizeError(definition, words);
   if (tooLong) return invalid(tooLong);
   if (words.some(({ length }) => length > VALUE_BYTES_MAX)) return invalid(ARGUMENT_TOO_LONG);
   const command = Command.arrived(definition, words, database);
+  const older = featureLevel === 1 ? definition.parseAtLevel1?.(words, command.keys, database) : null;
+  // Members of release 0.2.0 run the same scripts, which must get the same errors there.
+  if (older?.type === 'invalid') return isInScript || command.action.type === 'invalid' ? older : invalid(NEEDS_FEATURE_LEVEL);
   if (command.action.type === 'invalid') return command.action;
   const tooLarge = featureLevel === 1 && resultError(command);
   return tooLarge ? invalid(tooLarge) : command;
@@ -168,7 +185,7 @@ export function prepareForScript(
   isReadOnly: boolean,
   featureLevel: number,
 ): Command | Reply {
-  const prepared = prepareCommand(words, featureLevel, database);
+  const prepared = prepareCommand(words, featureLevel, database, true);
   if (prepared.type === 'unknown') return UNKNOWN_IN_SCRIPT;
   if (prepared.type === 'wrong-arity') return WRONG_ARITY;
   if (prepared.type === 'invalid') return prepared.reply;

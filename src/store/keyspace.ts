@@ -393,7 +393,8 @@ export class Keyspace implements KeyspaceWriter {
     const keys = slots ? database.keysIn(slots) : database.records.size;
     const emptied = database.fieldDeadlines.expiredAt(this.#timeMs, Infinity).filter((bytes) => {
       const key = new Key(bytes, number);
-      const isCounted = (this.held(key)?.deadlineMs ?? Infinity) > this.#timeMs && this.#shard?.serves(slotAt(key.position)) !== false;
+      const isCounted =
+        (this.held(key)?.deadlineMs ?? Infinity) > this.#timeMs && this.#shard?.serves(slotAt(key.position)) !== false;
       return isCounted && !this.find(key);
     });
     return keys - emptied.length - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);

@@ -127,7 +127,8 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
   const name = choiceAt(command, 1, ['AND', 'OR', 'XOR', 'NOT', ...(hasNewOptions ? (['ONE', ...AGAINST_OTHERS] as const) : [])]);
   if (!name) return invalid(SYNTAX_ERROR);
   const isAgainstOthers = AGAINST_OTHERS.some((each) => each === name);
-  if (isAgainstOthers && sources.length < 2) return invalid(errorReply(`ERR BITOP ${name} must be called with at least two source keys.`));
+  if (isAgainstOthers && sources.length < 2)
+    return invalid(errorReply(`ERR BITOP ${name} must be called with at least two source keys.`));
   if (name === 'NOT' && sources.length !== 1) return invalid(ONE_SOURCE);
   return growingWrite((writer) => {
     if (sources.some((key) => (writer.find(key)?.type ?? 'string') !== 'string')) return WRONG_TYPE;
@@ -143,7 +144,8 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
     for (const [at, key] of (isAgainstOthers ? sources.toReversed() : sources).entries()) {
       const value = bytesAt(writer, key);
       const combine = operations[name === 'NOT' || (isAgainstOthers && at < sources.length - 1) ? 'OR' : name];
-      for (let byte = 0; byte < repeated.length; byte += 1) repeated[byte] = (repeated[byte] ?? 0) | ((result[byte] ?? 0) & (value[byte] ?? 0));
+      for (let byte = 0; byte < repeated.length; byte += 1)
+        repeated[byte] = (repeated[byte] ?? 0) | ((result[byte] ?? 0) & (value[byte] ?? 0));
       if (name === 'NOT') for (let byte = 0; byte < length; byte += 1) result[byte] = ~(value[byte] ?? 0);
       else if (at === 0) value.copy(result);
       else for (let byte = 0; byte < length; byte += 1) result[byte] = combine(result[byte] ?? 0, value[byte] ?? 0);

@@ -92,7 +92,12 @@ function parseIncrex(command: CommandArguments, keys: readonly Key[]): Action {
   return options.has('BYFLOAT') ? increment(FLOATS, key, options, expiry) : increment(INTEGERS, key, options, expiry);
 }
 
-function increment<Value>(numbers: Arithmetic<Value>, key: Key, options: ReadonlyMap<string, Buffer>, expiry: Expiry | null): Action {
+function increment<Value>(
+  numbers: Arithmetic<Value>,
+  key: Key,
+  options: ReadonlyMap<string, Buffer>,
+  expiry: Expiry | null,
+): Action {
   const amount = numbers.parse(options.get('BYINT') ?? options.get('BYFLOAT') ?? ONE);
   if (amount === null) return invalid(errorReply(`ERR Increment ${numbers.problem}`));
   const bounds = [...numbers.range];
@@ -103,7 +108,8 @@ function increment<Value>(numbers: Arithmetic<Value>, key: Key, options: Readonl
     if (bounds[at] === null) return invalid(errorReply(`ERR ${name} ${numbers.problem}`));
   }
   const [low = null, high = null] = bounds;
-  if (low !== null && high !== null && numbers.isBelow(high, low)) return invalid(errorReply("ERR LBOUND can't be greater than UBOUND"));
+  if (low !== null && high !== null && numbers.isBelow(high, low))
+    return invalid(errorReply("ERR LBOUND can't be greater than UBOUND"));
   return growingWrite((writer) => {
     const deadline = expiry?.at(writer.nowMs, 'increx');
     if (deadline && !deadline.ok) return deadline.reason;

@@ -8,7 +8,8 @@ import { invalidExpireTime, NOT_AN_INTEGER } from '../../store/errors.ts';
 
 export type ExpiryUnit = 'EX' | 'PX' | 'EXAT' | 'PXAT';
 
-export const TIME_SYNTAX = 'EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time';
+export const TIME_SYNTAX =
+  'EX:seconds:int | PX:milliseconds:int | EXAT:unix-time-seconds:time | PXAT:unix-time-milliseconds:time';
 
 export interface Expiry {
   readonly unit: ExpiryUnit;
@@ -54,7 +55,8 @@ export function absoluteDeadlineOf({ definition: { name }, arguments: words }: C
   const unit = ABSOLUTE_UNITS.get(name);
   let expiry = unit ? deadlineOf(words, 2, unit) : null;
   for (let at = optionsAt(name, words); at < words.length; at += 1) {
-    if (name.startsWith('h') && optionAt(words, at) === 'FIELDS') at += 1 + Number(integerAt(words, at + 1)) * (name === 'hsetex' ? 2 : 1);
+    if (name.startsWith('h') && optionAt(words, at) === 'FIELDS')
+      at += 1 + Number(integerAt(words, at + 1)) * (name === 'hsetex' ? 2 : 1);
     else if (optionAt(words, at).startsWith('IF')) at += 1;
     else expiry = parseExpiryOption(words, at) ?? expiry;
   }

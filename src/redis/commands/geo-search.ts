@@ -79,7 +79,12 @@ function readExtent(command: CommandArguments, at: number, isBox: boolean, searc
 }
 
 /** Reads the option at this position. Returns the number of its arguments, or the error to reply. */
-function readOption(command: CommandArguments, at: number, { kind, canStore, hasPolygons }: Form, search: Search): number | Reply {
+function readOption(
+  command: CommandArguments,
+  at: number,
+  { kind, canStore, hasPolygons }: Form,
+  search: Search,
+): number | Reply {
   const option = optionAt(command, at);
   const left = command.length - at - 1;
   const isSearch = kind === 'search' || kind === 'search-store';

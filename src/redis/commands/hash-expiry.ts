@@ -239,7 +239,11 @@ function parseHgetex(command: CommandArguments, keys: readonly Key[]): Action {
 function parseHsetex(command: CommandArguments, keys: readonly Key[]): Action {
   const list = parseFields(command, 2, 2);
   if ('type' in list) return invalid(list);
-  const options = parseOptions(list.options, 'hsetex', [[...UNITS, 'KEEPTTL'], ['FXX', 'FNX'], ['XX', 'NX']]);
+  const options = parseOptions(list.options, 'hsetex', [
+    [...UNITS, 'KEEPTTL'],
+    ['FXX', 'FNX'],
+    ['XX', 'NX'],
+  ]);
   if ('type' in options) return invalid(options);
   const { expiry, flags } = options;
   const fields = list.items.filter((_, at) => at % 2 === 0);

@@ -206,10 +206,14 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
 }
 
 function parseHscan(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
-  return parseCollectionScan(command, (view, position) => {
-    const hash = hashAt(view, keyAt(keys, 0));
-    return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
-  }, hasNewOptions ? 'NOVALUES' : null);
+  return parseCollectionScan(
+    command,
+    (view, position) => {
+      const hash = hashAt(view, keyAt(keys, 0));
+      return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
+    },
+    hasNewOptions ? 'NOVALUES' : null,
+  );
 }
 
 function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, undefined> {

@@ -42,7 +42,11 @@ export interface ScanOptions {
  * @param first the index of the first option
  * @param extra the option that only this command has, if any
  */
-export function parseScanOptions(command: CommandArguments, first: number, extra: 'TYPE' | 'NOVALUES' | 'NOSCORES' | null): ScanOptions | Reply {
+export function parseScanOptions(
+  command: CommandArguments,
+  first: number,
+  extra: 'TYPE' | 'NOVALUES' | 'NOSCORES' | null,
+): ScanOptions | Reply {
   let count = SCAN_COUNT_DEFAULT;
   let pattern: Buffer | null = null;
   let type: string | null = null;

@@ -37,7 +37,13 @@ function keyCountAt(command: CommandArguments, at: number): number | Reply {
   );
 }
 
-function parseOptions(command: CommandArguments, countIndex: number, kind: Combination, isStored: boolean, hasCount: boolean): Options | Reply {
+function parseOptions(
+  command: CommandArguments,
+  countIndex: number,
+  kind: Combination,
+  isStored: boolean,
+  hasCount: boolean,
+): Options | Reply {
   const keyCount = keyCountAt(command, countIndex);
   if (typeof keyCount !== 'number') return keyCount;
   const first = countIndex + 1 + keyCount;
@@ -128,7 +134,9 @@ function combine(kind: Combination, sources: readonly Source[], { weights, aggre
   const merge = aggregates[aggregate];
   const [first, ...others] = sources;
   const clone =
-    kind === 'union' && aggregate !== 'COUNT' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX ? first.sortedSet?.clone() : null;
+    kind === 'union' && aggregate !== 'COUNT' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX
+      ? first.sortedSet?.clone()
+      : null;
   const result = clone ?? new SortedSetValue();
   if (kind === 'union') {
     for (const [at, source] of sources.entries()) {

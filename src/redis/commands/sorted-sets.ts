@@ -239,10 +239,14 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
 }
 
 function parseZscan(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
-  return parseCollectionScan(command, (view, position) => {
-    const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
-    return { isPacked: set.packed !== null, elements: scannable(set.byPosition(position)) };
-  }, hasNewOptions ? 'NOSCORES' : null);
+  return parseCollectionScan(
+    command,
+    (view, position) => {
+      const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
+      return { isPacked: set.packed !== null, elements: scannable(set.byPosition(position)) };
+    },
+    hasNewOptions ? 'NOSCORES' : null,
+  );
 }
 
 function* scannable(members: Iterable<Scored>): Generator<Scannable, void, undefined> {

@@ -31,9 +31,10 @@ const NEW_OF_XREAD = errorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
 );
 const CLAIM_OF_XREAD = errorReply('ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.');
-const meaningless = (sign: string): Reply => errorReply(
-  `ERR The ${sign} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${sign} ID would just return an empty result set.`,
-);
+const meaningless = (sign: string): Reply =>
+  errorReply(
+    `ERR The ${sign} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${sign} ID would just return an empty result set.`,
+  );
 const NOT_A_TIMEOUT = errorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = errorReply('ERR timeout is negative');
 
@@ -169,7 +170,8 @@ function parseXread(command: CommandArguments, keys: readonly Key[], hasNewOptio
       // There is nothing after the last entry.
       if (!Buffer.isBuffer(id) && id !== LATEST) continue;
       const stream = collectionAt(view, key, StreamValue);
-      const after = id === LATEST ? { count: stream.size, entries: stream.entriesFrom(stream.size - 1) } : entriesAfter(stream, id);
+      const after =
+        id === LATEST ? { count: stream.size, entries: stream.entriesFrom(stream.size - 1) } : entriesAfter(stream, id);
       if (after.count === 0) continue;
       const reply = entriesReply(view, take(after.entries, count));
       if (reply.type === 'error') return reply;
@@ -179,7 +181,11 @@ function parseXread(command: CommandArguments, keys: readonly Key[], hasNewOptio
   };
   if (timeoutMs === null) return read(run);
   const repeated = (view: KeyspaceView): CommandArguments =>
-    command.map((word, at) => (ids[at - idsAt] === LAST || ids[at - idsAt] === LATEST ? Buffer.from(idText(lastIdOf(view, keyAt(keys, at - idsAt)))) : word));
+    command.map((word, at) =>
+      ids[at - idsAt] === LAST || ids[at - idsAt] === LATEST
+        ? Buffer.from(idText(lastIdOf(view, keyAt(keys, at - idsAt))))
+        : word,
+    );
   return read(run, { timeoutMs, repeated });
 }
 
@@ -325,7 +331,10 @@ function readIdleAndNew(
   if (unread && 'type' in unread) return unread;
   const fresh = unread?.fresh ?? [];
   const items: Reply[] = [];
-  for (const { id, deliveredMs, deliveries } of [...claimed, ...fresh.map((each) => ({ id: each, deliveredMs: nowMs, deliveries: 0n }))]) {
+  for (const { id, deliveredMs, deliveries } of [
+    ...claimed,
+    ...fresh.map((each) => ({ id: each, deliveredMs: nowMs, deliveries: 0n })),
+  ]) {
     const entry = stream.entry(id);
     const item = entry && entryReply(writer, entry);
     if (item?.type !== 'array') return REPLY_TOO_LONG;

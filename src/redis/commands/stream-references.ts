@@ -38,7 +38,13 @@ function isPending(stream: StreamValue, groups: readonly Group[], id: StreamId):
  *
  * @param keep the number of entries to keep, or the first id to keep
  */
-export function trimByPolicy(writer: KeyspaceWriter, stream: StreamValue, policy: Policy, keep: number | StreamId, countMax: number): number {
+export function trimByPolicy(
+  writer: KeyspaceWriter,
+  stream: StreamValue,
+  policy: Policy,
+  keep: number | StreamId,
+  countMax: number,
+): number {
   const groups = [...stream.groups.all()];
   const excess = Math.min(countMax, Buffer.isBuffer(keep) ? stream.countBefore(keep) : stream.size - keep);
   const removed: StreamId[] = [];

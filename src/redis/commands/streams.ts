@@ -31,7 +31,9 @@ const LIMIT_OF_EXACT = errorReply('ERR syntax error, LIMIT cannot be used withou
 const ID_IS_ZERO = errorReply('ERR The ID specified in XADD must be greater than 0-0');
 const ID_TOO_LOW = errorReply('ERR The ID specified in XADD is equal or smaller than the target stream top item');
 const NO_IDS_LEFT = errorReply('ERR The stream has exhausted the last possible ID, unable to add more items');
-const NOT_IDEMPOTENT = errorReply('ERR IDMP and IDMPAUTO are not supported; use an explicit ID, which the stream accepts only once');
+const NOT_IDEMPOTENT = errorReply(
+  'ERR IDMP and IDMPAUTO are not supported; use an explicit ID, which the stream accepts only once',
+);
 
 const APPROXIMATE_LIMIT = 100 * NODE_ENTRIES_MAX;
 

@@ -23,7 +23,8 @@ const shifted = (value: bigint, bits: bigint): bigint => value ^ (value >> bits)
 const rotated = (value: bigint, bits: bigint): bigint => wrap(value << bits) | (value >> (64n - bits));
 const folded = (product: bigint): bigint => wrap(product) ^ (product >> 64n);
 const avalanche = (value: bigint): bigint => shifted(wrap(shifted(wrap(value), 37n) * MIX_1), 32n);
-const avalanche64 = (value: bigint): bigint => shifted(wrap(shifted(wrap(shifted(value, 33n) * PRIME64_2), 29n) * PRIME64_3), 32n);
+const avalanche64 = (value: bigint): bigint =>
+  shifted(wrap(shifted(wrap(shifted(value, 33n) * PRIME64_2), 29n) * PRIME64_3), 32n);
 
 /** 16 lower-case hex digits. */
 export function xxh3(bytes: Buffer): string {
@@ -35,7 +36,8 @@ function shortHash(bytes: Buffer): bigint {
   const { length } = bytes;
   if (length === 0) return avalanche64(secret(56) ^ secret(64));
   if (length <= 3) {
-    const combined = (bytes.readUInt8(0) << 16) | (bytes.readUInt8(length >> 1) << 24) | bytes.readUInt8(length - 1) | (length << 8);
+    const combined =
+      (bytes.readUInt8(0) << 16) | (bytes.readUInt8(length >> 1) << 24) | bytes.readUInt8(length - 1) | (length << 8);
     return avalanche64(BigInt((combined ^ SECRET.readUInt32LE(0) ^ SECRET.readUInt32LE(4)) >>> 0));
   }
   if (length <= 8) {

@@ -258,5 +258,6 @@ export function* recreateGroup(
     }
   }
   for (const { id, consumer, deliveries } of groups.pendingFrom(group, Buffer.alloc(STREAM_ID_BYTES)))
-    if (consumer === NO_CONSUMER) yield ['XNACK', key, name, 'FAIL', 'IDS', '1', idText(id), 'RETRYCOUNT', String(deliveries), 'FORCE'];
+    if (consumer === NO_CONSUMER)
+      yield ['XNACK', key, name, 'FAIL', 'IDS', '1', idText(id), 'RETRYCOUNT', String(deliveries), 'FORCE'];
 }

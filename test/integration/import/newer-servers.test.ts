@@ -66,15 +66,18 @@ describe.each([
     expect(await Promise.all(reads.map(target.run))).toEqual(['3 4 null', '4102444800000', '4 3.5 null null', log, payments]);
   });
 
-  test.each(['file', 'live'] as const)('a %s import keeps the deadlines of fields, and a comparison checks them', async (kind) => {
-    const target = await startQuorate();
-    await imports[kind](target);
-    const reads = ['HPEXPIRETIME login FIELDS 2 user role', 'HPEXPIRETIME long-login FIELDS 1 token'];
-    expect(await Promise.all(reads.map(target.run))).toEqual(['4102444800000 -1', '4102444800000']);
-    await runAll(target, 'HPERSIST login FIELDS 1 user', 'HPEXPIREAT long-login 4102444900000 FIELDS 1 token');
-    const compared = await runQuorate(['import', rdb, '--to', target.address, '--verify-only']);
-    expect(reportedKeys(compared)).toEqual([...unsupported, 'login', 'long-login']);
-  });
+  test.each(['file', 'live'] as const)(
+    'a %s import keeps the deadlines of fields, and a comparison checks them',
+    async (kind) => {
+      const target = await startQuorate();
+      await imports[kind](target);
+      const reads = ['HPEXPIRETIME login FIELDS 2 user role', 'HPEXPIRETIME long-login FIELDS 1 token'];
+      expect(await Promise.all(reads.map(target.run))).toEqual(['4102444800000 -1', '4102444800000']);
+      await runAll(target, 'HPERSIST login FIELDS 1 user', 'HPEXPIREAT long-login 4102444900000 FIELDS 1 token');
+      const compared = await runQuorate(['import', rdb, '--to', target.address, '--verify-only']);
+      expect(reportedKeys(compared)).toEqual([...unsupported, 'login', 'long-login']);
+    },
+  );
 
   test('its file can arrive byte by byte', () => {
     const parser = new RdbParser();

@@ -48,7 +48,15 @@ describe('the deadlines of hash fields', () => {
     driver.timeMs += 100;
     driver.tick();
     expect(driver.state.keys).toBe(3);
-    const reads = ['HLEN h', 'HGETALL h', 'HGET h f1', 'HRANDFIELD h -2', 'HSCAN h 0', 'HTTL h FIELDS 1 f1', 'SORT_RO l BY x GET *->f1'];
+    const reads = [
+      'HLEN h',
+      'HGETALL h',
+      'HGET h f1',
+      'HRANDFIELD h -2',
+      'HSCAN h 0',
+      'HTTL h FIELDS 1 f1',
+      'SORT_RO l BY x GET *->f1',
+    ];
     expect(reads.map((line) => driver.read(line))).toEqual([
       ...[':1', ['kept', '1'], '(nil)', ['kept', 'kept']],
       ...[['0', ['kept', '1']], [':-2'], ['(nil)']],

@@ -36,9 +36,25 @@ test('XREADGROUP CLAIM returns the entries that were idle for longest, and then 
   driver.line('XREADGROUP GROUP g ann COUNT 3 STREAMS x >');
   driver.timeMs += 500;
   for (const line of ['XCLAIM x g ann 0 1 IDLE 200 JUSTID', 'XCLAIM x g ann 0 3 JUSTID']) driver.line(line);
-  const row = (id: number, idleMs: number, deliveries: number): unknown => [`${id}-0`, ['f', 'v'], `:${idleMs}`, `:${deliveries}`];
-  expect(driver.line('XREADGROUP GROUP g bob CLAIM 100 STREAMS x >')).toEqual(['x', [row(2, 500, 1), row(1, 200, 1), row(4, 0, 0)]]);
-  expect(driver.line('XPENDING x g')).toEqual([':4', '1-0', '4-0', [['ann', '1'], ['bob', '3']]]);
+  const row = (id: number, idleMs: number, deliveries: number): unknown => [
+    `${id}-0`,
+    ['f', 'v'],
+    `:${idleMs}`,
+    `:${deliveries}`,
+  ];
+  expect(driver.line('XREADGROUP GROUP g bob CLAIM 100 STREAMS x >')).toEqual([
+    'x',
+    [row(2, 500, 1), row(1, 200, 1), row(4, 0, 0)],
+  ]);
+  expect(driver.line('XPENDING x g')).toEqual([
+    ':4',
+    '1-0',
+    '4-0',
+    [
+      ['ann', '1'],
+      ['bob', '3'],
+    ],
+  ]);
 });
 
 test('a blocked XREADGROUP CLAIM is served when an entry has been idle for long enough', () => {
