@@ -143,13 +143,14 @@ export async function restoreTtls(
 ): Promise<void> {
   if (ranges.size === 0) return;
   const databases = [...(await databasesOf(target)).keys()];
+  const hasFields = [...ranges].some((range) => range >= WITH_FIELDS) && (await hasFieldTtls(target));
   for (const database of databases) {
     await target.ask(['SELECT', String(database)]);
     for await (const keys of pagesOf(target, (cursor) => ['SCAN', cursor])) {
       const restored = await Promise.all(keys.map((key) => restoreTtl(target, key, ranges)));
       totals.restored += restored.filter(Boolean).length;
     }
-    if (![...ranges].some((range) => range >= WITH_FIELDS)) continue;
+    if (!hasFields) continue;
     for await (const keys of pagesOf(target, (cursor) => ['SCAN', cursor, 'TYPE', 'hash']))
       for (const count of await Promise.all(keys.map((key) => restoreFieldTtls(target, key, ranges)))) totals.restored += count;
   }
@@ -158,6 +159,12 @@ export async function restoreTtls(
     await target.ask(['SELECT', String(database)]);
     await askAboutKey(target, ['SREM', PAUSED_KEY, ...[...ranges].map(String)]);
   }
+}
+
+/** False for a target that has rejected them all. */
+async function hasFieldTtls(target: SteadyConnection): Promise<boolean> {
+  const reply = await target.ask(['HPEXPIRETIME', PAUSED_KEY, 'FIELDS', '1', '']);
+  return reply.type !== 'error' || !/^ERR (unknown command|.* feature level)/.test(reply.message);
 }
 
 async function* pagesOf(target: SteadyConnection, scan: (cursor: string) => Words): AsyncGenerator<readonly Buffer[]> {

@@ -86,7 +86,7 @@ class CompiledSelector {
   }
 
   #deniedKey(command: AclCommand, positions: KeyPositions, words: CommandArguments): Buffer | undefined {
-    const needs = keyAccessOf(command, words);
+    const needs = comparesValue(words) ? [FULL_ACCESS] : keyAccessOf(command, words);
     if (needs.length === 0) return undefined;
     const keys = words.filter((_word, at) => isKeyAt(positions, at, words.length, words));
     return keys.find((key, at) => {
@@ -103,6 +103,15 @@ class CompiledSelector {
     // As in Redis, patterns must be equal: `a?` matches the text `a*`, but fewer channels than that pattern.
     return words.slice(1).find((word) => !this.#channels.some(({ pattern }) => pattern.equals(word)));
   }
+}
+
+/** SET with IFEQ or a related option reveals the value. The table of commands doesn't say so, because it applies at every feature level. */
+function comparesValue(words: CommandArguments): boolean {
+  return (
+    words.length > 4 &&
+    optionAt(words, 0) === 'SET' &&
+    words.some((_word, at) => at > 2 && /^IFD?(EQ|NE)$/.test(optionAt(words, at)))
+  );
 }
 
 function keyAccessOf({ keyAccess, fullWith }: AclCommand, words: CommandArguments): readonly number[] {

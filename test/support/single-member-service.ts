@@ -8,6 +8,7 @@ import type { Command } from '../../src/store/command.ts';
 import type { Key } from '../../src/store/key.ts';
 import { REPLY_BYTES_MAX } from '../../src/store/limits.ts';
 import type { Operation } from '../../src/store/operation.ts';
+import { Keyspace } from '../../src/store/keyspace.ts';
 import { StateMachine } from '../../src/store/state-machine.ts';
 import { answerCall } from '../../src/member/channels/channel-call.ts';
 import type { ChannelCall } from '../../src/member/channels/channel-call.ts';
@@ -34,7 +35,7 @@ const MEMBER = '0'.repeat(16);
 export class SingleMemberService implements CommandService {
   readonly cluster = null;
   readonly forgetWatches = (): void => undefined;
-  readonly state = StateMachine.empty(CATALOG);
+  readonly state: StateMachine;
   readonly subscriptions = new Subscriptions();
   /** Tests can replace it to fix the time. */
   nowMs: () => number = () => Date.now();
@@ -50,7 +51,10 @@ export class SingleMemberService implements CommandService {
   readonly #blocked = new Map<number, OutcomeCallback>();
   #calls: Call[] = [];
 
-  constructor(dataBytesMax = 256 * 1024 * 1024) {
+  constructor(dataBytesMax = 256 * 1024 * 1024, featureLevel = 1) {
+    const keyspace = new Keyspace(CATALOG);
+    keyspace.featureLevel = featureLevel;
+    this.state = new StateMachine(keyspace);
     this.#dataBytesMax = dataBytesMax;
   }
 

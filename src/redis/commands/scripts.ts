@@ -10,6 +10,8 @@ import { countedKeys } from '../command-row.ts';
 import type { Parse, CommandRow } from '../command-row.ts';
 import { fitsArity, invalid, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import { choiceAt } from './collections.ts';
+import { COMPARISONS } from './comparisons.ts';
 import { DATABASES } from '../../store/database.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
 import { scriptEngine, sha1 } from '../../store/scripts.ts';
@@ -57,12 +59,15 @@ function nameOf(words: CommandArguments): string {
 }
 
 /** Null if the script's user may run the command. */
-function refusalFor({ permissions, find }: ScriptCaller, words: CommandArguments): Reply | null {
+function refusalFor({ permissions, find }: ScriptCaller, words: CommandArguments, isFormat2: boolean): Reply | null {
   const definition = find(words) ?? null;
   const name = definition?.name ?? nameOf(words);
   if (!definition && !HOST_COMMANDS.has(name) && !SESSION_COMMANDS.has(name)) return UNKNOWN_IN_SCRIPT;
   if (definition && !fitsArity(definition.arity, words.length)) return WRONG_COUNT;
-  const denial = permissions.denial(name, definition, words);
+  // Release 0.2.0 doesn't know these options of SET, so they must not cause another error than there (rule S16).
+  const isUnknown = (at: number): boolean => at > 2 && choiceAt(words, at, COMPARISONS) !== null;
+  const checked = isFormat2 && name === 'set' ? words.filter((_, at) => !isUnknown(at)) : words;
+  const denial = permissions.denial(name, definition, checked);
   if (denial === null) return null;
   return denial.reason === 'sort' ? sortDenied(denial) : errorReply(`ERR The user executing the script ${DENIED[denial.reason]}`);
 }
@@ -82,14 +87,14 @@ class Host implements ScriptHost {
   }
 
   permits(words: readonly Buffer[]): boolean | null {
-    const refusal = this.#caller && refusalFor(this.#caller, words);
+    const refusal = this.#caller && refusalFor(this.#caller, words, this.#view.budget.isFormat2);
     return refusal === UNKNOWN_IN_SCRIPT ? null : !refusal;
   }
 
   call(words: readonly Buffer[]): Reply {
     const name = nameOf(words);
     if (SESSION_COMMANDS.has(name)) return NOT_IN_SCRIPT;
-    const refusal = this.#caller && refusalFor(this.#caller, words);
+    const refusal = this.#caller && refusalFor(this.#caller, words, this.#view.budget.isFormat2);
     if (refusal) return refusal;
     switch (name) {
       case 'ping':

@@ -23,7 +23,7 @@ import { EMPTY_VALUE, valueOf, writeIntoValue } from '../../store/value.ts';
 import { deadlineOf, parseExpiryOption, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry } from './deadline.ts';
 import { countAt } from './collections.ts';
-import { COMPARISON_SYNTAX, comparisonAt, COMPARISONS, holds } from './comparisons.ts';
+import { COMPARISON_SYNTAX, comparisonAt, holds } from './comparisons.ts';
 import type { Comparison } from './comparisons.ts';
 import { withNewOptions } from './new-options.ts';
 import type { MovableKeys } from '../command-row.ts';
@@ -290,7 +290,7 @@ export const stringCommands = dataCommands('string', [
   { name: 'set',
     syntax: `key value [NX | XX | ${COMPARISON_SYNTAX}] [GET] [${TIME_SYNTAX} | KEEPTTL]`,
     since: '1.0.0', summary: 'Stores a string, optionally on a condition or with an expiry',
-    opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET', ...COMPARISONS], from: 3 } },
+    opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET'], from: 3 } },
     isFast: true, ...withNewOptions(parseSet) },
   { name: 'setex', syntax: 'key seconds:int value', since: '2.0.0', summary: 'Stores a string that expires after some seconds',
     opcode: 53, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('setex') },

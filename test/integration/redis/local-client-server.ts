@@ -19,9 +19,10 @@ export interface LocalClientServer {
 export async function startClientServer(
   given: Partial<Pick<ClientServerOptions, 'passwords' | 'clock'>> & {
     limits?: Partial<ClientServerOptions['limits']>;
+    featureLevel?: number;
   } = {},
 ): Promise<LocalClientServer> {
-  const service = new SingleMemberService();
+  const service = new SingleMemberService(undefined, given.featureLevel);
   const disconnections: string[] = [];
   const failures: Error[] = [];
   const server = new ClientServer({

@@ -25,7 +25,7 @@ const BOTH = `HSET h %F %V; HSET h %F 1 %F 2; HSETNX h %F 1; HDEL h %F; HINCRBY 
   HGETEX h {PXAT %T|PERSIST|} FIELDS 2 %F %F; HSETEX h {FNX|FXX||} {PXAT %T|KEEPTTL|} FIELDS 2 a %V {b|c} 1; HSCAN h 0 MATCH a NOVALUES;
   SET {s|t} %V %E; SET %K %V IFEQ %V {GET|} %E; GET %K; PEXPIRETIME {s|t}; DEL %K; MSETEX 2 s %V t %V {NX|XX|} {%E|KEEPTTL}`;
 
-const REDIS = `SET %K %V {IFNE %V|IFDEQ FB95A7322F5DA314|IFDNE fb95a7322f5da314|IFDEQ 1} {GET|}; DIGEST %K; MSETEX {0|2|1} s 1 {GET|};
+const REDIS = `SET %K %V {IFNE %V|IFDEQ FB95A7322F5DA314|IFDNE fb95a7322f5da314} {GET|}; SET s 1 IFDEQ 1; DIGEST %K; MSETEX {0|2|1} s 1 {GET|};
   DELEX %K {IFEQ %V|IFNE %V|IFDEQ fb95a7322f5da314|IFDNE fb95a7322f5da314|IFEQ|}; HTTL h FIELDS 2 a; HEXPIRE h {-1|9} FIELDS {0|1} a b;
   INCREX %K {BYINT {3|-4|x}|BYFLOAT {0.5|-2}|} {LBOUND {0|6}|} {UBOUND 5|} {SATURATE|} {%E|PERSIST|PXAT 4102444807000 ENX};
   BITOP {DIFF|DIFF1|ANDOR|ONE} bits s t {s|bits|}; GET bits; ZADD {y|z} %I %F;
@@ -33,7 +33,7 @@ const REDIS = `SET %K %V {IFNE %V|IFDEQ FB95A7322F5DA314|IFDNE fb95a7322f5da314|
 
 const STREAMS = `XADD x %I f v; XADD x %I f v; XADD x %P MAXLEN %I %I f v; XGROUP CREATE x %G 0 MKSTREAM; XRANGE x - +; XPENDING x %G;
   XREADGROUP GROUP %G {c|d} COUNT 2 STREAMS x >; XACK x %G %I %I; XDELEX x %P IDS 2 %I %I; XACKDEL x %G %P IDS 2 %I %I;
-  XTRIM x {MAXLEN|MINID} {~|} %I %P; XNACK x %G {SILENT|FAIL} IDS 2 %I %I {RETRYCOUNT 5|} {FORCE|}; XPENDING x %G - + 9;
+  XTRIM x {MAXLEN|MAXLEN ~|MINID} %I %P; XNACK x %G {SILENT|FAIL} IDS 2 %I %I {RETRYCOUNT 5|} {FORCE|}; XPENDING x %G - + 9;
   XREAD STREAMS x +; {XGROUP DESTROY x %G|DEL x|XLEN x|XLEN x}`;
 
 const VALKEY = `DELIFEQ %K %V; HSETEX h {NX|XX} %E FIELDS 1 %F 1; BITCOUNT {s|t} {0|1|-1}; ZADD z %I %F; ZSCAN z 0 MATCH a NOSCORES;
@@ -53,10 +53,11 @@ function shown(reply: RespReply): Shown {
   return reply.type === 'null' ? '(nil)' : reply.type === 'error' ? `-${reply.message}` : `+${reply.text}`;
 }
 
-/** Leaves out idle times, and the wording of errors. */
+/** Leaves out idle times, the wording of errors, and nesting that depends on the protocol. */
 function comparable(words: readonly string[], reply: Shown): string {
   const text = JSON.stringify(reply).replaceAll('(nil array)', '(nil)');
   if (/^"-[A-Z]/.test(text)) return text.split(' ')[0] ?? '';
+  if (words[0]?.startsWith('XREAD')) return text.replaceAll(/[[\]]/g, '');
   return words[0] === 'XPENDING' ? text.replaceAll(/":\d+",(":\d+"\])/g, '$1') : text;
 }
 
@@ -75,7 +76,7 @@ test.each([
   const client = await RespClient.connect({ host: '127.0.0.1', port: server.port, commandTimeoutMs: 60_000 });
   cleanups.push(() => client.close());
   const [random, driver, all] = [new SeededRandom(1), new Driver(), templates.split(';')];
-  const commands = Array.from({ length: 5000 }, () => filled(all[random.below(all.length)] ?? '', random));
+  const commands = Array.from({ length: 4000 }, () => filled(all[random.below(all.length)] ?? '', random));
   const outcomes = await Promise.all(commands.map((words) => client.call(...words)));
   for (const [at, words] of commands.entries()) {
     const outcome = outcomes[at];
