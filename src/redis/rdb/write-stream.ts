@@ -2,6 +2,7 @@
 import { ByteWriter } from '../../base/bytes.ts';
 import { FIRST_ID, millisecondsOf, sequenceOf } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
+import { NO_CONSUMER } from '../../store/values/consumer-groups.ts';
 import type { ConsumerGroups, Group } from '../../store/values/consumer-groups.ts';
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
 import type { StreamValue } from '../../store/values/stream.ts';
@@ -11,6 +12,8 @@ import type { Writing } from './write-value.ts';
 const SAME_FIELDS = 2;
 /** Counting this many nodes takes about a millisecond. */
 const NODES_PER_PAUSE = 16;
+
+const NO_NAME = Buffer.alloc(0);
 
 interface Message {
   readonly id: StreamId;
@@ -45,9 +48,19 @@ function* writeGroup(out: RdbOutput, groups: ConsumerGroups, group: Group): Writ
     out.raw(id).time(deliveredMs).number(BigInt.asUintN(64, deliveries));
     if (out.isFull) yield;
   }
-  out.number(groups.consumerCount(group));
+  // In this format, every pending entry has a consumer. Those that XNACK has released get the one with the empty name.
+  const released: StreamId[] = [];
+  for (const { id, consumer } of groups.pendingFrom(group, FIRST_ID)) if (consumer === NO_CONSUMER) released.push(id);
+  const isAdded = released.length > 0 && !groups.consumer(group, NO_NAME);
+  out.number(groups.consumerCount(group) + Number(isAdded));
+  if (isAdded) out.string(NO_NAME).time(0).number(released.length).raw(Buffer.concat(released));
   for (const consumer of groups.consumers(group)) {
-    out.string(consumer.name).time(consumer.seenMs).number(groups.pendingCountOf(consumer));
+    const adopted = consumer.name.length === 0 ? released : [];
+    out
+      .string(consumer.name)
+      .time(consumer.seenMs)
+      .number(groups.pendingCountOf(consumer) + adopted.length);
+    out.raw(Buffer.concat(adopted));
     for (const { id } of groups.pendingFrom(group, FIRST_ID, consumer)) if (out.raw(id).isFull) yield;
     if (out.isFull) yield;
   }

@@ -75,8 +75,9 @@ class StreamDifference {
       this.#lastId = id;
       this.#added.push(['XADD', this.#key, idText(id), ...entry.fields]);
     } else if (had && !entry) {
-      // Unlike XDEL, trimming doesn't raise the highest deleted ID.
-      if (isAfter(id, this.#after.summary.maxDeletedId)) this.#isTrimmed = true;
+      // Unlike XDEL, trimming doesn't raise the highest deleted ID. With ACKED, it can also leave gaps, which need XDEL.
+      const { first, summary } = this.#after;
+      if (isAfter(id, summary.maxDeletedId) && (!first || isAfter(first.id, id))) this.#isTrimmed = true;
       else this.#deleted.push(['XDEL', this.#key, idText(id)]);
     }
     return true;

@@ -85,3 +85,29 @@ test.each([
     expect([step, comparable(words, driver.run(...words))]).toEqual([step, expected]);
   }
 });
+
+test('Valkey restores a stream with entries that XNACK has released', async () => {
+  const server = await startValkey();
+  cleanups.push(() => server.stop());
+  const client = await RespClient.connect({ host: '127.0.0.1', port: server.port, commandTimeoutMs: 60_000 });
+  cleanups.push(() => client.close());
+  const driver = new Driver();
+  const lines = [
+    'XADD x 1 f v',
+    'XADD x 2 f v',
+    'XGROUP CREATE x g 0',
+    'XREADGROUP GROUP g c STREAMS x >',
+    'XNACK x g FAIL IDS 1 2',
+  ];
+  for (const line of lines) driver.line(line);
+  await client.ask('RESTORE', 'x', '0', Buffer.from(String(driver.read('DUMP x')), 'latin1'));
+  expect(shown(await client.ask('XPENDING', 'x', 'g'))).toEqual([
+    ':2',
+    '1-0',
+    '2-0',
+    [
+      ['', '1'],
+      ['c', '1'],
+    ],
+  ]);
+});
