@@ -73,8 +73,22 @@ export const ANNOTATIONS = {
   foundAnew: 'quorate.io/found-anew',
 } as const;
 
-/** `cluster` is for clients of Redis Cluster. On `chunk`, members exchange the content of objects. */
-export const PORTS = { client: 6379, cluster: 6380, peer: 7946, http: 8080, s3: 9000, chunk: 7947, etcd: 2379 } as const;
+/** `cluster` is for clients of Redis Cluster. Sentinel clients read from `replica`. On `chunk`, members exchange the content of objects. */
+export const PORTS = {
+  client: 6379,
+  cluster: 6380,
+  peer: 7946,
+  http: 8080,
+  s3: 9000,
+  chunk: 7947,
+  etcd: 2379,
+  sentinel: 26_379,
+  replica: 6381,
+} as const;
+/** The pattern for a name under which Sentinel clients know the cluster. */
+export const MASTER_NAME = '[A-Za-z0-9._:@/-]{1,128}';
+export const MASTER_NAMES_MAX = 16;
+export const MASTER_NAME_LIST = new RegExp(`^${MASTER_NAME}(,${MASTER_NAME}){0,${MASTER_NAMES_MAX - 1}}$`);
 export const CONSOLE_PORT = 8642;
 /** Name of the web console's Redis connections. */
 export const CONSOLE_CLIENT_NAME = 'quorate-console';

@@ -1,5 +1,6 @@
 /** The APIs that a StorageCluster serves besides the Redis protocol. Their names and keys are in shard 0, so only its members serve them. */
 import * as z from 'zod';
+import { MASTER_NAME, MASTER_NAMES_MAX } from './constants.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 
@@ -15,6 +16,22 @@ const etcdSpec = interfaceSpec.extend({
   ),
 });
 
+const sentinelSpec = interfaceSpec.extend({
+  masterNames: field(
+    z
+      .array(
+        z
+          .string()
+          .max(128)
+          .regex(new RegExp(`^${MASTER_NAME}$`)),
+      )
+      .min(1)
+      .max(MASTER_NAMES_MAX)
+      .optional(),
+    'The names of the master that applications use; mymaster by default. Most clients work with any name, but redis-py needs its name here.',
+  ),
+});
+
 export const interfacesField = field(
   z
     .object({
@@ -23,6 +40,10 @@ export const interfacesField = field(
         'Object storage with the S3 API, on port 9000. Once it is enabled, it cannot be disabled.',
       ),
       etcd: field(etcdSpec.optional(), 'A versioned key-value store with the etcd API, on port 2379.'),
+      sentinel: field(
+        sentinelSpec.optional(),
+        'The Sentinel protocol on port 26379, for applications that are configured for Redis Sentinel. They read from replicas on port 6381.',
+      ),
     })
     .optional(),
   'APIs besides the Redis protocol. The members of shard 0 serve them, with the passwords and the TLS mode of Redis clients. A change restarts these members one at a time. All shards store the content of objects, so enabling s3 restarts their members, too.',
@@ -34,6 +55,11 @@ interface SpecWithInterfaces {
 
 export function interfacesOf({ interfaces }: SpecWithInterfaces): readonly InterfaceName[] {
   return INTERFACE_NAMES.filter((name) => interfaces?.[name]?.enabled === true);
+}
+
+/** Sentinel only leads to the Redis protocol. It has no data of its own, so it isn't among INTERFACE_NAMES. */
+export function sentinelPortsOf({ interfaces }: SpecWithInterfaces): readonly ('sentinel' | 'replica')[] {
+  return interfaces?.sentinel?.enabled === true ? ['sentinel', 'replica'] : [];
 }
 
 function isEnabled(name: InterfaceName, spec = 'self'): string {

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
-import { PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
+import { MASTER_NAME_LIST, PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
 import { evictionSettings } from './eviction-field.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
@@ -51,6 +51,9 @@ const peer = z.strictObject({
   clusterPort: wholeNumber(1, 65_535).optional(),
   chunkPort: wholeNumber(1, 65_535).optional(),
   etcdPort: wholeNumber(1, 65_535).optional(),
+  clientPort: wholeNumber(1, 65_535).optional(),
+  sentinelPort: wholeNumber(1, 65_535).optional(),
+  replicaPort: wholeNumber(1, 65_535).optional(),
 });
 
 export const nodeSettings = z.strictObject({
@@ -67,6 +70,17 @@ export const nodeSettings = z.strictObject({
   clusterPort: wholeNumber(1, 65_535)
     .optional()
     .describe('port for clients of Redis Cluster, 1 to 65535; omit it to accept only plain clients'),
+  sentinelPort: wholeNumber(1, 65_535)
+    .optional()
+    .describe('port for Sentinel clients, 1 to 65535; omit it to run without this protocol'),
+  replicaPort: wholeNumber(1, 65_535)
+    .optional()
+    .describe(`port on which Sentinel clients read from this member as a replica; ${PORTS.replica} by default with sentinelPort`),
+  sentinelMasterNames: z
+    .string()
+    .regex(MASTER_NAME_LIST)
+    .optional()
+    .describe('names of the master for Sentinel clients, separated by commas; mymaster by default'),
   peerPort: port(PORTS.peer, 'the other members'),
   httpPort: port(PORTS.http, 'status, metrics and admin calls'),
   s3Port: wholeNumber(1, 65_535).optional().describe('port for the S3 API, 1 to 65535; omit it to run without this API'),

@@ -78,3 +78,10 @@ function isTable(value: unknown): value is Readonly<Record<string, unknown>> {
 function isTextTable(value: unknown): value is Readonly<Record<string, string>> {
   return isTable(value) && Object.values(value).every((each) => typeof each === 'string');
 }
+
+const LOOPBACK = /^(127\.[\d.]+|::1|localhost)$/;
+
+/** Members on one machine know each other by loopback. A client on another machine needs the host that it has connected to. */
+export function seenFrom<Place extends Address>(localHost: string, address: Place): Place {
+  return LOOPBACK.test(address.host) && !LOOPBACK.test(localHost) ? { ...address, host: localHost } : address;
+}

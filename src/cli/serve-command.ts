@@ -4,7 +4,7 @@ import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { PORTS, READ_MODES } from '../api/constants.ts';
+import { MASTER_NAME_LIST, MASTER_NAMES_MAX, PORTS, READ_MODES } from '../api/constants.ts';
 import { readSecret } from '../member/secrets.ts';
 import { addressOf, addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
@@ -53,6 +53,9 @@ interface ServeOptions extends CacheOptions {
   readonly memory?: number;
   readonly s3Port?: number;
   readonly etcdPort?: number;
+  readonly clusterPort?: number;
+  readonly sentinelPort?: number;
+  readonly sentinelMasterNames?: string;
   readonly reads?: string;
   readonly scriptSecondsMax?: number;
   readonly loglevel: string;
@@ -77,6 +80,9 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--evict-prefix <TEXT>', 'evict only keys that start with this; repeat it for more', anotherPrefix)
     .option('--s3-port <PORT>', 'also serve the S3 API', port)
     .option('--etcd-port <PORT>', 'also serve the etcd API', port)
+    .option('--cluster-port <PORT>', 'also answer clients of Redis Cluster', port)
+    .option('--sentinel-port <PORT>', `also answer Sentinel clients, usually on ${PORTS.sentinel}`, port)
+    .option('--sentinel-master-names <NAMES>', 'their names for the master, with commas (default: mymaster)', masterNames)
     .option('--reads <Quorum|Lease>', 'Lease is faster, but relies on clocks (default: Quorum)', oneOf(...READ_MODES))
     .option('--script-seconds-max <SECONDS>', 'stop and undo a script after this time (default: 30)', wholeNumber(1, 3600))
     .option('--loglevel <LEVEL>', 'what members log', oneOf('debug', 'info', 'warn', 'error'), 'warn')
@@ -128,6 +134,8 @@ function checkOptions(options: ServeOptions, folder: StoreFolder, hasSecret: boo
         'To let anyone in, pass --protected-mode no, or set QUORATE_SERVE_PROTECTED_MODE=no',
     );
   }
+  if (options.sentinelMasterNames !== undefined && options.sentinelPort === undefined)
+    throw new UsageError(`--sentinel-master-names needs --sentinel-port, which is usually ${PORTS.sentinel}`);
   if (requirepass && requirepass.trim() === '') throw new UsageError('--requirepass must not consist of white space alone');
   if (other && isLoopback(bind) && !isLoopback(other.host))
     throw new UsageError(`the members at ${other.host} cannot reach ${bind}; pass --bind with an address of this machine`);
@@ -158,7 +166,14 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     secret: folder.keepSecret(secret),
     passwordFile: options.requirepass ? folder.write('client-password', options.requirepass) : null,
     bind: options.bind,
-    ports: { client: options.port, s3: options.s3Port, etcd: options.etcdPort },
+    ports: {
+      client: options.port,
+      s3: options.s3Port,
+      etcd: options.etcdPort,
+      cluster: options.clusterPort,
+      sentinel: options.sentinelPort,
+    },
+    sentinelMasterNames: options.sentinelMasterNames,
     memoryBytes,
     join: options.join ?? null,
     logLevel: options.loglevel,
@@ -183,7 +198,14 @@ function stopSignal(): AbortSignal {
 
 function readyText({ bind, passwordFile }: StoreSettings, { own, leader }: ReadyStore): string {
   const lines = own.map(({ name, ports }) => {
-    const served = Object.entries({ Redis: ports.client, S3: ports.s3, etcd: ports.etcd, HTTP: ports.http });
+    const served = Object.entries({
+      Redis: ports.client,
+      'Redis Cluster': ports.cluster,
+      Sentinel: ports.sentinel,
+      S3: ports.s3,
+      etcd: ports.etcd,
+      HTTP: ports.http,
+    });
     const addresses = served.flatMap(([api, number]) => (number ? [`${api} ${addressText({ host: bind, port: number })}`] : []));
     return `  ${name}: ${addresses.join(', ')}`;
   });
@@ -201,6 +223,11 @@ function oneOf(...values: readonly string[]): (text: string) => string {
     if (values.includes(text)) return text;
     throw new InvalidArgumentError(`Expected one of: ${values.join(', ')}.`);
   };
+}
+
+function masterNames(text: string): string {
+  if (MASTER_NAME_LIST.test(text)) return text;
+  throw new InvalidArgumentError(`Expected up to ${MASTER_NAMES_MAX} names of letters, digits and ._:@/-, separated by commas.`);
 }
 
 function bindAddress(text: string): string {

@@ -57,6 +57,7 @@ import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { EvictionSettings } from '../store/eviction/settings.ts';
+import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -125,6 +126,7 @@ export class RunningMember implements PeerHandler {
   readonly #log: WriteAheadLog;
   readonly #hashes: StateHashes;
   readonly #subscribers: SubscriberCounts;
+  readonly #changes: ChangeSource;
   readonly #failedWaiters: FailedWaiters;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
@@ -183,7 +185,8 @@ export class RunningMember implements PeerHandler {
     this.#subscribers = new SubscriberCounts(this.replica, numbers, parts.subscriptions, this.watchdog);
     const { replica, commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
-    this.replica.register(this.shards);
+    this.#changes = new ChangeSource(replica, this.reads, parts.subscriptions.keyChanges);
+    this.replica.register(this.shards, this.#changes);
     // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
@@ -408,6 +411,7 @@ export class RunningMember implements PeerHandler {
     this.commands.abandon('this member is stopping');
     this.blocked.abandon('this member is stopping');
     this.channels.abandon();
+    this.#changes.abandon();
     this.#subscribers.abandon();
     this.reads.abandon('this member is stopping');
     this.waitingReads.abandon('this member is stopping');
@@ -446,6 +450,10 @@ export class RunningMember implements PeerHandler {
     this.replicas.expire(nowMs);
     this.shards.onTick(nowMs);
     shareUses(this.replica);
+    if (this.#ticks % (CHANGES_CHECK_MS / TICK_MS) === 0) {
+      this.#changes.check();
+      this.shards.checkChanges();
+    }
     if (this.#ticks % TICKS_PER_SECOND !== 0) return;
     this.membership.check(this.leaderlessMs);
     this.#checkHealed();

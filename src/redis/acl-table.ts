@@ -7,20 +7,12 @@ import { catalogue } from './server-commands/local-commands.ts';
 const OTHER_COMMANDS: readonly AclRow[] = [
   {
     names: `cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
-      cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|meet cluster|replicas
-      cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot cluster|slaves debug failover
-      latency|graph latency|histogram module|list module|load module|loadex module|unload replicaof shutdown
+      cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget cluster|meet
+      cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot debug failover
+      latency|graph module|load module|loadex module|unload replicaof shutdown
       slaveof`,
     categories: 'admin slow dangerous',
   },
-  {
-    names: 'client|caching client|getredir client|tracking client|trackinginfo command|getkeysandflags',
-    categories: 'slow connection',
-  },
-  { names: 'client|pause client|unpause', categories: 'admin slow dangerous connection' },
-  { names: 'cluster|countkeysinslot cluster|getkeysinslot cluster|links module module|help', categories: 'slow' },
-  { names: 'role', categories: 'admin fast dangerous' },
-  { names: 'lolwut', categories: 'read fast' },
   { names: 'pfdebug', categories: 'write hyperloglog admin slow dangerous', keys: 'R' },
   { names: 'pfselftest', categories: 'hyperloglog admin slow dangerous' },
   { names: 'script|debug', categories: 'slow scripting' },

@@ -13,6 +13,9 @@ import type { NodeStatus } from '../api/node-status.ts';
 import type { User } from '../users/user.ts';
 import { findUser } from './sessions/authentication.ts';
 import { measure } from '../member/metric.ts';
+import type { Address } from '../base/address-book.ts';
+import { answerFailover, FAILOVER_CALL, SentinelServer } from './sentinel/sentinel-server.ts';
+import { replicaPortOf, SentinelViews } from './sentinel/view.ts';
 
 const CLIENT_ID_PREFIXES = 1_000_000;
 const CLIENT_IDS_PER_PREFIX = 1_000_000_000;
@@ -24,6 +27,9 @@ export const REDIS_METRICS: Metrics<ClientRegistry> = {
     read: (clients) => clients.all().filter(({ isBlocked }) => isBlocked).length },
   quorate_subscribed_clients: { kind: 'gauge', help: 'Clients with at least one subscription.',
     read: (clients) => clients.all().filter(isSubscribed).length },
+  quorate_tracking_clients: { kind: 'gauge', help: 'Clients that use client-side caching.',
+    read: ({ tracking }) => tracking?.clients ?? 0 },
+  quorate_tracked_keys: { kind: 'gauge', help: 'Keys that those clients may have cached.', read: ({ tracking }) => tracking?.keys ?? 0 },
   quorate_reads_total: { kind: 'counter', help: 'Commands that read data, from clients of this member.',
     read: ({ commands }) => commands.totals.reads },
   quorate_writes_total: { kind: 'counter', help: 'Commands that can change data, from clients of this member.',
@@ -39,6 +45,7 @@ export class RedisInterface implements Interface {
   readonly #node: StorageNode;
   readonly #server: ClientServer;
   readonly #copies: Copies;
+  readonly #sentinel: { readonly server: SentinelServer; readonly address: Address } | null;
   readonly #passwords: ReturnType<typeof clientPasswords> | (() => null);
 
   constructor({ node, log, addresses, tls }: Omit<InterfaceParts, 'requests' | 'findUser'>) {
@@ -48,9 +55,13 @@ export class RedisInterface implements Interface {
     this.#node = node;
     this.#passwords = config.clientPasswordFile ? clientPasswords(config.clientPasswordFile, clock) : () => null;
     this.#copies = new Copies(node, log, () => service.connectLocally());
+    const views = new SentinelViews(node, addresses);
+    const master = (): Address => views.current().master.asMaster;
+    const replicaPort = replicaPortOf(config);
     this.#server = new ClientServer({
       ...addresses({ host: config.host, port: config.clientPort }),
       cluster: config.clusterPort === undefined ? undefined : addresses({ host: config.host, port: config.clusterPort }),
+      replica: replicaPort === undefined ? undefined : { ...addresses({ host: config.host, port: replicaPort }), master },
       // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
       idOffset: random.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
       connect: (isClusterClient) => new RoutedCalls(service, isClusterClient),
@@ -67,7 +78,15 @@ export class RedisInterface implements Interface {
     });
     this.registry = this.#server.registry;
     this.registry.hidesPasswordHashes = config.s3Port !== undefined;
-    node.subscriptions.answerClientsCall = (call) => answerOtherMember(this.registry, call);
+    node.subscriptions.answerClientsCall = (call) =>
+      call.words[1]?.toString() === FAILOVER_CALL ? answerFailover(node) : answerOtherMember(this.registry, call);
+    this.#sentinel =
+      config.sentinelPort === undefined
+        ? null
+        : {
+            server: new SentinelServer({ node, log, tls, views, findUser: (name) => this.findUser(name) }),
+            address: addresses({ host: config.host, port: config.sentinelPort }),
+          };
   }
 
   /** It differs from the configuration if that is 0. */
@@ -82,10 +101,12 @@ export class RedisInterface implements Interface {
 
   async listen(): Promise<void> {
     await this.#server.listen();
+    await this.#sentinel?.server.listen(this.#sentinel.address);
   }
 
   async close(drainMsMax: number): Promise<void> {
     this.#copies.replicas.close();
+    this.#sentinel?.server.close();
     await this.#server.close(drainMsMax);
   }
 

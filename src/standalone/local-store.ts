@@ -37,6 +37,7 @@ export interface StoreSettings {
   readonly join: Address | null;
   readonly logLevel: string;
   readonly reads: string | undefined;
+  readonly sentinelMasterNames?: string | undefined;
   readonly scriptMsMax: number | undefined;
   readonly dataBytesMax: number | undefined;
   readonly eviction: EvictionChoice | undefined;
@@ -72,7 +73,13 @@ export class LocalStore {
     const own: MemberAddress[] = [];
     for (const [index, name] of names.sort().entries()) {
       const next = (port: number | undefined): number | undefined => port && port + index;
-      const chosen = { client: ports.client + index, s3: next(ports.s3), etcd: next(ports.etcd) };
+      const chosen = {
+        client: ports.client + index,
+        s3: next(ports.s3),
+        etcd: next(ports.etcd),
+        cluster: next(ports.cluster),
+        sentinel: next(ports.sentinel),
+      };
       own.push({ name, host, ports: await availablePorts(bind, chosen) });
     }
     return new LocalStore(settings, context, own, others);
@@ -91,6 +98,8 @@ export class LocalStore {
     const flags = [
       ...(settings.passwordFile === null ? [] : ['--requirepass']),
       ...(settings.ports.s3 === undefined ? [] : ['--s3-port']),
+      ...(settings.ports.cluster === undefined ? [] : ['--cluster-port']),
+      ...(settings.ports.sentinel === undefined ? [] : ['--sentinel-port']),
     ];
     this.#discovery = new Discovery({ ...settings, flags, own, others, onChange: () => this.#updateFiles() });
   }
@@ -211,13 +220,23 @@ export class LocalStore {
     const { members } = this.#discovery;
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
-      return { name, host, port: ports.peer, chunkPort: ports.chunk, etcdPort: ports.etcd };
+      const announced = ports.sentinel && { clientPort: ports.client, sentinelPort: ports.sentinel, replicaPort: ports.replica };
+      return {
+        name,
+        host,
+        port: ports.peer,
+        chunkPort: ports.chunk,
+        etcdPort: ports.etcd,
+        clusterPort: ports.cluster,
+        ...announced,
+      };
     });
     for (const { name, ports } of this.#own) {
       const config = {
         ...{ name, dataFolder: join(folder.path, name), host: bind, peers, memoryLimitBytes: memoryBytes, logLevel },
-        ...{ clientPort: ports.client, peerPort: ports.peer, httpPort: ports.http },
+        ...{ clientPort: ports.client, clusterPort: ports.cluster, peerPort: ports.peer, httpPort: ports.http },
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
+        ...{ sentinelPort: ports.sentinel, replicaPort: ports.replica, sentinelMasterNames: this.#settings.sentinelMasterNames },
         ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
         ...{ reads, eviction, limits: { scriptMsMax, dataBytesMax } },
       };

@@ -15,10 +15,13 @@ export const memberPorts = z.object({
   chunk: port.optional(),
   s3: port.optional(),
   etcd: port.optional(),
+  cluster: port.optional(),
+  sentinel: port.optional(),
+  replica: port.optional(),
 });
 export type MemberPorts = Readonly<z.output<typeof memberPorts>>;
 
-const OFFSETS = { peer: 10_000, http: 11_000, discovery: 12_000, chunk: 13_000 } as const;
+const OFFSETS = { peer: 10_000, http: 11_000, discovery: 12_000, chunk: 13_000, replica: 14_000 } as const;
 /** From this port on, the offsets are subtracted, which keeps the results valid. */
 const HIGH_PORT = 20_000;
 
@@ -34,10 +37,12 @@ export interface ChosenPorts {
   readonly client: number;
   readonly s3: number | undefined;
   readonly etcd: number | undefined;
+  readonly cluster?: number | undefined;
+  readonly sentinel?: number | undefined;
 }
 
 /** @throws if a port is in use. On loopback, no other machine relies on the derived ports, so any free one will do for them. */
-export async function availablePorts(host: string, { client, s3, etcd }: ChosenPorts): Promise<MemberPorts> {
+export async function availablePorts(host: string, { client, s3, etcd, cluster, sentinel }: ChosenPorts): Promise<MemberPorts> {
   const derived = (purpose: keyof typeof OFFSETS): Promise<number> =>
     available(host, derivedPort(client, purpose), '--port').catch((error: unknown) => {
       if (isLoopback(host)) return available(host, 0, '--port');
@@ -50,6 +55,11 @@ export async function availablePorts(host: string, { client, s3, etcd }: ChosenP
     discovery: await derived('discovery'),
     ...(s3 !== undefined && { s3: await available(host, s3, '--s3-port'), chunk: await derived('chunk') }),
     ...(etcd !== undefined && { etcd: await available(host, etcd, '--etcd-port') }),
+    ...(cluster !== undefined && { cluster: await available(host, cluster, '--cluster-port') }),
+    ...(sentinel !== undefined && {
+      sentinel: await available(host, sentinel, '--sentinel-port'),
+      replica: await derived('replica'),
+    }),
   };
 }
 

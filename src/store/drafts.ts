@@ -5,6 +5,7 @@
 import { assert, present } from '../base/assert.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
+import type { ChangedKeys } from './changed-keys.ts';
 import { sealEntry } from './changes/entry.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
@@ -33,6 +34,7 @@ export interface EntryFacts {
   readonly notifiedEvents: NotifiedEvents;
   readonly eviction: EvictionSettings;
   readonly announcements: readonly Announcement[];
+  readonly changedKeys: ChangedKeys | null;
 }
 
 export interface EntryStart {
@@ -171,8 +173,8 @@ export class Drafts {
 
   /** A committed entry that is no draft announces nothing. */
   skip(): void {
-    if (this.#committed) this.#committed = { ...this.#committed, announcements: [] };
-    else this.#keyspace.announcements = [];
+    if (this.#committed) this.#committed = { ...this.#committed, announcements: [], changedKeys: null };
+    else [this.#keyspace.announcements, this.#keyspace.changedKeys] = [[], null];
   }
 
   /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
@@ -199,10 +201,21 @@ export class Drafts {
     if (!this.#committed || this.#open || this.#sealed.length > 0) return;
     this.#keyspace.index = this.#committed.index;
     this.#keyspace.announcements = [...this.#committed.announcements];
+    this.#keyspace.changedKeys = this.#committed.changedKeys;
     this.#committed = null;
   }
 }
 
-function factsOf({ index, nowMs, hash, featureLevel, shard, notifiedEvents, eviction, announcements }: Keyspace): EntryFacts {
-  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, eviction, announcements };
+function factsOf({
+  index,
+  nowMs,
+  hash,
+  featureLevel,
+  shard,
+  notifiedEvents,
+  eviction,
+  announcements,
+  changedKeys,
+}: Keyspace): EntryFacts {
+  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, eviction, announcements, changedKeys };
 }

@@ -7,6 +7,7 @@ import { errorReply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
 import { MemoryBudget } from './budget.ts';
 import type { Budget } from './budget.ts';
+import { ChangedKeys } from './changed-keys.ts';
 import { NO_LINK } from './changes/entry.ts';
 import { CHANGE } from './changes/kinds.ts';
 import type { ChangeRecorder } from './changes/recorder.ts';
@@ -53,6 +54,7 @@ export interface Savepoint {
   readonly undo: number;
   readonly changes: number;
   readonly announcements: number;
+  readonly changedKeys: number;
   readonly needsRevision: boolean;
 }
 
@@ -83,6 +85,9 @@ export class Keyspace implements KeyspaceWriter {
   callFromScript: KeyspaceWriter['callFromScript'] = () => errorReply('ERR scripts cannot run here');
   /** What the current entry has announced so far. */
   announcements: Announcement[] = [];
+  /** The keys that it has changed so far; null unless `listsChangedKeys`. */
+  changedKeys: ChangedKeys | null = null;
+  listsChangedKeys = false;
   /** The spaces before the open entry; null unless it has changed them. */
   spacesBefore: Spaces | null = null;
   /** The entry holds commands, so the hash has to cover what they do (rule S15). */
@@ -254,12 +259,14 @@ export class Keyspace implements KeyspaceWriter {
   beginCommands(index: number): void {
     [this.index, this.#entry, this.announcements, this.hashesChanges] = [index, {}, [], true];
     [this.#needsRevision, this.hasChanged] = [false, false];
+    this.changedKeys = this.listsChangedKeys ? new ChangedKeys() : null;
     this.#revision += 1;
   }
 
   /** Begins an entry that holds changes. */
   beginChanges(): void {
     this.announcements = [];
+    this.changedKeys = this.listsChangedKeys ? new ChangedKeys() : null;
     this.hashesChanges = this.#needsRevision = false;
   }
 
@@ -280,7 +287,8 @@ export class Keyspace implements KeyspaceWriter {
   savepoint(): Savepoint {
     const undo = present(this.#undo, 'only the leader goes back');
     const [changes, announcements] = [this.#changes?.out.length ?? 0, this.announcements.length];
-    const savepoint = { undo: undo.length, changes, announcements, needsRevision: this.#needsRevision };
+    const changedKeys = this.changedKeys?.names?.length ?? 0;
+    const savepoint = { undo: undo.length, changes, announcements, changedKeys, needsRevision: this.#needsRevision };
     undo.add(this.#settings());
     this.#editor = {};
     return savepoint;
@@ -295,6 +303,7 @@ export class Keyspace implements KeyspaceWriter {
     undo.truncate(savepoint.undo);
     this.#changes?.out.truncate(savepoint.changes);
     this.announcements.length = savepoint.announcements;
+    this.changedKeys?.truncate(savepoint.changedKeys);
     this.#needsRevision = savepoint.needsRevision;
   }
 
@@ -667,6 +676,7 @@ export class Keyspace implements KeyspaceWriter {
     const before = this.databaseAt(database.number);
     this.#undo?.add((keyspace) => keyspace.#install(before.clone()));
     this.#install(database);
+    this.changedKeys?.addAll();
   }
 
   #install(database: Database): void {
@@ -757,7 +767,8 @@ export class Keyspace implements KeyspaceWriter {
     }
   }
 
-  #changed(kind: number, { database, position }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
+  #changed(kind: number, { database, position, bytes }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
+    this.changedKeys?.add(bytes);
     if (this.#shard) this.slotWrites.add(slotAt(position));
     this.hasChanged = true;
     if (!this.hashesChanges) return;

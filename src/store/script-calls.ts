@@ -33,6 +33,7 @@ export class ScriptCalls {
     const refusal = scriptRefusal(prepared, (this.#slot ??= slotOfOperation(this.#operation)));
     if (refusal && this.#keyspace.shard?.isSharded) return refusal;
     if (refusal) this.crossSlot += 1;
+    if (this.#operation.type === 'command') this.#operation.onCall?.(prepared);
     return prepared;
   }
 }

@@ -8,6 +8,7 @@ import type { Reply } from '../base/reply.ts';
 import type { SlotRange } from '../base/slots.ts';
 import type { Announcement, WaiterId } from './announcement.ts';
 import { decodeBatch, originsIn } from './batch-codec.ts';
+import { ChangedKeys } from './changed-keys.ts';
 import { applyEntry, holdsChanges, isPart, joinParts, withPart } from './changes/entry.ts';
 import type { Command } from './command.ts';
 import { Drafts } from './drafts.ts';
@@ -191,6 +192,17 @@ export class StateMachine {
   /** What the last committed entry announced to other clients. */
   get announcements(): readonly Announcement[] {
     return this.drafts.committed.announcements;
+  }
+
+  /** What the last committed entry changed; null if it ran while the keys weren't listed. */
+  get changedKeys(): ChangedKeys | null {
+    return this.drafts.committed.changedKeys;
+  }
+
+  /** Whether entries list the keys that they change. It applies at once, also to the rest of the leader's open entry. */
+  listChangedKeys(isWanted: boolean): void {
+    this.#keyspace.listsChangedKeys = isWanted;
+    if (isWanted) this.#keyspace.changedKeys ??= new ChangedKeys();
   }
 
   /** The committed value of `notify-keyspace-events`. */

@@ -24,7 +24,7 @@ import { writeTlsFiles } from './tls.ts';
 export const PASSWORD = 'a password';
 export const TOKEN = 'an admin token';
 
-const PORTS_PER_MEMBER = 7;
+const PORTS_PER_MEMBER = 9;
 
 export interface LocalMember {
   readonly name: string;
@@ -35,6 +35,8 @@ export interface LocalMember {
   readonly s3Port: number;
   readonly chunkPort: number;
   readonly etcdPort: number;
+  readonly sentinelPort: number;
+  readonly replicaPort: number;
   readonly shard: number;
   readonly folder: string;
 }
@@ -53,6 +55,8 @@ export interface LocalClusterOptions {
   readonly protocol?: ProtocolName;
   /** Served by the members of shard 0. With `s3`, all shards store content. */
   readonly interfaces?: readonly InterfaceName[];
+  /** If set, the members of shard 0 answer Sentinel clients. */
+  readonly sentinelMasterNames?: string;
   readonly minReplicasToAck?: number;
   readonly readsUnderLease?: boolean | undefined;
   /** Gives members the settings of a pod with this memory limit, such as `512Mi`. */
@@ -124,6 +128,8 @@ export class LocalCluster {
         s3Port: port(4),
         chunkPort: port(5),
         etcdPort: port(6),
+        sentinelPort: port(7),
+        replicaPort: port(8),
         folder: join(folder, `data-${index + 1}`),
       };
     });
@@ -275,6 +281,7 @@ export class LocalCluster {
   #configuration(member: LocalMember, peerPorts: readonly number[]): string {
     const { memoryLimit } = this.#options;
     const interfaces = member.shard === 0 ? (this.#options.interfaces ?? []) : [];
+    const sentinelMasterNames = member.shard === 0 ? this.#options.sentinelMasterNames : undefined;
     const hasS3 = this.#options.interfaces?.includes('s3') === true;
     return JSON.stringify({
       name: member.name,
@@ -288,13 +295,15 @@ export class LocalCluster {
       ...(interfaces.includes('s3') ? { s3Port: member.s3Port } : {}),
       ...(hasS3 ? { chunkPort: member.chunkPort } : {}),
       ...(interfaces.includes('etcd') ? { etcdPort: member.etcdPort } : {}),
-      peers: this.members.map(({ name, clusterPort, chunkPort, etcdPort }, index) => ({
+      ...(sentinelMasterNames && { sentinelMasterNames, sentinelPort: member.sentinelPort, replicaPort: member.replicaPort }),
+      peers: this.members.map(({ name, clusterPort, chunkPort, etcdPort, clientPort, sentinelPort, replicaPort }, index) => ({
         name,
         host: this.#options.announcedHost ?? '127.0.0.1',
         port: peerPorts[index],
         clusterPort,
         ...(hasS3 ? { chunkPort } : {}),
         ...(interfaces.includes('etcd') ? { etcdPort } : {}),
+        ...(sentinelMasterNames && { clientPort, sentinelPort, replicaPort }),
       })),
       peerSecretFile: join(this.folder, 'peer-secret'),
       adminTokenFile: join(this.folder, 'admin-token'),

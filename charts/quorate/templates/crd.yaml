@@ -455,6 +455,26 @@ spec:
                           type: string
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    sentinel:
+                      description: >-
+                        The Sentinel protocol on port 26379, for applications that are configured for Redis Sentinel. They read
+                        from replicas on port 6381.
+                      type: object
+                      properties:
+                        enabled:
+                          description: Whether the members serve this API.
+                          type: boolean
+                        masterNames:
+                          description: >-
+                            The names of the master that applications use; mymaster by default. Most clients work with any name,
+                            but redis-py needs its name here.
+                          type: array
+                          minItems: 1
+                          maxItems: 16
+                          items:
+                            type: string
+                            maxLength: 128
+                            pattern: ^[A-Za-z0-9._:@/-]{1,128}$
                 service:
                   description: The Service <name>, to which applications connect. A change restarts no member.
                   type: object

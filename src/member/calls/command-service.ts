@@ -97,6 +97,8 @@ export interface CommandService extends ShardService {
   readonly cluster: ClusterClient | null;
   /** Call before the first key of a transaction is watched. */
   forgetWatches(): void;
+  /** Connects to all other shards, and calls back once they have answered, or after a short time. False, without a call, if there are none. */
+  reachShards?(done: () => void): boolean;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { Glob, globBytes } from '../../base/glob.ts';
 import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import { KeyChanges } from '../key-changes.ts';
 import type { ChannelResult, ClientsCall } from './channel-call.ts';
 
 /** `shard`: the channels of SSUBSCRIBE, which are separate from those of SUBSCRIBE. */
@@ -59,6 +60,9 @@ export class Subscriptions {
 
   /** Entries up to this one were already published to these subscribers, although the member applies them again. */
   publishedThrough = 0;
+
+  /** For clients that cache keys. */
+  readonly keyChanges = new KeyChanges();
 
   observer: SubscriptionsObserver | null = null;
 

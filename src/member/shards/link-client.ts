@@ -9,11 +9,13 @@ import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
 import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts } from './requests.ts';
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { KeyChanges } from '../key-changes.ts';
 
 export interface LinkParts {
   readonly network: PeerNetwork;
   readonly clock: Clock;
   readonly catalog: Catalog;
+  readonly changes: KeyChanges;
 }
 
 export class LinkClient implements ShardLinkEvents {
@@ -21,6 +23,9 @@ export class LinkClient implements ShardLinkEvents {
   /** The latest one; null until the connection is open. */
   notice: Notice | null = null;
   isClosed = false;
+  /** Whether the other member sends the changes of its keys. */
+  isWatching = false;
+  readonly #changes: KeyChanges;
   readonly #catalog: Catalog;
   readonly #clock: Clock;
   readonly #link: ShardLink | null;
@@ -35,8 +40,9 @@ export class LinkClient implements ShardLinkEvents {
   #pingedAtMs = 0;
 
   /** @param changed called with each notice, and with null once the connection is closed */
-  constructor(member: string, { network, clock, catalog }: LinkParts, changed: (notice: Notice | null) => void) {
+  constructor(member: string, { network, clock, catalog, changes }: LinkParts, changed: (notice: Notice | null) => void) {
     this.#catalog = catalog;
+    this.#changes = changes;
     this.member = member;
     this.#clock = clock;
     this.#changed = changed;
@@ -51,6 +57,13 @@ export class LinkClient implements ShardLinkEvents {
 
   get isIdle(): boolean {
     return this.#open.size === 0;
+  }
+
+  /** Asks for the changes of keys while this member's clients need them. */
+  updateWatch(): void {
+    const isWanted = this.#changes.wantsAllShards && this.notice?.sendsChanges === true;
+    if (isWanted !== this.isWatching) this.#send({ type: 'watch-changes', isWanted });
+    this.isWatching = isWanted;
   }
 
   openStream(): Stream {
@@ -88,6 +101,7 @@ export class LinkClient implements ShardLinkEvents {
     const message = decodeMessage(keepReceived(bytes), this.#catalog);
     if (message.type === 'answer') this.#finish(message.id, message.outcome);
     else if (message.type === 'notice') this.#changed((this.notice = message.notice));
+    else if (message.type === 'changes') this.#changes.publish(message.names, false);
     else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
   }
 

@@ -10,6 +10,8 @@ import { decodeMessage, isBlocking, messageParts } from './requests.ts';
 import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
+import type { KeyNames } from '../../store/changed-keys.ts';
+import type { ChangeListener } from '../key-changes.ts';
 
 /** Limit for the unsent bytes of a link, and for the replies of one pipeline. Further reads are rejected, and the sender repeats them. */
 const LINK_REPLY_BYTES_MAX = 8 * 1024 * 1024;
@@ -22,7 +24,7 @@ interface ServedStream {
   replyBytes: number;
 }
 
-export class LinkServer implements ShardLinkEvents {
+export class LinkServer implements ShardLinkEvents, ChangeListener {
   readonly #link: ShardLink;
   readonly #node: LocalNode;
   readonly #shards: ShardPart;
@@ -32,6 +34,8 @@ export class LinkServer implements ShardLinkEvents {
   #receivedAtMs: number;
   #sentNotice: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
   #sentMap: SlotMap | null = null;
+  /** Changes of keys were dropped because the link was full. */
+  #hasDroppedChanges = false;
   isClosed = false;
 
   constructor(link: ShardLink, node: LocalNode, shards: ShardPart) {
@@ -49,12 +53,20 @@ export class LinkServer implements ShardLinkEvents {
     if (!hasClaims && this.#sentNotice?.leader === leader && this.#sentNotice.isStopping === isStopping) return;
     this.#sentNotice = { leader, isStopping };
     if (hasClaims) this.#sentMap = map;
-    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims: hasClaims ? map.claims : [] } });
+    const claims = hasClaims ? map.claims : [];
+    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims, sendsChanges: true } });
+  }
+
+  changed(names: KeyNames): void {
+    const isFull = this.#link.waitingBytes >= LINK_REPLY_BYTES_MAX;
+    if (!isFull) this.#send({ type: 'changes', names: this.#hasDroppedChanges ? null : names });
+    this.#hasDroppedChanges = isFull;
   }
 
   /** The blocked commands of a member that has failed must not consume elements. */
   expire(nowMs: number): void {
     if (nowMs - this.#receivedAtMs >= SILENCE_MS) this.#link.destroy();
+    else if (this.#hasDroppedChanges) this.changed(null);
   }
 
   /** This member is stopping, so blocked commands continue on another one. */
@@ -72,6 +84,10 @@ export class LinkServer implements ShardLinkEvents {
         break;
       case 'request':
         this.#onRequest(message);
+        break;
+      case 'watch-changes':
+        if (message.isWanted) this.#shards.changes.listen(this, false);
+        else this.#shards.changes.forget(this);
         break;
       case 'stop-waiting':
         this.#streams.get(message.stream)?.gate.stopWaiting(message.reply);
@@ -95,6 +111,7 @@ export class LinkServer implements ShardLinkEvents {
 
   onClosed(): void {
     this.isClosed = true;
+    this.#shards.changes.forget(this);
     for (const { gate } of this.#streams.values()) gate.close();
     this.#streams.clear();
   }

@@ -7,10 +7,12 @@ import { IDLE_MS, OUTAGE_MS, REDIAL_MS } from './limits.ts';
 import { LinkClient } from './link-client.ts';
 import type { Notice } from './requests.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { KeyChanges } from '../key-changes.ts';
 
 export interface RemoteShardParts {
   readonly clock: Clock;
   readonly catalog: Catalog;
+  readonly changes: KeyChanges;
   readonly network: () => PeerNetwork;
   readonly membersOf: (shard: number) => readonly string[];
   readonly learn: (claims: readonly SlotClaim[]) => void;
@@ -43,6 +45,7 @@ export class RemoteShard {
   link(): LinkClient | null {
     this.#usedAtMs = Number.POSITIVE_INFINITY;
     if (!this.#current) this.#improve();
+    this.#current?.updateWatch();
     return this.#current;
   }
 
@@ -63,6 +66,7 @@ export class RemoteShard {
     for (const link of this.#retired) if (link.isIdle) link.close();
     this.#retired = this.#retired.filter(({ isClosed }) => !isClosed);
     for (const link of this.#links) link.expire(nowMs);
+    this.#current?.updateWatch();
     const isWanted = nowMs - this.#usedAtMs < IDLE_MS && this.#parts.membersOf(this.#number).length > 0;
     if (isWanted) this.#improve();
     else if (this.#links.every(({ isIdle }) => isIdle)) this.close();
@@ -81,7 +85,7 @@ export class RemoteShard {
   }
 
   #improve(): void {
-    const { clock, network, membersOf } = this.#parts;
+    const { clock, network, membersOf, catalog, changes } = this.#parts;
     const leader = this.#current?.notice?.leader ?? null;
     const nowMs = clock.monotonicMs();
     if (this.#candidate || leader === this.#current?.member || nowMs < this.#dialAtMs) return;
@@ -89,7 +93,7 @@ export class RemoteShard {
     const member = leader ?? others[(this.#turn += 1) % others.length];
     if (member === undefined) return;
     if (this.#current || this.isDown) this.#dialAtMs = nowMs + REDIAL_MS;
-    const link: LinkClient = new LinkClient(member, { network: network(), clock, catalog: this.#parts.catalog }, (notice) =>
+    const link: LinkClient = new LinkClient(member, { network: network(), clock, catalog, changes }, (notice) =>
       this.#onChange(link, notice),
     );
     if (link.isClosed) this.#failures += 1;
@@ -113,6 +117,9 @@ export class RemoteShard {
     if (this.#current) this.#retired.push(this.#current);
     if (!this.#current || !link) this.#dialAtMs = 0;
     this.#current = link;
+    link?.updateWatch();
+    // Changes between two connections are lost.
+    this.#parts.changes.publish(null, false);
     this.#parts.rerouted();
   }
 }

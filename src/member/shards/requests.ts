@@ -1,5 +1,6 @@
 /** What a member asks of a shard, its own or another one, and the messages for that. */
 import { decodeBatch, writeSingleBatch } from '../../store/batch-codec.ts';
+import type { KeyNames } from '../../store/changed-keys.ts';
 import { mayWait, readWaitOf, waitOf } from '../../store/command.ts';
 import type { Command } from '../../store/command.ts';
 import type { Key } from '../../store/key.ts';
@@ -78,6 +79,8 @@ export interface Notice {
   readonly isStopping: boolean;
   /** Empty if they haven't changed. */
   readonly claims: readonly SlotClaim[];
+  /** It knows the message `watch-changes`, unlike release 0.2.0 (rule S16). */
+  readonly sendsChanges?: boolean;
 }
 
 export type Message =
@@ -92,10 +95,13 @@ export type Message =
   | { readonly type: 'stop-waiting'; readonly stream: number; readonly reply: 'timeout' | 'error' }
   | { readonly type: 'close'; readonly stream: number }
   | { readonly type: 'answer'; readonly id: number; readonly outcome: ShardOutcome }
-  | { readonly type: 'notice'; readonly notice: Notice };
+  | { readonly type: 'notice'; readonly notice: Notice }
+  /** Starts or ends the messages `changes`. They cover all that later requests don't see yet. */
+  | { readonly type: 'watch-changes'; readonly isWanted: boolean }
+  | { readonly type: 'changes'; readonly names: KeyNames };
 
 /** The order defines their codes. */
-const MESSAGES = ['ping', 'request', 'stop-waiting', 'close', 'answer', 'notice'] as const;
+const MESSAGES = ['ping', 'request', 'stop-waiting', 'close', 'answer', 'notice', 'watch-changes', 'changes'] as const;
 const REQUESTS = [
   'command',
   'transaction',
@@ -136,6 +142,13 @@ export function messageParts(message: Message): BytePart[] {
     case 'notice':
       writer.text(JSON.stringify(message.notice));
       break;
+    case 'watch-changes':
+      writer.boolean(message.isWanted);
+      break;
+    case 'changes':
+      writer.boolean(message.names === null);
+      for (const name of message.names ?? []) writer.bytes(Buffer.from(name, 'latin1'));
+      break;
   }
   return writer.finish();
 }
@@ -170,6 +183,14 @@ export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
     }
     case 'notice':
       return { type, notice: parseJson(reader.bytes()) as Notice };
+    case 'watch-changes':
+      return { type, isWanted: reader.boolean() };
+    case 'changes': {
+      if (reader.boolean()) return { type, names: null };
+      const names: string[] = [];
+      while (reader.remaining > 0) names.push(reader.bytes().toString('latin1'));
+      return { type, names };
+    }
     default:
       throw new MalformedBytesError('a message from another shard is of an unknown kind');
   }

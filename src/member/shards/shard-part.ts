@@ -30,6 +30,8 @@ import { LinkServer } from './link-server.ts';
 import { Mover } from './mover.ts';
 import { RemoteShard } from './remote-shard.ts';
 import type { LocalNode } from './local-node.ts';
+import type { Subscriptions } from '../channels/subscriptions.ts';
+import type { KeyChanges } from '../key-changes.ts';
 
 export interface ShardPartOptions {
   readonly replica: Replica;
@@ -39,6 +41,7 @@ export interface ShardPartOptions {
   readonly target: LocalNode;
   readonly random: Random;
   readonly log: Log;
+  readonly subscriptions: Subscriptions;
 }
 
 /** Something that happens once the log is committed up to an index. */
@@ -55,6 +58,7 @@ export class ShardPart implements ReplicaComponent {
   readonly number: number;
   readonly name: string;
   readonly random: Random;
+  readonly changes: KeyChanges;
   /** Null if the shard has never had a directory. */
   committed: ShardState | null = null;
   /** The latest claims that this member knows, from its own log and from other shards. */
@@ -84,6 +88,7 @@ export class ShardPart implements ReplicaComponent {
     this.number = parts.config.shard;
     this.name = parts.config.name;
     this.random = parts.random;
+    this.changes = parts.subscriptions.keyChanges;
     this.#mover = new Mover(this, parts.replica, parts.target, parts.log);
     this.installed();
   }
@@ -157,6 +162,7 @@ export class ShardPart implements ReplicaComponent {
     const remote = new RemoteShard(shard, {
       catalog: this.#parts.replica.state.catalog,
       clock: this.#parts.target.clock,
+      changes: this.changes,
       network: () => this.#parts.replica.network,
       membersOf: (number) => this.membersOf(number),
       learn: (claims) => this.#learn(claims),
@@ -252,6 +258,13 @@ export class ShardPart implements ReplicaComponent {
     this.#askForClaims(nowMs);
     this.#mover.check(nowMs);
     this.#sweep();
+  }
+
+  /** Keeps the connections that bring the changes of other shards. While one is missing, all keys count as changed. */
+  checkChanges(): void {
+    if (!this.changes.wantsAllShards) return;
+    const links = this.owners.filter((shard) => shard !== this.number).map((shard) => this.remote(shard).link());
+    if (links.some((link) => !link?.isWatching)) this.changes.publish(null, false);
   }
 
   /** Tells the connected members of other shards about a new leader. */

@@ -2,12 +2,15 @@
 import type { Address } from '../../base/address-book.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import type { ShardPart } from './shard-part.ts';
+import type { Command } from '../../store/command.ts';
+import type { Outcome } from '../calls/command-service.ts';
 
 export interface TopologyMember extends Address {
   readonly name: string;
 }
 
 export interface TopologyShard {
+  readonly number: number;
   readonly slots: readonly SlotRange[];
   /** The leader comes first, if it is known. */
   readonly members: readonly TopologyMember[];
@@ -28,6 +31,8 @@ export interface ClusterClient {
   readsFromFollowers: boolean;
   /** Asks all shards for their leaders and slots. Null while this member has no open data. */
   describe(done: (topology: Topology | null) => void): void;
+  /** Runs a command such as SCAN as it would for a plain client. */
+  readAllShards(command: Command, done: (outcome: Outcome) => void): void;
 }
 
 export function topologyOf(part: ShardPart): Topology {
@@ -43,7 +48,7 @@ export function topologyOf(part: ShardPart): Topology {
       (highest, claim) => (claim.shard === number ? Math.max(highest, claim.epoch) : highest),
       0,
     );
-    return { slots: part.map.rangesOf(number), members, hasLeader: leader !== null, epoch };
+    return { number, slots: part.map.rangesOf(number), members, hasLeader: leader !== null, epoch };
   });
   return { self: part.name, shards: shards.filter(({ members }) => members.length > 0) };
 }

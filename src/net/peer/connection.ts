@@ -92,6 +92,10 @@ export class PeerConnection {
     return this.#state === 'open' && this.#link?.isWriting === true;
   }
 
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
   /** True if the peer's address refused the last connection. */
   get isRefused(): boolean {
     return this.#isRefused;

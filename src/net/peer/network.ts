@@ -89,6 +89,10 @@ export class MemberNetwork implements PeerNetwork {
     return this.#levels.get(id) ?? null;
   }
 
+  isConnected(id: MemberId): boolean {
+    return this.#outbound.control.get(id)?.isOpen === true;
+  }
+
   setPeers(members: readonly PeerAddress[]): void {
     if (this.#closed) return;
     const ids = new Set(members.map((member) => member.id));

@@ -30,6 +30,8 @@ export interface PeerNetwork {
   isFlushed?(): boolean;
   /** Feature levels that a connected member supports (rule S16); null if unknown. */
   supportedLevels(id: MemberId): { readonly min: number; readonly max: number } | null;
+  /** Whether frames for this member have a connection. */
+  isConnected?(id: MemberId): boolean;
   /** Connects to these members before there is a frame to send, and closes the connections to all others. */
   setPeers(members: readonly PeerAddress[]): void;
   /** Connects to a member of another shard. Null if that is impossible now. */

@@ -1,5 +1,5 @@
 /** The ports and addresses of `spec.interfaces`. */
-import { interfacesOf } from '../../api/interfaces.ts';
+import { interfacesOf, sentinelPortsOf } from '../../api/interfaces.ts';
 import type { InterfaceName } from '../../api/interfaces.ts';
 import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -9,9 +9,10 @@ import { shardNumber } from './names.ts';
  * The ports that the pods of this shard open for `spec.interfaces`. Services refer to them by name, so they leave out the pods of
  * other shards, and those that have not been updated yet.
  */
-export function interfacePortsOf(cluster: StorageCluster): readonly (InterfaceName | 'chunk')[] {
+export function interfacePortsOf(cluster: StorageCluster): readonly (InterfaceName | 'chunk' | 'sentinel' | 'replica')[] {
   if (shardNumber(cluster) !== 0) return interfacesOf(cluster.spec).includes('s3') ? ['chunk'] : [];
-  return interfacesOf(cluster.spec).flatMap((name) => (name === 's3' ? ([name, 'chunk'] as const) : [name]));
+  const apis = interfacesOf(cluster.spec).flatMap((name) => (name === 's3' ? ([name, 'chunk'] as const) : [name]));
+  return [...apis, ...sentinelPortsOf(cluster.spec)];
 }
 
 /** Uses TLS only if that is required, because a client that lacks the certificate authority would fail. */

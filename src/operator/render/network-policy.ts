@@ -2,7 +2,7 @@
  * Only members of this cluster may connect to the peer port. Clients and the operator authenticate by password and token (S19).
  * Policies are additive, so another policy cannot allow less: `spec.networkPolicy` narrows this one.
  */
-import { interfacesOf } from '../../api/interfaces.ts';
+import { interfacesOf, sentinelPortsOf } from '../../api/interfaces.ts';
 import type { NetworkPeer } from '../../api/network.ts';
 import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -26,7 +26,11 @@ export function networkPolicy(cluster: StorageCluster): RenderedObject {
   const members = { matchLabels: memberLabels(name) };
   const interfaces = interfacesOf(cluster.spec);
   const memberPorts = interfaces.includes('s3') ? [PORTS.peer, PORTS.chunk] : [PORTS.peer];
-  const clientPorts = [PORTS.client, PORTS.cluster, ...interfaces.map((each) => PORTS[each])];
+  const clientPorts = [
+    PORTS.client,
+    PORTS.cluster,
+    ...[...interfaces, ...sentinelPortsOf(cluster.spec)].map((each) => PORTS[each]),
+  ];
   return renderedObject(
     cluster,
     { ...NETWORK_POLICY_TYPE, name: networkPolicyName(name) },

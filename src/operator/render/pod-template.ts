@@ -123,6 +123,7 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
   // The spec can no longer contain the setting, but a pod that restarts before the switch needs it. It waits for a majority.
   const minReplicasToAck = isBecomingSynchronous(cluster) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
   const memory = environmentOfMemory(template.spec.resources.limits.memory);
+  const masterNames = interfacePortsOf(cluster).includes('sentinel') && cluster.spec.interfaces?.sentinel?.masterNames;
   const secretFile = (purpose: SecretPurpose) => `${SECRETS_PATH}/${purpose}/${SECRET_KEYS[purpose]}`;
   const setting = (key: NodeSettingKey, source: JsonObject): JsonObject => ({ name: variableOf(key), ...source });
   const value = (key: NodeSettingKey, text: string | number): JsonObject => setting(key, { value: String(text) });
@@ -136,6 +137,7 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     value('peerPort', PORTS.peer),
     value('httpPort', PORTS.http),
     ...interfacePortsOf(cluster).map((name) => value(`${name}Port`, PORTS[name])),
+    ...(masterNames ? [value('sentinelMasterNames', masterNames.join(','))] : []),
     ...clientCaVolumes(cluster).map(({ name }) => value('etcdClientCaFile', `${SECRETS_PATH}/${name}/${CLIENT_CA_FILE}`)),
     value('tlsFolder', TLS_PATH),
     value('peerSecretFile', secretFile('peer')),

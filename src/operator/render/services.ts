@@ -3,7 +3,7 @@
  * leaders by a label, best effort. `<name>-members` gives each member a DNS name even before it is ready, since members must connect to
  * each other to become ready (S21).
  */
-import { interfacesOf } from '../../api/interfaces.ts';
+import { interfacesOf, sentinelPortsOf } from '../../api/interfaces.ts';
 import type { Exposure } from '../../api/network.ts';
 import { LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -30,8 +30,10 @@ export function clientService(cluster: StorageCluster): RenderedObject {
   return exposedService(cluster, name, memberLabels(name), cluster.spec.service, [clusterPort, ...interfacePorts(cluster)]);
 }
 
-function interfacePorts({ spec }: StorageCluster): readonly JsonObject[] {
-  return interfacesOf(spec).map((name) => ({ name, port: PORTS[name], targetPort: name, protocol: 'TCP' }));
+function interfacePorts({ spec }: StorageCluster, isHeadless = false): readonly JsonObject[] {
+  // Clients reach the port for replicas at the addresses of single members.
+  const names = [...interfacesOf(spec), ...sentinelPortsOf(spec).filter((name) => isHeadless || name === 'sentinel')];
+  return names.map((name) => ({ name, port: PORTS[name], targetPort: name, protocol: 'TCP' }));
 }
 
 export function leaderService(cluster: StorageCluster): RenderedObject {
@@ -63,7 +65,7 @@ export function membersService(cluster: StorageCluster): RenderedObject {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: memberLabels(name),
-      ports: [peerPort, httpPort, clientPort, clusterPort, ...interfacePorts(cluster)],
+      ports: [peerPort, httpPort, clientPort, clusterPort, ...interfacePorts(cluster, true)],
     },
   );
 }

@@ -19,6 +19,7 @@ import { sortDenied } from '../../users/permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
 import type { Program } from '../../store/budget.ts';
 import { subcommandOf } from './subcommands.ts';
+import { infoForScript } from './script-info.ts';
 
 export const NOT_IN_SCRIPT = errorReply('ERR This Redis command is not allowed from script');
 const TOO_MANY_KEYS = errorReply("ERR Number of keys can't be greater than number of args");
@@ -93,12 +94,15 @@ class Host implements ScriptHost {
 
   call(words: readonly Buffer[]): Reply {
     const name = nameOf(words);
-    if (SESSION_COMMANDS.has(name)) return NOT_IN_SCRIPT;
+    // At feature level 1, members of release 0.2.0 run the same script, and have no INFO for it (rule S16).
+    if (SESSION_COMMANDS.has(name) && (name !== 'info' || this.#view.budget.isFormat2)) return NOT_IN_SCRIPT;
     const refusal = this.#caller && refusalFor(this.#caller, words, this.#view.budget.isFormat2);
     if (refusal) return refusal;
     switch (name) {
       case 'ping':
         return words.length === 1 ? { type: 'simple', text: 'PONG' } : bulkReply(argumentAt(words, 1));
+      case 'info':
+        return infoForScript(words);
       case 'echo':
         return words.length === 2 ? bulkReply(argumentAt(words, 1)) : WRONG_COUNT;
       case 'time': {
@@ -181,8 +185,8 @@ export const NOT_BUSY = errorReply('NOTBUSY No scripts in execution right now.')
 /** Only a transaction runs this, and then no script runs beside it on the leader. Otherwise the session asks all members. */
 export const KILL_SCRIPTS: Action = read(() => NOT_BUSY);
 
-function parseScript(command: CommandArguments): Action {
-  const subcommand = subcommandOf(command, 'SCRIPT', SCRIPT_SUBCOMMANDS);
+function parseScript(command: CommandArguments, rows: readonly CommandRow[]): Action {
+  const subcommand = subcommandOf(command, 'SCRIPT', rows);
   if (typeof subcommand !== 'string') return invalid(subcommand);
   switch (subcommand) {
     case 'EXISTS':
@@ -196,6 +200,11 @@ function parseScript(command: CommandArguments): Action {
       });
     case 'LOAD':
       return write((writer) => load(writer, argumentAt(command, 2)));
+    case 'SHOW':
+      return read((view) => {
+        const source = view.scripts.find(textOf(argumentAt(command, 2).subarray(0, 41)).toLowerCase());
+        return source ? bulkReply(source) : errorReply('NOSCRIPT No matching script.');
+      });
     case 'KILL':
       return KILL_SCRIPTS;
     default:
@@ -232,7 +241,9 @@ const SCRIPT_SUBCOMMANDS: readonly CommandRow[] = [
   { name: 'kill', since: '2.6.0', summary: 'Asks to stop a running script', arity: 2, flags: ['noscript', 'allow_busy'] },
   { name: 'load', syntax: 'script', since: '2.6.0', summary: 'Stores a script without running it, and replies with its SHA-1',
     arity: 3, flags: ['noscript', 'stale'] },
+  { name: 'show', syntax: 'sha1', since: '8.0.0', summary: 'Returns the source of a stored script', arity: 3, flags: ['noscript'] },
 ];
+const SUBCOMMANDS_AT_LEVEL_1 = SCRIPT_SUBCOMMANDS.filter(({ name }) => name !== 'show');
 
 // prettier-ignore
 export const scriptCommands = dataCommands('scripting', [
@@ -248,5 +259,6 @@ export const scriptCommands = dataCommands('scripting', [
     summary: 'Runs a stored script that may only read',
     opcode: 343, arity: -3, flags: READ_FLAGS, keys: countedKeys(2), parse: parseEval(true, true) },
   { name: 'script', since: '2.6.0', summary: 'Subcommands for stored scripts',
-    opcode: 344, arity: -2, subcommands: SCRIPT_SUBCOMMANDS, parse: parseScript },
+    opcode: 344, arity: -2, subcommands: SCRIPT_SUBCOMMANDS, parse: (words) => parseScript(words, SCRIPT_SUBCOMMANDS),
+    parseAtLevel1: (words) => parseScript(words, SUBCOMMANDS_AT_LEVEL_1) },
 ]);

@@ -8,6 +8,9 @@ import { nameRefusal } from '../sessions/client-state.ts';
 import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
 import { NOT_AN_INTEGER, ADMIN_FLAGS, CONNECTION_FLAGS, SYNTAX_ERROR, container, parseInteger } from './local-command.ts';
 import type { Handler, LocalCommand } from './local-command.ts';
+import { INVALIDATIONS_CALL } from '../tracking/redirects.ts';
+import { askForTracking, redirectOf, TRACKING_SUBCOMMANDS, trackingFlagsOf } from '../tracking/tracking-commands.ts';
+import { answerPause, askForPause, PAUSE_SUBCOMMANDS } from './pause-command.ts';
 
 const NAME_BYTES_MAX = 64 * 1024;
 /** What one member adds to CLIENT LIST on another: about 15,000 clients. The lists of a shard must fit into one frame. */
@@ -97,7 +100,7 @@ function linesReply(
 export function clientLine(registry: ClientRegistry, client: ClientState, running: readonly Buffer[]): string {
   const nowMs = registry.nowMs();
   const seconds = (sinceMs: number): number => Math.floor((nowMs - sinceMs) / 1000);
-  const flags = `${registry.monitors.has(client) ? 'O' : ''}${isSubscribed(client) ? 'P' : ''}${client.queuedCommands >= 0 ? 'x' : ''}${client.isBlocked ? 'b' : ''}${client.noEvict ? 'e' : ''}${client.noTouch ? 'T' : ''}`;
+  const flags = `${registry.monitors.has(client) ? 'O' : ''}${isSubscribed(client) ? 'P' : ''}${client.queuedCommands >= 0 ? 'x' : ''}${client.isBlocked ? 'b' : ''}${trackingFlagsOf(client)}${client.noEvict ? 'e' : ''}${client.noTouch ? 'T' : ''}`;
   const { channel, pattern, shard } = client.subscriptions;
   const argumentBytes = running.reduce((sum, word) => sum + word.length, 0);
   const queryBytes = client.heldBytes() + frameBytes(running);
@@ -124,7 +127,7 @@ export function clientLine(registry: ClientRegistry, client: ClientState, runnin
     `events=${unreadBytes > 0 ? 'rw' : 'r'}`,
     `cmd=${client.lastCommand}`,
     `user=${userNameOf(client) ?? '(none)'}`,
-    'redir=-1',
+    `redir=${redirectOf(client)}`,
     `resp=${client.protocol}`,
     `lib-name=${client.libraryName}`,
     `lib-ver=${client.libraryVersion}`,
@@ -211,8 +214,8 @@ const unblock: MemberHandler = (registry, _caller, words) => {
 
 const memberHandlers: ReadonlyMap<string, MemberHandler> = new Map(Object.entries({ kill, list, unblock }));
 
-function memberHandlerOf(words: readonly Buffer[]): MemberHandler | undefined {
-  return memberHandlers.get(words[1]?.toString('latin1', 0, 8).toLowerCase() ?? '');
+function subcommandOf(words: readonly Buffer[]): string {
+  return words[1]?.toString('latin1', 0, 16).toLowerCase() ?? '';
 }
 
 function forOwnClients(handler: MemberHandler): Handler {
@@ -220,8 +223,13 @@ function forOwnClients(handler: MemberHandler): Handler {
 }
 
 /** Adds what the other members have listed, killed or unblocked. */
-const askOtherMembers: NonNullable<LocalCommand['ask']> = ({ client, environment: { registry, service } }, words) => {
-  const handler = memberHandlerOf(words);
+const askOtherMembers: NonNullable<LocalCommand['ask']> = (context, words) => {
+  const { client, environment } = context;
+  const { registry, service } = environment;
+  const name = subcommandOf(words);
+  if (name === 'tracking' && words.length > 2) return askForTracking(context, words);
+  if (name === 'pause' || name === 'unpause') return askForPause(context, words);
+  const handler = memberHandlers.get(name);
   if (!handler) return null;
   const send = (done: (result: ChannelResult) => void): void => {
     if (!service.callChannels({ type: 'clients', origin: registry.identity, words }, done)) done(NO_RESULT);
@@ -264,7 +272,11 @@ function firstLines(text: string): Buffer {
 
 /** Runs the command of another member's client. The caller's member also gets the call, but has run the command already. */
 export function answerOtherMember(registry: ClientRegistry, { origin, words }: ClientsCall): ChannelResult {
-  const result = origin === registry.identity ? undefined : memberHandlerOf(words)?.(registry, null, words);
+  const name = subcommandOf(words);
+  if (name === INVALIDATIONS_CALL && words[2]) return registry.redirects.receive(origin, words[2]);
+  const writers = answerPause(registry, name, words);
+  if (writers) return writers;
+  const result = origin === registry.identity ? undefined : memberHandlers.get(name)?.(registry, null, words);
   return { counts: [result ? countOf(result) : 0], names: result?.type === 'verbatim' ? [firstLines(result.text)] : [] };
 }
 
@@ -272,6 +284,11 @@ export function answerOtherMember(registry: ClientRegistry, { origin, words }: C
 export const clientCommand = container('connection', {
   name: 'client', since: '2.4.0', summary: 'Subcommands for connections', arity: -2, helpSince: '5.0.0', ask: askOtherMembers,
 }, [
+  ...TRACKING_SUBCOMMANDS,
+  ...PAUSE_SUBCOMMANDS,
+  { name: 'capa', syntax: 'capability...', since: '8.0.0',
+    summary: 'Announces what the client supports; no member redirects a plain client, so it has no effect',
+    arity: -3, flags: CONNECTION_FLAGS, run: () => OK },
   { name: 'getname', since: '2.6.9', summary: 'Reads the name of this connection',
     arity: 2, flags: CONNECTION_FLAGS, run: ({ client }) => (client.name === '' ? NULL : bulkReply(client.name)) },
   { name: 'id', since: '5.0.0', summary: 'Tells the number of this connection',

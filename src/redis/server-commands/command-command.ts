@@ -42,14 +42,34 @@ function nameOf(word: Buffer | undefined): string {
   return word?.toString('latin1', 0, 128).toLowerCase() ?? '';
 }
 
-function keysOf(catalogue: CommandCatalogue, words: readonly Buffer[]): Reply {
+/** The flags follow from the permissions that a key needs, so `update` stands for any change. */
+const KEY_FLAGS: Readonly<Record<string, readonly string[]>> = {
+  R: ['RO', 'access'],
+  W: ['RW', 'update'],
+  RW: ['RW', 'access', 'update'],
+};
+
+function withFlags({ access, flags }: CommandDescription, words: readonly Buffer[], keys: readonly Buffer[]): Reply {
+  const { options = [], from = 0 } = access.fullWith ?? {};
+  const isFull = words.slice(from).some((word) => options.includes(nameOf(word).toUpperCase()));
+  const letters = isFull ? ['RW'] : (access.keys ?? '').split(' ');
+  return arrayReply(
+    keys.map((key, at) => {
+      const names = KEY_FLAGS[letters[at] ?? letters.at(-1) ?? ''] ?? [flags.includes('write') ? 'RW' : 'RO'];
+      return arrayReply([bulkReply(key), { type: 'set', items: names.map((text) => ({ type: 'simple', text })) }]);
+    }),
+  );
+}
+
+function keysOf(catalogue: CommandCatalogue, words: readonly Buffer[], hasFlags = false): Reply {
   const name = nameOf(words[0]);
   const entry = catalogue.get(name);
   const command = entry?.subcommands.length ? find(catalogue, `${name}|${nameOf(words[1])}`) : entry;
   if (!command) return errorReply('ERR Invalid command specified');
   if (command.firstKey === 0 && !command.findKeys) return errorReply('ERR The command has no key arguments');
   if (!fitsArity(command.arity, words.length)) return errorReply('ERR Invalid number of arguments specified for command');
-  return arrayReply(words.filter((_word, at) => isKeyAt(command, at, words.length, words)).map((key) => bulkReply(key)));
+  const keys = words.filter((_word, at) => isKeyAt(command, at, words.length, words));
+  return hasFlags ? withFlags(command, words, keys) : arrayReply(keys.map((key) => bulkReply(key)));
 }
 
 /** Names of commands and of their subcommands. */
@@ -91,6 +111,9 @@ export function commandCommand(catalogue: () => CommandCatalogue): LocalCommand 
       arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: document },
     { name: 'getkeys', since: '2.8.13', summary: 'Tells which arguments of a call are keys',
       arity: -4, flags: HELP_FLAGS, categories: ['connection'], run: (_context, words) => keysOf(catalogue(), words.slice(2)) },
+    { name: 'getkeysandflags', since: '7.0.0', summary: 'Tells which arguments of a call are keys, and how it uses them',
+      arity: -4, flags: HELP_FLAGS, categories: ['connection'],
+      run: (_context, words) => keysOf(catalogue(), words.slice(2), true) },
     { name: 'info', syntax: '[command-name]...', since: '2.8.13', summary: 'Gives the arity, flags and key positions of commands',
       arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: describe },
     { name: 'list', syntax: '[FILTERBY:(MODULE:module-name | ACLCAT:category | PATTERN:pattern:pattern)]', since: '7.0.0',

@@ -12,7 +12,7 @@ import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-comman
 import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
 import { isMemorySetting, memoryChange } from './memory-settings.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
-import { SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
+import { COMMAND_LOGS, SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
 const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
 /** They tune how Redis lays out values in memory, and how it finds keys to evict. Quorate chooses that itself, so it accepts them without effect. */
@@ -43,8 +43,10 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['stream-node-max-bytes', String(NODE_BYTES_MAX)],
     ['stream-node-max-entries', String(NODE_ENTRIES_MAX)],
     ['tcp-keepalive', '300'],
-    ['slowlog-log-slower-than', String(registry.slowLog.slowerThanMicroseconds)],
-    ['slowlog-max-len', String(registry.slowLog.lengthMax)],
+    ...COMMAND_LOGS.flatMap(({ of, settings: [threshold, length] }) => [
+      [threshold, String(registry[of].threshold)] as const,
+      [length, String(registry[of].lengthMax)] as const,
+    ]),
     ['timeout', '0'],
   ];
 }
@@ -73,32 +75,27 @@ const set: Handler = ({ environment }, words): Reply => {
     if (!current.has(name) && !LAYOUT_SETTING.test(name))
       return errorReply(`ERR Unknown option or number of arguments for CONFIG SET - '${given[at]}'`);
   }
-  const { slowLog } = environment.registry;
-  let { slowerThanMicroseconds, lengthMax } = slowLog;
+  const logChanges: (() => void)[] = [];
   for (let at = 0; at < given.length; at += 2) {
     const name = given[at]?.toLowerCase() ?? '';
+    const logSetting = COMMAND_LOGS.find((log) => log.settings.some((each) => each === name));
     if (name === NOTIFIED_EVENTS) {
       if (!NotifiedEvents.parse(given[at + 1] ?? ''))
         return notSet(name, "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
-    } else if (name === 'slowlog-log-slower-than') {
-      const microseconds = parseInteger(words[at + 3] ?? Buffer.alloc(0));
-      if (microseconds === null) return notSet(name, "argument couldn't be parsed into an integer");
-      if (microseconds < -1) return notSet(name, `argument must be between -1 and ${2n ** 63n - 1n} inclusive`);
-      slowerThanMicroseconds = microseconds;
-    } else if (name === 'slowlog-max-len') {
-      const length = parseInteger(words[at + 3] ?? Buffer.alloc(0));
-      if (length === null) return notSet(name, "argument couldn't be parsed into an integer");
-      if (length < 0 || length > SLOW_LOG_LENGTH_MAX)
-        return notSet(name, `argument must be between 0 and ${SLOW_LOG_LENGTH_MAX} inclusive`);
-      lengthMax = length;
+    } else if (logSetting) {
+      const [log, isLength] = [environment.registry[logSetting.of], name === logSetting.settings[1]];
+      const value = parseInteger(words[at + 3] ?? Buffer.alloc(0));
+      const [min, max] = isLength ? [0, SLOW_LOG_LENGTH_MAX] : [-1, 2n ** 63n - 1n];
+      if (value === null) return notSet(name, "argument couldn't be parsed into an integer");
+      if (value < min || value > max) return notSet(name, `argument must be between ${min} and ${max} inclusive`);
+      logChanges.push(isLength ? () => log.resize(value) : () => (log.threshold = value));
     } else if (isMemorySetting(name)) {
       const change = memoryChange(name, given[at + 1] ?? '', environment.service.facts());
       if (!change.ok) return notSet(name, change.reason);
     } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1])
       return notSet(name, "can't set immutable config");
   }
-  slowLog.slowerThanMicroseconds = slowerThanMicroseconds;
-  if (lengthMax !== slowLog.lengthMax) slowLog.resize(lengthMax);
+  for (const change of logChanges) change();
   return OK;
 };
 

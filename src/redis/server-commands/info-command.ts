@@ -11,11 +11,12 @@ import type { Reply } from '../../base/reply.ts';
 import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
 import type { ClientRegistry } from '../sessions/client-state.ts';
 import type { NodeFacts } from '../../member/calls/command-service.ts';
-import { COMPATIBLE_REDIS_VERSION } from '../sessions/authentication.ts';
+import { COMPATIBLE_REDIS_VERSION } from '../version.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import type { Handler } from './local-command.ts';
 import { localCommand } from './local-command.ts';
 import { saveFields } from './save-commands.ts';
+import { replicationOffsetOf, roleFields } from './role-command.ts';
 
 type Field = readonly [name: string, value: string | number];
 type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => readonly Field[];
@@ -48,7 +49,14 @@ function clientsFields({ registry, limits }: SessionEnvironment): readonly Field
     ['cluster_connections', 0],
     ['maxclients', limits.clientsMax],
     ['blocked_clients', registry.all().filter(({ isBlocked }) => isBlocked).length],
-    ['tracking_clients', 0],
+    ['tracking_clients', registry.tracking?.clients ?? 0],
+    [
+      'pubsub_clients',
+      registry.all().filter(({ subscriptions }) => Object.values(subscriptions).some(({ size }) => size > 0)).length,
+    ],
+    ['watching_clients', registry.all().filter(({ watchedKeys }) => watchedKeys > 0).length],
+    ['paused_actions', registry.pause.mode ?? 'none'],
+    ['paused_timeout_milliseconds', registry.pause.leftMs],
     ['total_blocking_keys', countKeys(blocked)],
     // XREADGROUP also stops waiting if its key is deleted.
     ['total_blocking_keys_on_nokey', countKeys(blocked.filter(({ definition }) => definition.name === 'xreadgroup'))],
@@ -132,20 +140,24 @@ function statsFields({ registry }: SessionEnvironment, facts: NodeFacts | null):
     ['keyspace_misses', facts?.misses ?? 0],
     ['pubsub_channels', countSubscribed(registry, 'channel')],
     ['pubsub_patterns', countSubscribed(registry, 'pattern')],
+    ['pubsubshard_channels', countSubscribed(registry, 'shard')],
+    ['tracking_total_keys', registry.tracking?.keys ?? 0],
+    ['tracking_total_items', registry.tracking?.items ?? 0],
+    ['tracking_total_prefixes', registry.tracking?.prefixes ?? 0],
     ['total_error_replies', errors],
     ['client_output_buffer_limit_disconnections', registry.slowReadersDisconnected],
   ];
 }
 
-/** Every member accepts writes, so each reports the role `master`. The section `quorate` shows the real leader. */
-function replicationFields(_environment: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
+/** The section `quorate` shows the real leader. */
+function replicationFields(environment: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const others = facts === null ? 0 : facts.voters + facts.learners - 1;
   return [
-    ['role', 'master'],
+    ...roleFields(environment, facts),
     ['connected_slaves', Math.max(0, others)],
     ['master_failover_state', 'no-failover'],
     ['master_replid', facts === null ? '' : createHash('sha1').update(facts.history).digest('hex')],
-    ['master_repl_offset', Math.max(facts?.commitIndex ?? 0, facts?.appliedIndex ?? 0)],
+    ['master_repl_offset', replicationOffsetOf(facts)],
   ];
 }
 
@@ -164,6 +176,15 @@ function commandFields({ registry }: SessionEnvironment): readonly Field[] {
     const times = `usec=${microseconds},usec_per_call=${each.toFixed(2)}`;
     return [`cmdstat_${name}`, `calls=${calls},${times},rejected_calls=${rejected},failed_calls=${failed}`];
   });
+}
+
+function latencyFields({ registry }: SessionEnvironment): readonly Field[] {
+  return [...registry.commands.commands]
+    .filter(([, { calls }]) => calls > 0)
+    .map(([name, { latencies }]) => [
+      `latency_percentiles_usec_${name}`,
+      [50, 99, 99.9].map((percent) => `p${percent}=${latencies.percentile(percent / 100).toFixed(3)}`).join(','),
+    ]);
 }
 
 function errorFields({ registry }: SessionEnvironment): readonly Field[] {
@@ -230,6 +251,7 @@ const sections = new Map([
   section('CPU', processorFields),
   section('Commandstats', commandFields, false),
   section('Errorstats', errorFields),
+  section('Latencystats', latencyFields, false),
   section('Cluster', ({ service }) => [['cluster_enabled', service.cluster ? 1 : 0]]),
   section('Keyspace', keyspaceFields),
   section('Quorate', quorateFields),

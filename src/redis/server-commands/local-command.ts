@@ -9,6 +9,8 @@ import type { Copies } from '../replication/copies.ts';
 import type { TakeOver } from '../replication/replica-link.ts';
 import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
 import { describeCommand, helpSubcommand, helpReply } from '../command-row.ts';
+import type { Address } from '../../base/address-book.ts';
+import { singleServerError } from './single-server.ts';
 
 /** The service of one connection, and what all sessions of a server share. */
 export interface SessionEnvironment {
@@ -17,6 +19,8 @@ export interface SessionEnvironment {
   /** The valid passwords; null if clients need none (rule S19). */
   readonly passwords: () => readonly string[] | null;
   readonly limits: SessionLimits;
+  /** Only on the port that Sentinel announces for replicas: the address of the master. */
+  readonly master?: (() => Address) | undefined;
   /** Called before work that may take about this long (rule S18). */
   readonly expectWork?: ((ms: number) => void) | undefined;
   /** Absent if the session has no member or no socket. */
@@ -103,7 +107,7 @@ export function container(
     const [, word] = words;
     if (word === undefined) return wrongArity(name);
     const chosen = byName.get(word.toString('latin1', 0, UNKNOWN_NAME_LENGTH_MAX).toLowerCase());
-    if (!chosen) return unknownSubcommand(name, word);
+    if (!chosen) return singleServerError(words) ?? unknownSubcommand(name, word);
     if (!fitsArity(chosen.arity, words.length)) return wrongArity(`${name}|${chosen.name}`);
     context.client.lastCommand = `${name}|${chosen.name}`;
     return chosen.run(context, words);

@@ -16,10 +16,12 @@ import { latencyCommand, memoryCommand } from './memory-command.ts';
 import { migrateCommand } from './migrate-command.ts';
 import { saveCommands } from './save-commands.ts';
 import { syncCommands } from './sync-commands.ts';
-import { slowlogCommand } from './slow-log.ts';
+import { commandlogCommand, slowlogCommand } from './slow-log.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import type { ControlCommand } from './control-commands.ts';
 import { controlCommands } from './control-commands.ts';
+import { roleCommand } from './role-command.ts';
+import { lolwutCommand, moduleCommand } from './module-command.ts';
 
 export type SessionCommand = LocalCommand | ControlCommand;
 
@@ -70,6 +72,10 @@ const commands: readonly SessionCommand[] = [
   infoCommand,
   configCommand,
   slowlogCommand,
+  commandlogCommand,
+  roleCommand,
+  moduleCommand,
+  lolwutCommand,
   latencyCommand,
   memoryCommand,
   timeCommand,

@@ -52,6 +52,22 @@ export const memoryCommand = container('server', { ...MEMORY, helpSince: '4.0.0'
   { name: 'stats', since: '4.0.0', summary: 'Lists figures about the memory in use', arity: 2, run: statistics },
 ]);
 
+/** As in Redis, the name of a command with subcommands selects all of them. */
+const histogram: Handler = ({ environment }, words) => {
+  const wanted = new Set(words.slice(2).map((word) => word.toString('latin1', 0, 64).toLowerCase()));
+  const isWanted = (name: string): boolean => wanted.size === 0 || wanted.has(name) || wanted.has(name.split('|')[0] ?? '');
+  const chosen = [...environment.registry.commands.commands].filter(([name, { calls }]) => calls > 0 && isWanted(name));
+  const entries = chosen.map(([name, { calls, latencies }]): [Reply, Reply] => {
+    const buckets = [...latencies.cumulative()].map(([limit, count]) => [integerReply(limit), integerReply(count)] as const);
+    const fields: [Reply, Reply][] = [
+      [bulkReply('calls'), integerReply(calls)],
+      [bulkReply('histogram_usec'), { type: 'map', entries: buckets }],
+    ];
+    return [bulkReply(name), { type: 'map', entries: fields }];
+  });
+  return { type: 'map', entries };
+};
+
 /** Monitoring tools ask for the latency events of Redis, such as forks. There are none here. */
 // prettier-ignore
 export const latencyCommand = container('server', {
@@ -60,6 +76,8 @@ export const latencyCommand = container('server', {
   { name: 'doctor', since: '2.8.13', summary: 'Gives advice on latency',
     arity: 2, flags: ADMIN_FLAGS,
     run: () => ({ type: 'verbatim', text: 'Use SLOWLOG, INFO commandstats and the metrics instead.' }) },
+  { name: 'histogram', syntax: '[command]...', since: '7.0.0', summary: 'Tells how the durations of commands are distributed',
+    arity: -2, flags: ADMIN_FLAGS, run: histogram },
   { name: 'history', syntax: 'event', since: '2.8.13', summary: 'Lists the latency samples of one event',
     arity: 3, flags: ADMIN_FLAGS, run: () => arrayReply([]) },
   { name: 'latest', since: '2.8.13', summary: 'Lists the last latency sample of each event',

@@ -1,4 +1,4 @@
-/** SLOWLOG: the latest commands of this member that took long, from their arrival to their reply. */
+/** SLOWLOG and COMMANDLOG: the latest commands of this member that took long from their arrival to their reply, or were large. */
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { present } from '../../base/assert.ts';
@@ -6,6 +6,7 @@ import { OK, arrayReply, bulkReply, errorReply, integerReply } from '../../base/
 import type { Reply } from '../../base/reply.ts';
 import { ADMIN_FLAGS, container, parseInteger } from './local-command.ts';
 import type { Handler } from './local-command.ts';
+import type { ClientRegistry } from '../sessions/client-state.ts';
 import { withoutSecrets } from '../sessions/shown-command.ts';
 import { commandBytes } from '../../store/command.ts';
 
@@ -15,12 +16,15 @@ const SHOWN_WORD_BYTES_MAX = 128;
 const GET_COUNT = 10;
 
 const LENGTH_DEFAULT = 128;
+const SLOW_MICROSECONDS_DEFAULT = 10_000;
+export const LARGE_BYTES_DEFAULT = 1024 * 1024;
 /** The highest value of `slowlog-max-len`, so that the log needs only a few MiB. */
 export const SLOW_LOG_LENGTH_MAX = 1024;
 
 export interface SlowCommand {
   readonly unixSeconds: number;
-  readonly microseconds: number;
+  /** Microseconds or bytes. */
+  readonly amount: number;
   readonly words: CommandArguments;
   readonly isSummary?: true;
   readonly clientAddress: string;
@@ -44,13 +48,17 @@ function isShort(words: CommandArguments): boolean {
 }
 
 export class SlowLog {
-  /** The setting `slowlog-log-slower-than`. Negative: nothing is logged. */
-  slowerThanMicroseconds = 10_000;
+  /** The smallest amount that is logged, such as `slowlog-log-slower-than`. Negative: nothing is logged. */
+  threshold: number;
   #lengthMax = LENGTH_DEFAULT;
   #next = 0;
   #length = 0;
   /** A ring, by ID. Under overload, every command is slow, so adding one must be cheap. */
   #commands: SlowCommand[] = [];
+
+  constructor(threshold = SLOW_MICROSECONDS_DEFAULT) {
+    this.threshold = threshold;
+  }
 
   get length(): number {
     return this.#length;
@@ -70,8 +78,8 @@ export class SlowLog {
     for (const command of kept) this.#commands[command.id % lengthMax] = { ...command, isSummary: true };
   }
 
-  isSlow(milliseconds: number): boolean {
-    return this.slowerThanMicroseconds >= 0 && milliseconds * 1000 >= this.slowerThanMicroseconds;
+  takes(amount: number): boolean {
+    return amount >= this.threshold && this.threshold >= 0;
   }
 
   add(command: SlowCommand): void {
@@ -106,27 +114,53 @@ export class SlowLog {
 const get: Handler = ({ environment }, words): Reply => {
   if (words.length > 3)
     return errorReply(`ERR unknown subcommand or wrong number of arguments for '${String(words[1])}'. Try SLOWLOG HELP.`);
-  const count = words[2] === undefined ? GET_COUNT : parseInteger(words[2]);
+  return latestReply(environment.registry.slowLog, words[2]);
+};
+
+function latestReply(log: SlowLog, given: Buffer | undefined): Reply {
+  const count = given === undefined ? GET_COUNT : parseInteger(given);
   if (count === null || count < -1) return errorReply('ERR count should be greater than or equal to -1');
-  const commands = environment.registry.slowLog.latest(count === -1 ? SLOW_LOG_LENGTH_MAX : count);
+  const commands = log.latest(count === -1 ? SLOW_LOG_LENGTH_MAX : count);
   return arrayReply(
-    commands.map(({ id, unixSeconds, microseconds, words: shown, clientAddress, clientName }) =>
+    commands.map(({ id, unixSeconds, amount, words: shown, clientAddress, clientName }) =>
       arrayReply([
         integerReply(id),
         integerReply(unixSeconds),
-        integerReply(microseconds),
+        integerReply(amount),
         arrayReply(shown.map((word) => bulkReply(word))),
         bulkReply(clientAddress),
         bulkReply(clientName),
       ]),
     ),
   );
-};
+}
 
-const reset: Handler = ({ environment }) => {
-  environment.registry.slowLog.reset();
+function reset(log: SlowLog): Reply {
+  log.reset();
   return OK;
-};
+}
+
+/** The logs by their type in COMMANDLOG, with the names of their settings. The first of each is the threshold, the second the length. */
+export const COMMAND_LOGS = [
+  { type: 'slow', of: 'slowLog', settings: ['slowlog-log-slower-than', 'slowlog-max-len'] },
+  { type: 'slow', of: 'slowLog', settings: ['commandlog-execution-slower-than', 'commandlog-slow-execution-max-len'] },
+  {
+    type: 'large-request',
+    of: 'largeRequests',
+    settings: ['commandlog-request-larger-than', 'commandlog-large-request-max-len'],
+  },
+  { type: 'large-reply', of: 'largeReplies', settings: ['commandlog-reply-larger-than', 'commandlog-large-reply-max-len'] },
+] as const satisfies readonly { type: string; of: keyof ClientRegistry; settings: readonly [string, string] }[];
+
+/** For a subcommand whose last argument is the type. */
+function withLog(run: (log: SlowLog, words: readonly Buffer[]) => Reply): Handler {
+  return ({ environment }, words) => {
+    const found = COMMAND_LOGS.find(({ type }) => type === words.at(-1)?.toString('latin1', 0, 16).toLowerCase());
+    return found
+      ? run(environment.registry[found.of], words)
+      : errorReply('ERR type should be one of the following: slow, large-request, large-reply');
+  };
+}
 
 const FLAGS = ADMIN_FLAGS.filter((flag) => flag !== 'noscript');
 
@@ -138,5 +172,20 @@ export const slowlogCommand = container('server', {
     arity: -2, flags: FLAGS, access: { revealsData: true }, run: get },
   { name: 'len', since: '2.2.12', summary: 'Counts the recorded slow commands',
     arity: 2, flags: FLAGS, run: ({ environment }) => integerReply(environment.registry.slowLog.length) },
-  { name: 'reset', since: '2.2.12', summary: 'Forgets the recorded slow commands', arity: 2, flags: FLAGS, run: reset },
+  { name: 'reset', since: '2.2.12', summary: 'Forgets the recorded slow commands',
+    arity: 2, flags: FLAGS, run: ({ environment }) => reset(environment.registry.slowLog) },
+]);
+
+const TYPE = '(SLOW | LARGE-REQUEST | LARGE-REPLY)';
+
+// prettier-ignore
+export const commandlogCommand = container('server', {
+  name: 'commandlog', since: '8.1.0', summary: 'Subcommands for the records of slow and of large commands',
+  arity: -2, helpSince: '8.1.0',
+}, [
+  { name: 'get', syntax: `count:int ${TYPE}`, since: '8.1.0', summary: 'Lists the most recent commands of a record',
+    arity: 4, flags: FLAGS, access: { revealsData: true }, run: withLog((log, words) => latestReply(log, words[2])) },
+  { name: 'len', syntax: TYPE, since: '8.1.0', summary: 'Counts the commands of a record',
+    arity: 3, flags: FLAGS, run: withLog(({ length }) => integerReply(length)) },
+  { name: 'reset', syntax: TYPE, since: '8.1.0', summary: 'Empties a record', arity: 3, flags: FLAGS, run: withLog(reset) },
 ]);

@@ -16,9 +16,7 @@ import { assert } from '../../base/assert.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
 import { logDenial } from './denials.ts';
-
-/** The Redis version whose protocol, commands and messages we follow. Clients enable features based on it. */
-export const COMPATIBLE_REDIS_VERSION = '7.2.6';
+import { COMPATIBLE_REDIS_VERSION } from '../version.ts';
 
 const NOT_AUTHENTICATED = errorReply('NOAUTH Authentication required.');
 const HELLO_NOT_AUTHENTICATED = errorReply(
@@ -47,12 +45,16 @@ export function findUser({ environment }: { readonly environment: UserSources },
   return { ...defaultUser, passwordHashes: own ? [...new Set([...own, ...(declared?.passwordHashes ?? [])])] : null };
 }
 
+export function acceptsPassword({ isEnabled, passwordHashes }: User, password: Buffer): boolean {
+  // Compare digests, so that the duration reveals neither the length nor the first wrong byte.
+  const given = Buffer.from(passwordHash(password));
+  return isEnabled && passwordHashes?.some((hash) => timingSafeEqual(given, Buffer.from(hash))) !== false;
+}
+
 /** If it fails, the connection keeps its user. */
 function logIn(context: LocalContext, name: Buffer, password: Buffer): boolean {
   const user = findUser(context, name.toString());
-  // Compare digests, so that the duration reveals neither the length nor the first wrong byte.
-  const given = Buffer.from(passwordHash(password));
-  if (!user?.isEnabled || user.passwordHashes?.some((hash) => timingSafeEqual(given, Buffer.from(hash))) === false) {
+  if (!user || !acceptsPassword(user, password)) {
     logDenial(context, { reason: 'auth', object: 'AUTH', username: shown(name) });
     return false;
   }
@@ -89,18 +91,19 @@ export const hello: Handler = (context, words) => {
   }
   if (!client.authenticated) return HELLO_NOT_AUTHENTICATED;
   client.protocol = protocol;
-  return greeting(client.id, protocol, context.environment.service.cluster !== null);
+  const { service, master } = context.environment;
+  return greeting(client.id, protocol, service.cluster ? 'cluster' : 'standalone', master ? 'replica' : 'master');
 };
 
-function parseProtocol(word: Buffer): 2 | 3 | Reply {
+export function parseProtocol(word: Buffer): 2 | 3 | Reply {
   const text = word.toString('latin1', 0, 32);
   if (!/^(0|-?[1-9][0-9]{0,18})$/.test(text)) return PROTOCOL_NOT_AN_INTEGER;
   if (text === '2') return 2;
   return text === '3' ? 3 : UNSUPPORTED_PROTOCOL;
 }
 
-/** Every member accepts all commands of plain clients, so each one reports itself as a master. */
-function greeting(clientId: number, protocol: 2 | 3, isClusterClient: boolean): Reply {
+/** The reply to HELLO. A sentinel has no role. */
+export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null): Reply {
   const bulk = (text: string): Reply => ({ type: 'bulk', bytes: Buffer.from(text) });
   return {
     type: 'map',
@@ -109,8 +112,8 @@ function greeting(clientId: number, protocol: 2 | 3, isClusterClient: boolean): 
       [bulk('version'), bulk(COMPATIBLE_REDIS_VERSION)],
       [bulk('proto'), { type: 'integer', value: protocol }],
       [bulk('id'), { type: 'integer', value: clientId }],
-      [bulk('mode'), bulk(isClusterClient ? 'cluster' : 'standalone')],
-      [bulk('role'), bulk('master')],
+      [bulk('mode'), bulk(mode)],
+      ...(role === null ? [] : [[bulk('role'), bulk(role)] as const]),
       [bulk('modules'), { type: 'array', items: [] }],
     ],
   };

@@ -47,6 +47,8 @@ export interface ClientServerOptions {
   readonly port: number;
   /** The address for clients of Redis Cluster, if there is one. */
   readonly cluster?: Address | undefined;
+  /** The address that Sentinel announces for replicas, if there is one, and how to find their master. */
+  readonly replica?: (Address & { readonly master: () => Address }) | undefined;
   /** See ClientRegistry. */
   readonly idOffset?: number;
   /** Creates the service for a new connection. */
@@ -66,7 +68,8 @@ export class ClientServer {
   readonly #options: ClientServerOptions;
   readonly #environment: Omit<SessionEnvironment, 'service'>;
   readonly #server: Server;
-  readonly #clusterServer: Server;
+  /** For cluster clients, and for those of replicas. */
+  readonly #furtherServers: readonly (readonly [Server, Address])[];
   readonly #connections = new Set<Connection>();
   readonly #unauthenticated: UnauthenticatedClients;
   readonly #inputTurns: InputTurns;
@@ -95,8 +98,10 @@ export class ClientServer {
     const sockets = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
     this.#server = createServer(sockets, (socket) => this.#accept(socket));
     options.tlsGate?.guard(this.#server);
-    // Its sockets take the same path, and are recognized by their port.
-    this.#clusterServer = createServer(sockets, (socket) => this.#server.emit('connection', socket));
+    // Their sockets take the same path, and are recognized by their port.
+    this.#furtherServers = [options.cluster, options.replica].flatMap((address) =>
+      address ? [[createServer(sockets, (socket) => this.#server.emit('connection', socket)), address] as const] : [],
+    );
   }
 
   /** Number of open connections. */
@@ -114,7 +119,7 @@ export class ClientServer {
   /** Rejects with the system error, for example `EADDRINUSE`. */
   async listen(): Promise<void> {
     await this.#listenOn(this.#server, this.#options);
-    if (this.#options.cluster) await this.#listenOn(this.#clusterServer, this.#options.cluster);
+    for (const [server, address] of this.#furtherServers) await this.#listenOn(server, address);
     this.#checkUnread();
   }
 
@@ -133,7 +138,7 @@ export class ClientServer {
   async close(graceMs: number): Promise<void> {
     if (this.#closing) return;
     this.#closing = true;
-    if (this.#clusterServer.listening) this.#clusterServer.close();
+    for (const [server] of this.#furtherServers) if (server.listening) server.close();
     const stopped = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     const emptied = new Promise<void>((resolve) => {
       this.#whenEmpty = resolve;
@@ -148,6 +153,7 @@ export class ClientServer {
       for (const connection of this.#connections) connection.destroy();
     });
     await emptied;
+    this.registry.pause.end();
     cancelDrain();
     cancel();
     this.#cancelCheck();
@@ -197,6 +203,7 @@ export class ClientServer {
         ...this.#environment,
         takeOver: (onInput) => connection.takeOver(onInput),
         service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
+        master: socket.localPort === this.#options.replica?.port ? this.#options.replica?.master : undefined,
       };
       const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
         authenticated: () => this.#unauthenticated.left(connection),

@@ -5,17 +5,21 @@ import { Permissions } from '../../users/permissions.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { RespVersion } from '../resp/encoder.ts';
 import type { ChannelResult } from '../../member/channels/channel-call.ts';
-import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
+import type { SubscriptionKind, Subscriptions } from '../../member/channels/subscriptions.ts';
 import { AclLog } from '../server-commands/acl-log.ts';
 import type { User } from '../../users/user.ts';
 import { CommandStatistics } from './command-statistics.ts';
 import { Microseconds } from './microseconds.ts';
 import { RecentRate } from './recent-rate.ts';
 import { SharedCalls } from './shared-calls.ts';
-import { SlowLog } from '../server-commands/slow-log.ts';
+import { LARGE_BYTES_DEFAULT, SlowLog } from '../server-commands/slow-log.ts';
 import { UnreadReplies } from './unread-replies.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import { Redirects } from '../tracking/redirects.ts';
+import type { Tracker } from '../tracking/tracker.ts';
+import { TrackingTable } from '../tracking/tracking-table.ts';
+import { ClientPause } from './client-pause.ts';
 
 /** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
 const CHANNEL_LISTING_CALLERS_MAX = 8;
@@ -47,6 +51,12 @@ export interface ClientState {
   /** Set by CLIENT NO-EVICT and NO-TOUCH, and only shown by CLIENT LIST: nothing is evicted here. */
   noEvict: boolean;
   noTouch: boolean;
+  /** Null unless CLIENT TRACKING is on. */
+  tracker: Tracker | null;
+  /** Sends a message that belongs to no command. */
+  push: (message: Reply) => void;
+  /** Whether a write has begun and has no outcome yet, unless it is blocked. */
+  isWriting: () => boolean;
   /** Set by CLIENT REPLY; `skip` suppresses one reply. */
   replies: 'on' | 'off' | 'skip';
   /** Commands queued since MULTI; -1 outside a transaction. */
@@ -78,17 +88,24 @@ export function resetClient(client: ClientState, authenticated: boolean): void {
   client.noTouch = false;
   client.authenticated = authenticated;
   client.user = null;
+  client.tracker?.stop();
 }
 
 export class ClientRegistry {
   /** Differs from those of all other members, even if two have drawn the same offset for IDs. */
   readonly identity: string;
-  readonly #clock: Clock;
+  readonly clock: Clock;
   readonly #startedAtMs: number;
   readonly #clients = new Map<number, ClientState>();
   readonly #microseconds = new Microseconds();
   readonly commands = new CommandStatistics();
   readonly slowLog = new SlowLog();
+  readonly largeRequests = new SlowLog(LARGE_BYTES_DEFAULT);
+  readonly largeReplies = new SlowLog(LARGE_BYTES_DEFAULT);
+  readonly pause: ClientPause;
+  readonly redirects: Redirects;
+  /** Null until a client has used CLIENT TRACKING. */
+  tracking: TrackingTable | null = null;
   /** A listing is expensive for the other members, so callers that wait at the same time share one. */
   readonly listings = new SharedCalls<ChannelResult>();
   /** The same for PUBSUB. The result is null if the member hasn't opened its data. */
@@ -116,7 +133,9 @@ export class ClientRegistry {
   constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0) {
     this.identity = `${idOffset}/${clock.wallMs()}`;
     this.#lastId = idOffset;
-    this.#clock = clock;
+    this.clock = clock;
+    this.pause = new ClientPause(clock);
+    this.redirects = new Redirects(this, clock);
     this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
     this.#startedAtMs = clock.monotonicMs();
     const rate = (): RecentRate => new RecentRate(this.#startedAtMs);
@@ -146,12 +165,12 @@ export class ClientRegistry {
   }
 
   nowMs(): number {
-    return this.#clock.monotonicMs();
+    return this.clock.monotonicMs();
   }
 
   /** The time of this machine, for what it reports about itself. */
   wallMs(): number {
-    return this.#clock.wallMs();
+    return this.clock.wallMs();
   }
 
   /** Log time in microseconds; every call returns a later time. */
@@ -181,6 +200,9 @@ export class ClientRegistry {
       subscriptions: { channel: new Set(), pattern: new Set(), shard: new Set() },
       noEvict: false,
       noTouch: false,
+      tracker: null,
+      push: () => undefined,
+      isWriting: () => false,
       replies: 'on',
       queuedCommands: -1,
       queuedBytes: 0,
@@ -195,6 +217,11 @@ export class ClientRegistry {
     };
     this.#clients.set(client.id, client);
     return client;
+  }
+
+  /** The table may use half as much memory as the subscriptions. */
+  trackingWith({ keyChanges, bytesMax }: Subscriptions): TrackingTable {
+    return (this.tracking ??= new TrackingTable(keyChanges, bytesMax / 2));
   }
 
   /** CONFIG RESETSTAT. */

@@ -6,6 +6,7 @@ import type { ClientRegistry, ClientState } from './client-state.ts';
 import { isAdministrative } from '../server-commands/local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
 import { summaryOf } from '../server-commands/slow-log.ts';
+import type { SlowLog } from '../server-commands/slow-log.ts';
 
 export class CommandReporter {
   readonly #client: ClientState;
@@ -17,11 +18,16 @@ export class CommandReporter {
     this.#registry = registry;
   }
 
-  arrived(name: string, words: CommandArguments): void {
+  arrived(name: string, words: CommandArguments, bytes: number): void {
     this.#client.lastCommand = name;
     this.#client.lastCommandAtMs = this.#registry.nowMs();
     this.#registry.commandsBegun += 1;
     this.#words = words;
+    const { largeRequests } = this.#registry;
+    // `bytes` includes the memory for each argument.
+    if (!largeRequests.takes(bytes)) return;
+    const sentBytes = words.reduce((sum, { length }) => sum + length, 0);
+    if (largeRequests.takes(sentBytes)) this.#log(largeRequests, words, sentBytes);
   }
 
   /** @param mustWait its bytes are stored elsewhere until it can start. Only MONITOR needs all of its words. */
@@ -46,13 +52,14 @@ export class CommandReporter {
   }
 
   /** Returns a function that reports the current command later. */
-  later(): (reply: Reply, isRefused: boolean) => void {
+  later(): (reply: Reply, isRefused: boolean, bytes: number) => void {
     const { lastCommand, lastCommandAtMs } = this.#client;
     const words = this.#words;
     // A command that waits may never end, so MONITOR shows it now.
     const isShown = this.#registry.monitors.size > 0 && mayBlock(lastCommand);
     if (isShown) this.#show(words);
-    return (reply, isRefused) => {
+    return (reply, isRefused, bytes) => {
+      if (this.#registry.largeReplies.takes(bytes)) this.#log(this.#registry.largeReplies, words, bytes);
       if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
       else this.#report(lastCommand, words, reply, this.#registry.nowMs() - lastCommandAtMs, isShown);
     };
@@ -61,16 +68,13 @@ export class CommandReporter {
   #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number, isShown = false): void {
     const { commands, slowLog, monitors } = this.#registry;
     commands.ran(name, reply, milliseconds);
-    if (slowLog.isSlow(milliseconds) && !mayBlock(name)) {
-      slowLog.add({
-        unixSeconds: Math.floor(this.#registry.wallMs() / 1000),
-        microseconds: Math.round(milliseconds * 1000),
-        words,
-        clientAddress: this.#client.address,
-        clientName: this.#client.name,
-      });
-    }
+    if (slowLog.takes(milliseconds * 1000) && !mayBlock(name)) this.#log(slowLog, words, Math.round(milliseconds * 1000));
     if (monitors.size > 0 && !isShown && !isAdministrative(name)) this.#show(words);
+  }
+
+  #log(log: SlowLog, words: CommandArguments, amount: number): void {
+    const { address: clientAddress, name: clientName } = this.#client;
+    log.add({ unixSeconds: Math.floor(this.#registry.wallMs() / 1000), amount, words, clientAddress, clientName });
   }
 
   #show(words: CommandArguments): void {
@@ -82,5 +86,5 @@ export class CommandReporter {
 
 /** Whether a command takes long because it waits for something, not because it is slow. */
 function mayBlock(name: string): boolean {
-  return name === 'wait' || commandTable.get(name)?.flags.includes('blocking') === true;
+  return name === 'wait' || name === 'waitaof' || commandTable.get(name)?.flags.includes('blocking') === true;
 }

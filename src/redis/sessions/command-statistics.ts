@@ -5,11 +5,13 @@ import type { TransactionOperation } from '../../store/operation.ts';
 import { IMPORT_KEY_PREFIX } from '../../base/import-keys.ts';
 import type { Reply } from '../../base/reply.ts';
 import { needsOneShard } from '../shards/all-shards.ts';
+import { LatencyHistogram } from './latency-histogram.ts';
 
 export interface CommandCounts {
   calls: number;
   /** Total time from the arrival of the commands to their replies, including replication. */
   milliseconds: number;
+  readonly latencies: LatencyHistogram;
   /** Rejected before they ran: wrong number of arguments, not authenticated, no leader. */
   rejected: number;
   /** Ran and returned an error. */
@@ -65,6 +67,7 @@ export class CommandStatistics {
     const counts = this.#countsOf(name);
     counts.calls += 1;
     counts.milliseconds += milliseconds;
+    counts.latencies.add(milliseconds * 1000);
     if (reply.type !== 'error') return;
     counts.failed += 1;
     this.#noteError(reply.message, commandTable.get(name)?.categories.includes('scripting') === true);
@@ -84,7 +87,7 @@ export class CommandStatistics {
   #countsOf(name: string): CommandCounts {
     const known = this.#commands.get(name);
     if (known) return known;
-    const counts = { calls: 0, milliseconds: 0, rejected: 0, failed: 0 };
+    const counts = { calls: 0, milliseconds: 0, latencies: new LatencyHistogram(), rejected: 0, failed: 0 };
     this.#commands.set(name, counts);
     return counts;
   }

@@ -22,7 +22,7 @@ const OVERTAKEN: Failure = { type: 'refused', code: 'LOADING', message: 'a later
 /** The place of a command's reply, and the function that counts the command. */
 export interface ReplyPlace {
   readonly slot: ReplySlot;
-  readonly report: (reply: Reply, isRefused: boolean) => void;
+  readonly report: (reply: Reply, isRefused: boolean, bytes: number) => void;
 }
 
 interface Call {
@@ -72,6 +72,10 @@ export class DirectCalls {
 
   get isEmpty(): boolean {
     return this.#count === 0;
+  }
+
+  get hasWrites(): boolean {
+    return this.#batches.some(({ hasWrites }) => hasWrites);
   }
 
   /** Whether further commands should wait for these. */

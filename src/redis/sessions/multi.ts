@@ -39,6 +39,8 @@ export interface OrderedCalls {
   inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void;
   /** Returns the callback to pass to the service; `reply` converts the outcome to a reply. */
   begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
+  /** For a transaction that has just begun: tracks its keys for client-side caching. Returns the callback to use instead of `done`. */
+  track(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback;
   /** Parses no further command until the returned function is called. */
   pause(): () => void;
   /** Closes the connection once the open commands are answered. */
@@ -65,6 +67,10 @@ export class SessionTransactions {
   /** True between MULTI and EXEC. */
   get isOpen(): boolean {
     return this.#transaction !== null;
+  }
+
+  get hasWrites(): boolean {
+    return this.#transaction?.hasWrites === true;
   }
 
   /** The number of the database that the next command will run in. */
@@ -229,11 +235,12 @@ export class SessionTransactions {
     this.#environment.registry.commands.note(operation, this.#client);
     // Queued commands such as SELECT or SUBSCRIBE only run when the outcome arrives, and later commands depend on them.
     const proceed = transaction.hasLocal ? this.#calls.pause() : null;
-    this.#service.write(operation, (outcome) => {
+    const finish: OutcomeCallback = (outcome) => {
       // Neither the session nor its client knows which database or user applies now.
       if (proceed && outcome.type === 'unknown') this.#calls.end();
       done(outcome);
       proceed?.();
-    });
+    };
+    this.#service.write(operation, this.#calls.track(operation.commands, transaction.mayChangeTracking, finish));
   }
 }

@@ -19,6 +19,7 @@ interface PostponedRead {
   readonly command: () => Command;
   readonly done: OutcomeCallback;
   readonly isReserved: boolean;
+  readonly beforeRun: (() => void) | undefined;
 }
 
 export class SessionReads {
@@ -43,7 +44,7 @@ export class SessionReads {
   }
 
   /** @param isReserved whether there is room for the reply, because the session has waited for it before the command started */
-  read(command: Command, done: OutcomeCallback, isReserved: boolean): void {
+  read(command: Command, done: OutcomeCallback, isReserved: boolean, beforeRun?: () => void): void {
     this.#open += 1;
     const { service } = this.#environment;
     service.read(
@@ -53,11 +54,14 @@ export class SessionReads {
         if (this.#hasRoom) this.#useRoom();
         const isCrowded = outcome.type === 'refused' && outcome.code === CROWDED;
         if (isCrowded || (outcome.type === 'replied' && this.#postponed.length > 0))
-          this.#postponed.push({ command: keepCommand(command, true), done, isReserved });
+          this.#postponed.push({ command: keepCommand(command, command.onCall === null), done, isReserved, beforeRun });
         else done(outcome);
         this.resume();
       },
-      () => this.#replyBytesMax(isReserved),
+      () => {
+        beforeRun?.();
+        return this.#replyBytesMax(isReserved);
+      },
     );
   }
 
@@ -71,7 +75,8 @@ export class SessionReads {
       if (this.#isClosed) return;
       this.#hasRoom = true;
       unread.reserve(REPLY_BYTES_MAX);
-      for (const { command, done, isReserved } of this.#postponed.splice(0)) this.read(command(), done, isReserved);
+      for (const { command, done, isReserved, beforeRun } of this.#postponed.splice(0))
+        this.read(command(), done, isReserved, beforeRun);
     });
   }
 

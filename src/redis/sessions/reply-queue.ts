@@ -2,6 +2,7 @@
  * Sends replies in the order of their commands, in whatever order the outcomes arrive (rule S14). Each is encoded in the protocol
  * version that was active when its command started.
  */
+import { present } from '../../base/assert.ts';
 import { freeMemory } from '../../base/free-memory.ts';
 import type { Reply } from '../../base/reply.ts';
 import { ReplyEncoder } from '../resp/encoder.ts';
@@ -22,6 +23,8 @@ export interface ReplySlot {
   /** The size of a reply that was appended behind an open command; otherwise 0. */
   waitingBytes: number;
   next: ReplySlot | null;
+  /** Called right after the reply is encoded. */
+  afterwards: (() => void) | null;
 }
 
 export class ReplyQueue {
@@ -47,9 +50,14 @@ export class ReplyQueue {
     return this.#encoder.length;
   }
 
+  /** The place that was just reserved. */
+  get newest(): ReplySlot {
+    return present(this.#last, 'a command has begun');
+  }
+
   /** Reserves the next place in the order; `fill` fills it. */
   reserve(protocol: Protocol): ReplySlot {
-    const slot: ReplySlot = { reply: null, protocol, waitingBytes: 0, next: null };
+    const slot: ReplySlot = { reply: null, protocol, waitingBytes: 0, next: null, afterwards: null };
     if (this.#last) this.#last.next = slot;
     else this.#first = slot;
     this.#last = slot;
@@ -79,6 +87,7 @@ export class ReplyQueue {
       this.#waitingBytes -= first.waitingBytes;
       // The slot may stay in memory, and must not keep a long value or later slots there.
       first.reply = first.next = null;
+      first.afterwards?.();
     }
     if (this.#first === null) this.#last = null;
   }

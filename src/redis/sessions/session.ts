@@ -13,7 +13,7 @@ import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
 import { SessionAccess, TOO_MANY_UNAUTHENTICATED } from './access.ts';
-import type { Outcome, CommandFacts } from '../../member/calls/command-service.ts';
+import type { Outcome, OutcomeCallback, CommandFacts } from '../../member/calls/command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
@@ -42,6 +42,7 @@ import { textOf } from '../../store/arguments.ts';
 import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { RefusedCommand } from '../command-table.ts';
 import type { User } from '../../users/user.ts';
+import { singleServerError } from '../server-commands/single-server.ts';
 
 const READING = Buffer.from('evalsha_ro');
 
@@ -96,6 +97,8 @@ export class ClientSession {
   #advancing = false;
   /** The current command gets no reply (CLIENT REPLY). */
   #isSilent = false;
+  /** Ends the wait for the end of CLIENT PAUSE. */
+  #cancelPause: (() => void) | null = null;
 
   constructor(client: ClientState, environment: SessionEnvironment, carrier: SessionTransport) {
     this.client = client;
@@ -108,6 +111,7 @@ export class ClientSession {
       answer: (reply) => this.#answerControl(reply),
       inOrder: (...call) => this.#inOrder(...call),
       begin: (...call) => this.#begin(...call),
+      track: (...call) => this.#trackTransaction(...call),
       pause: () => this.#pauseBefore(() => undefined),
       end: () => (this.#ending = true),
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
@@ -131,6 +135,8 @@ export class ClientSession {
     });
     this.#parser.authenticated = client.authenticated;
     this.#parser.room = this.#room = new InputRoom(environment);
+    client.push = (message) => this.#push(message);
+    client.isWriting = () => this.#held?.phase === 'write' || this.#direct.hasWrites || this.#waits.hasOpenWrites;
     client.heldBytes = () => this.#parser.heldBytes;
     client.unreadBytes = () => (this.#disconnected ? 0 : this.#unreadBytes);
     client.disconnectSlowReader = () => this.#cutOff('slow-reader');
@@ -203,6 +209,8 @@ export class ClientSession {
     this.#disconnected = true;
     this.#ending = true;
     this.#held = null;
+    this.#cancelPause?.();
+    this.client.tracker?.stop();
     this.#parser.close();
     this.#transactions.leave();
     this.#channels.close();
@@ -309,7 +317,17 @@ export class ClientSession {
     const expectedMs = Math.max(words.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
     if (expectedMs >= BUSY_NOTICE_MS) this.#environment.expectWork?.(expectedMs);
     const name = commandNameOf(first);
-    this.#reporter.arrived(name, words);
+    const { pause } = this.#environment.registry;
+    if (
+      pause.mode !== null &&
+      client.authenticated &&
+      pause.holds(name, words, name === 'exec' && this.#transactions.hasWrites)
+    ) {
+      this.#cancelPause = pause.whenOver(this.#pauseBefore(() => this.#execute(words)));
+      return;
+    }
+    this.#reporter.arrived(name, words, bytes);
+    client.tracker?.beforeCommand(name);
     this.#isSilent = client.replies !== 'on';
     if (client.replies === 'skip') client.replies = 'on';
     const command = sessionCommand(name, words);
@@ -349,7 +367,12 @@ export class ClientSession {
     this.#inOrder('alone', 0, 0, () => {
       const own = command.run(this.#context, words);
       const done = this.#begin('alone', 0, 0, outcomeReply);
-      ask(own, (reply) => done({ type: 'replied', reply }));
+      // Later commands may depend on it, as CLIENT CACHING does on CLIENT TRACKING.
+      const proceed = this.#pauseBefore(() => undefined);
+      ask(own, (reply) => {
+        done({ type: 'replied', reply });
+        proceed();
+      });
     });
   }
 
@@ -362,12 +385,12 @@ export class ClientSession {
 
   #executeData(words: Words, bytes: number): void {
     const prepared = prepareFor(this.#environment.service.commandFacts(), words, this.#transactions.database, this.client.user);
-    if (prepared.type === 'unknown') this.#reject(prepared.reply, null);
+    if (prepared.type === 'unknown') this.#reject(singleServerError(words) ?? prepared.reply, null);
     else if (!this.client.authenticated) this.#reject(NOT_AUTHENTICATED);
     else if (prepared.type === 'wrong-arity') this.#reject(prepared.reply);
     // As in Redis, EXEC reports other errors for that command alone.
     else if (prepared.type === 'invalid' && this.#transactions.isOpen) this.#transactions.queueLocal(() => prepared.reply, words);
-    else if (prepared.type === 'invalid') this.#answerRun(prepared.reply);
+    else if (prepared.type === 'invalid') this.#answerRun(singleServerError(words) ?? prepared.reply);
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
@@ -381,9 +404,12 @@ export class ClientSession {
     const copiedBytes = isBlocking ? 0 : copiedBytesMax(readKeyCount(prepared));
     const mustWait = unread.mustWait(copiedBytes);
     this.#reporter.prepared(prepared, mustWait);
-    const mayRun = !isBlocking && !mustWait && this.#window.isEmpty && !unread.isCrowded;
+    const isTracked = this.client.tracker?.concerns(prepared) === true;
+    const mayRun = !isBlocking && !mustWait && !isTracked && this.#window.isEmpty && !unread.isCrowded;
     if (mayRun && this.#direct.tryRun(prepared, bytes, this.client.lastCommandAtMs)) return;
-    const phase = isBlocking ? 'alone' : phaseOf(prepared);
+    // Behind writes, a script would go to the leader, and this member wouldn't see which keys it reads.
+    const isAlone = isBlocking || (isTracked && prepared.definition.isScript && prepared.action.type === 'read');
+    const phase = isAlone ? 'alone' : phaseOf(prepared);
     // Most commands start at once, which needs no closures.
     if (!mustWait && this.#admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
     else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
@@ -405,10 +431,28 @@ export class ClientSession {
     const { service } = this.#environment;
     const isWrite = command.action.type === 'write';
     const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite);
-    if (mayWait(command)) this.#waits.block(command, done);
-    else if (isWrite) service.write(command, done);
-    else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);
-    else this.#reads.read(command, done, copiedBytes > 0);
+    const { tracker } = this.client;
+    if (mayWait(command)) {
+      // Invalidations would have to wait for its reply, possibly for ever.
+      if (tracker?.concerns(command)) this.#replies.newest.afterwards = () => tracker.invalidateReads([command]);
+      this.#waits.block(command, done);
+      return;
+    }
+    const remember = tracker?.track([command], this.#replies.newest);
+    if (!isWrite && !this.#window.hasWrites) {
+      this.#reads.read(command, done, copiedBytes > 0, remember);
+      return;
+    }
+    remember?.();
+    if (isWrite) service.write(command, tracker?.writing([command], false, done) ?? done);
+    else service.write({ type: 'read-after-write', command }, done);
+  }
+
+  #trackTransaction(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {
+    const { client } = this;
+    if (mayChangeTracking) this.#replies.newest.afterwards = () => client.tracker?.invalidateReads(commands);
+    else client.tracker?.track(commands, this.#replies.newest)();
+    return client.tracker?.writing(commands, true, done) ?? done;
   }
 
   /** Reserves a place for the reply; the returned callback fills it and continues with waiting commands. */
@@ -443,7 +487,7 @@ export class ClientSession {
 
   #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
     const { limits, registry } = this.#environment;
-    report(reply, isRefused);
+    report(reply, isRefused, bytes);
     if (this.#disconnected) return;
     // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
     if (this.#unreadBytes - this.#direct.replyBytes > limits.clientUnreadBytesMax) this.#cutOff('slow-reader');

@@ -36,6 +36,9 @@ function nameOf([name]: CommandArguments): string {
 export class Transaction {
   /** The number of the database for the next queued command. A queued SELECT changes it. */
   database: number;
+  hasWrites = false;
+  /** It has CLIENT TRACKING or CACHING, which only run after its reads. */
+  mayChangeTracking = false;
   readonly #isFormat2: boolean;
   #queued: Queued[] = [];
   #length = 0;
@@ -105,6 +108,7 @@ export class Transaction {
     const bytes = commandBytes(command.arguments);
     if (!this.#queue({ type: 'data', command: packCommand(command) }, bytes)) return false;
     this.#dataBytes += bytes;
+    this.hasWrites ||= command.action.type === 'write';
     this.#readKeys += readKeyCount(command);
     return true;
   }
@@ -113,6 +117,7 @@ export class Transaction {
   queueLocal(run: () => Reply, words: CommandArguments): boolean {
     this.#hasLocal = true;
     const name = nameOf(words);
+    this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
     const database = name === 'select' ? parseDatabase(words[1]) : null;
     if (typeof database === 'number') this.database = database;
     const kept = words.map((word) => Buffer.from(word));

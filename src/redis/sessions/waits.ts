@@ -1,7 +1,7 @@
-/** WAIT, and commands that wait for an element, such as BLPOP. A connection has at most one of them at a time. */
+/** WAIT, WAITAOF, and commands that wait for an element, such as BLPOP. A connection has at most one of them at a time. */
 import type { Command } from '../../store/command.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
-import { errorReply, integerReply } from '../../base/reply.ts';
+import { arrayReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ClientState } from './client-state.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
@@ -15,14 +15,22 @@ const LAST_WAIT_MS = 1000;
 interface WaitArguments {
   readonly replicas: number;
   readonly timeoutMs: number;
+  /** WAITAOF also counts the leader. A write is only acknowledged once it is on disk. */
+  readonly reply: (replicas: number, isKnown?: boolean) => Reply;
 }
 
-function parseWait([, replicas, timeout]: readonly Buffer[]): WaitArguments | Reply {
+function parseWait(words: readonly Buffer[]): WaitArguments | Reply {
+  const [replicas, timeout] = words.slice(-2);
+  const local = words.length === 4 ? words[1] : undefined;
+  if (local && parseInteger(local) === null) return NOT_AN_INTEGER;
+  if (local && !['0', '1'].includes(local.toString())) return errorReply('ERR value is out of range, value must between 0 and 1');
+  const reply = (held: number, isKnown = true): Reply =>
+    local ? arrayReply([integerReply(Number(isKnown)), integerReply(held)]) : integerReply(held);
   const count = replicas === undefined ? null : parseInteger(replicas);
   if (count === null) return NOT_AN_INTEGER;
   const timeoutMs = timeout === undefined ? null : parseInteger(timeout);
   if (timeoutMs === null) return errorReply('ERR timeout is not an integer or out of range');
-  return timeoutMs < 0 ? errorReply('ERR timeout is negative') : { replicas: count, timeoutMs };
+  return timeoutMs < 0 ? errorReply('ERR timeout is negative') : { replicas: count, timeoutMs, reply };
 }
 
 export class SessionWaits {
@@ -31,6 +39,7 @@ export class SessionWaits {
   readonly #calls: OrderedCalls;
   #isLast = false;
   #writesBegun = 0;
+  #writesEnded = 0;
   #newestAcknowledged = 0;
   #newestUnknown = 0;
   /** Cancels a WAIT. */
@@ -47,6 +56,10 @@ export class SessionWaits {
   /** As in Redis, no later command runs meanwhile. */
   get isWaiting(): boolean {
     return this.#client.isBlocked || this.#client.blockedCommand !== null;
+  }
+
+  get hasOpenWrites(): boolean {
+    return this.#writesEnded < this.#writesBegun && this.#client.blockedCommand === null;
   }
 
   /** Call when reading pauses. The session then wouldn't notice that the client has left, and would take an element for nobody. */
@@ -72,6 +85,7 @@ export class SessionWaits {
   }
 
   endWrite(write: number, outcome: Outcome['type']): void {
+    this.#writesEnded += 1;
     if (outcome === 'replied') this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write);
     else if (outcome === 'unknown') this.#newestUnknown = Math.max(this.#newestUnknown, write);
   }
@@ -79,7 +93,7 @@ export class SessionWaits {
   /** As in Redis, WAIT never blocks inside a transaction. */
   replyAtOnce(words: readonly Buffer[]): Reply {
     const wait = parseWait(words);
-    return 'type' in wait ? wait : integerReply(this.#service.facts()?.replicasPerWrite ?? 0);
+    return 'type' in wait ? wait : wait.reply(this.#service.facts()?.replicasPerWrite ?? 0);
   }
 
   /** Returns how many other members have the client's writes; 0 if the outcome of the newest one is unknown. */
@@ -90,12 +104,12 @@ export class SessionWaits {
       return;
     }
     this.#calls.inOrder('alone', 0, 0, () => {
-      if (this.#newestUnknown > this.#newestAcknowledged) this.#calls.answer(integerReply(0));
+      if (this.#newestUnknown > this.#newestAcknowledged) this.#calls.answer(wait.reply(0, false));
       else this.#beginWait(wait, this.#calls.begin('read', 0, 0, outcomeReply));
     });
   }
 
-  #beginWait({ replicas, timeoutMs }: WaitArguments, done: OutcomeCallback): void {
+  #beginWait({ replicas, timeoutMs, reply }: WaitArguments, done: OutcomeCallback): void {
     this.#client.isBlocked = true;
     let isAnswered = false;
     const wait = (waitMs: number): void => {
@@ -104,7 +118,7 @@ export class SessionWaits {
         if (isAnswered) return;
         isAnswered = true;
         this.#client.isBlocked = false;
-        done({ type: 'replied', reply: integerReply(held) });
+        done({ type: 'replied', reply: reply(held) });
       });
     };
     const lastWaitMs = timeoutMs === 0 ? LAST_WAIT_MS : Math.min(timeoutMs, LAST_WAIT_MS);

@@ -48,7 +48,12 @@ export class RoutedCalls implements CommandService, DispatchRules {
     this.#node = node;
     this.#local = node.connectLocally();
     this.#dispatcher = new Dispatcher(node, this.#local, this);
-    this.cluster = isClusterClient ? { readsFromFollowers: false, describe: (done) => this.#describe(done) } : null;
+    const cluster: ClusterClient = {
+      readsFromFollowers: false,
+      describe: (done) => this.#describe(done),
+      readAllShards: (command, done) => this.#runOnAll(command, { type: 'read', command }, done),
+    };
+    this.cluster = isClusterClient ? cluster : null;
   }
 
   leaderFor(command: Command): Leader | null {
@@ -143,6 +148,11 @@ export class RoutedCalls implements CommandService, DispatchRules {
       default:
         return null;
     }
+  }
+
+  reachShards(done: () => void): boolean {
+    if (this.#sharded()) this.#describe(() => done());
+    return this.#sharded() !== null;
   }
 
   forgetWatches(): void {

@@ -75,3 +75,16 @@ test('with the S3 API, a binding has the variables of the AWS SDKs', () => {
   });
   expect(bindingValues(clusterWith({}), 'app', 'abc', '')).not.toHaveProperty('AWS_ACCESS_KEY_ID');
 });
+
+test('Sentinel opens two ports in shard 0, and changes no pod while it is disabled', () => {
+  const sentinel = (enabled: boolean) => ({ interfaces: { sentinel: { enabled, masterNames: ['orders', 'jobs'] } } });
+  const cluster = clusterWith(sentinel(true));
+  expect(portsIn(podTemplate(cluster, settings))).toEqual([6379, 6380, 7946, 8080, 26_379, 6381]);
+  for (const [name, value] of Object.entries({ SENTINEL_PORT: 26_379, REPLICA_PORT: 6381, SENTINEL_MASTER_NAMES: 'orders,jobs' }))
+    expect(JSON.stringify(podTemplate(cluster, settings))).toContain(`{"name":"QUORATE_${name}","value":"${value}"}`);
+  expect(portsIn(clientService(cluster))).toEqual([6379, 6380, 26_379]);
+  expect(portsIn(membersService(cluster))).toEqual([7946, 8080, 6379, 6380, 26_379, 6381]);
+  expect(portsIn(networkPolicy(cluster))).toEqual([7946, 6379, 6380, 26_379, 6381, 8080]);
+  expect(podTemplate(clusterWith(sentinel(false)), settings)).toEqual(podTemplate(clusterWith({}), settings));
+  expect(podTemplate(clusterWith(sentinel(true), 1), settings)).toEqual(podTemplate(clusterWith({}, 1), settings));
+});

@@ -22,7 +22,11 @@ describe('CLIENT', () => {
       'CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type none',
       "-ERR unknown subcommand 'MAINT_NOTIFICATIONS'. Try CLIENT HELP.",
     ],
-    ['CLIENT TRACKING ON', "-ERR unknown subcommand 'TRACKING'. Try CLIENT HELP."],
+    ['CLIENT NOTHING ON', "-ERR unknown subcommand 'NOTHING'. Try CLIENT HELP."],
+    ['CLIENT IMPORT-SOURCE ON', expect.stringMatching(/^-ERR CLIENT IMPORT-SOURCE .*`quorate import`/)],
+    ['replicaof host 6379', expect.stringMatching(/^-ERR REPLICAOF .*`quorate import`/)],
+    ['SCRIPT DEBUG YES', expect.stringMatching(/^-ERR SCRIPT DEBUG .*EVAL_RO/)],
+    ['CLIENT PAUSE 10', expect.stringMatching(/^-ERR .*feature level 2/)],
   ])('%s', (line, expected) => {
     const client = new Conversation();
     expect(client.say(line).heard()).toEqual([expected]);
