@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { MASTER_NAME_LIST, PORTS, READ_MODES, REPLICAS_TO_ACK_MAX, SHARDS_MAX } from './constants.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { evictionSettings } from './eviction-field.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
@@ -133,6 +134,11 @@ export const nodeSettings = z.strictObject({
     .nullable()
     .default(null)
     .describe('memory that the process may use, in bytes; the default limits are derived from it; 512 MiB by default'),
+  databases: wholeNumber(DATABASES_MIN, DATABASES_MAX)
+    .optional()
+    .describe(
+      `how many databases clients can select, from ${DATABASES_MIN} (the default) to ${DATABASES_MAX}; those with keys always stay available`,
+    ),
   eviction: evictionSettings.optional(),
   limits: limits.partial().default({}),
 });

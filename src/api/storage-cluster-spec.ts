@@ -4,6 +4,7 @@
  * an older CRD or without validation. Features that this version does not support are rejected with a reason, never ignored.
  */
 import * as z from 'zod';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
 import { evictionField } from './eviction-field.ts';
@@ -330,6 +331,11 @@ export const storageClusterSpecSchema = field(
           }))
           .prefault({}),
         'Limits of each member.',
+      ),
+      databases: field(
+        z.int().min(DATABASES_MIN).max(DATABASES_MAX).optional(),
+        'How many Redis databases clients can select; 16 by default. Lowering it deletes nothing. A change restarts the members one by one. More than 16 need feature level 2.',
+        { format: 'int32' },
       ),
       eviction: evictionField,
       podTemplate: field(podTemplateSchema.prefault({}), "Changes to the operator's template for the members' pods."),

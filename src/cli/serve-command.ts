@@ -12,6 +12,7 @@ import { BUILD_VERSION } from '../base/build.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { EVICTION_POLICIES } from '../base/eviction-policy.ts';
 import { anotherDatabase, anotherPrefix, dataLimitOf, evictionOf, memorySize } from './cache-options.ts';
 import type { CacheOptions } from './cache-options.ts';
@@ -56,6 +57,7 @@ interface ServeOptions extends CacheOptions {
   readonly clusterPort?: number;
   readonly sentinelPort?: number;
   readonly sentinelMasterNames?: string;
+  readonly databases?: number;
   readonly reads?: string;
   readonly scriptSecondsMax?: number;
   readonly loglevel: string;
@@ -83,6 +85,11 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--cluster-port <PORT>', 'also answer clients of Redis Cluster', port)
     .option('--sentinel-port <PORT>', `also answer Sentinel clients, usually on ${PORTS.sentinel}`, port)
     .option('--sentinel-master-names <NAMES>', 'their names for the master, with commas (default: mymaster)', masterNames)
+    .option(
+      '--databases <COUNT>',
+      `how many databases clients can select (default: ${DATABASES_MIN})`,
+      wholeNumber(DATABASES_MIN, DATABASES_MAX),
+    )
     .option('--reads <Quorum|Lease>', 'Lease is faster, but relies on clocks (default: Quorum)', oneOf(...READ_MODES))
     .option('--script-seconds-max <SECONDS>', 'stop and undo a script after this time (default: 30)', wholeNumber(1, 3600))
     .option('--loglevel <LEVEL>', 'what members log', oneOf('debug', 'info', 'warn', 'error'), 'warn')
@@ -177,6 +184,7 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     memoryBytes,
     join: options.join ?? null,
     logLevel: options.loglevel,
+    databases: options.databases,
     reads: options.reads,
     scriptMsMax: options.scriptSecondsMax && options.scriptSecondsMax * 1000,
   };

@@ -76,6 +76,9 @@ class BatchWriter {
     try {
       this.#connection ??= await this.#parts.open();
       const connection = this.#connection;
+      // If a SELECT in the batch failed, the keys after it would replace those of another database.
+      const highest = problemOf(await connection.ask(['SELECT', String(Math.max(...batch.map(({ database }) => database)))]));
+      if (highest !== null) return highest;
       const replies = await Promise.all([...wordsFor(batch)].map((words) => connection.ask(words)));
       return replies.map(problemOf).find((problem) => problem !== null) ?? null;
     } catch (error) {

@@ -180,7 +180,8 @@ export class TargetWriter {
     try {
       const connection = await this.#ready();
       if (connection === null) {
-        for (const { key } of commands) this.#report(key, `the target has no database ${this.#database}`);
+        for (const { key } of commands)
+          this.#report(key, `the target has no database ${this.#database}; raise spec.databases or --databases`);
         return { type: 'done' };
       }
       await this.#watchMarker(connection);

@@ -168,7 +168,7 @@ export class RunningMember implements PeerHandler {
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
-    opened.state.superviseBy(this.watchdog, limits.dataBytesMax);
+    opened.state.superviseBy(this.watchdog, limits.dataBytesMax, parts.config.databases);
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
     this.leader = new Leader(leaderParts);
@@ -511,7 +511,7 @@ export class RunningMember implements PeerHandler {
   }
 
   #onSnapshot(snapshot: ReceivedSnapshot): void {
-    snapshot.state.superviseBy(this.watchdog, this.#parts.config.limits.dataBytesMax);
+    snapshot.state.superviseBy(this.watchdog, this.#parts.config.limits.dataBytesMax, this.#parts.config.databases);
     const installed = this.replica.offerSnapshot(snapshot);
     const { base } = snapshot;
     this.#parts.log.info(

@@ -36,6 +36,7 @@ export interface StoreSettings {
   /** The Redis address of a member on another machine. */
   readonly join: Address | null;
   readonly logLevel: string;
+  readonly databases: number | undefined;
   readonly reads: string | undefined;
   readonly sentinelMasterNames?: string | undefined;
   readonly scriptMsMax: number | undefined;
@@ -216,7 +217,8 @@ export class LocalStore {
 
   /** Members read the list of peers again when it changes. */
   #writeFiles(): void {
-    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction } = this.#settings;
+    const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction, databases } =
+      this.#settings;
     const { members } = this.#discovery;
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
@@ -238,7 +240,7 @@ export class LocalStore {
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
         ...{ sentinelPort: ports.sentinel, replicaPort: ports.replica, sentinelMasterNames: this.#settings.sentinelMasterNames },
         ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
-        ...{ reads, eviction, limits: { scriptMsMax, dataBytesMax } },
+        ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };
       folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);
     }

@@ -11,7 +11,7 @@ import type { ByteWriter } from '../base/bytes.ts';
 import { SPACE_NAMES } from '../base/space.ts';
 import type { WaiterId } from './announcement.ts';
 import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
-import { DATABASES } from './database.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { Key } from './key.ts';
 import type { Batch, Operation, Origin, WatchedKey } from './operation.ts';
 import { SORT_KEYS } from './page.ts';
@@ -35,6 +35,8 @@ const SHARD = 8;
 const SPACE = 9;
 const FORGET_HISTORY = 10;
 const EVICTION = 14;
+/** Followed by the number of a database that doesn't fit into an opcode, and by the command. Only from feature level 2 on. */
+const IN_DATABASE = 15;
 
 /** The upper four bits of a command's opcode are the number of its database. */
 const OPCODE_BYTES = 2;
@@ -156,8 +158,8 @@ function operationBytes(operation: Operation): number {
   }
 }
 
-function encodedCommandBytes({ arguments: parts, keys }: Command): number {
-  let bytes = OPCODE_BYTES + 4 + keys.length * INTEGER_BYTES;
+function encodedCommandBytes({ arguments: parts, keys, database }: Command): number {
+  let bytes = OPCODE_BYTES + 4 + keys.length * INTEGER_BYTES + (database < DATABASES_MIN ? 0 : OPCODE_BYTES + 1);
   for (let at = 1; at < parts.length; at += 1) bytes += 4 + (parts[at]?.length ?? 0);
   return bytes;
 }
@@ -178,7 +180,10 @@ function writeCommand(
   offset: number,
   gaps: Gap[] | null,
 ): number {
-  let next = buffer.writeUInt16LE(definition.opcode | (database << DATABASE_SHIFT), offset);
+  let next =
+    database < DATABASES_MIN
+      ? buffer.writeUInt16LE(definition.opcode | (database << DATABASE_SHIFT), offset)
+      : buffer.writeUInt16LE(definition.opcode, buffer.writeUInt8(database, buffer.writeUInt16LE(IN_DATABASE, offset)));
   next = buffer.writeUInt32LE(parts.length - 1, next);
   let keysWritten = 0;
   for (let at = 1; at < parts.length; at += 1) {
@@ -312,8 +317,8 @@ function readWaiter(cursor: Cursor): WaiterId {
 }
 
 function readCommand(cursor: Cursor, catalog: Catalog, code: number): Command {
-  const opcode = code & ((1 << DATABASE_SHIFT) - 1);
-  const database = code >>> DATABASE_SHIFT;
+  const database = code === IN_DATABASE ? cursor.database() : code >>> DATABASE_SHIFT;
+  const opcode = code === IN_DATABASE ? cursor.uint16() : code & ((1 << DATABASE_SHIFT) - 1);
   const definition = catalog.commandByOpcode(opcode);
   if (!definition) throw new MalformedBytesError(`unsupported opcode ${opcode}`);
   const length = cursor.count(4) + 1;
@@ -335,8 +340,7 @@ function readWatches(cursor: Cursor): WatchedKey[] {
   const count = cursor.count(WATCH_BYTES);
   const watches: WatchedKey[] = [];
   for (let at = 0; at < count; at += 1) {
-    const database = cursor.uint8();
-    if (database >= DATABASES) throw new MalformedBytesError(`there is no database ${database}`);
+    const database = cursor.database();
     const modRevision = cursor.integer();
     const position = cursor.position();
     watches.push({ key: new Key(cursor.bytes(), database, position), modRevision });
@@ -390,6 +394,12 @@ class Cursor {
     const value = readInteger(this.#buffer, this.#take(INTEGER_BYTES));
     if (value > Number.MAX_SAFE_INTEGER) throw new MalformedBytesError('a number in a batch is larger than 2^53-1');
     return value;
+  }
+
+  database(): number {
+    const database = this.uint8();
+    if (database >= DATABASES_MAX) throw new MalformedBytesError(`there is no database ${database}`);
+    return database;
   }
 
   /** A member's id. */

@@ -31,6 +31,8 @@ export interface KeyspaceView {
   /** Like `bytesOf`, for a part of the value. */
   partOf(value: StringValue, start: number, end: number): Buffer;
   readonly scripts: Scripts;
+  /** How many databases a command may name. */
+  readonly databaseCount: number;
   readonly eviction: EvictionSettings;
   /** Null unless eviction is enabled. */
   readonly usage: KeyUsage | null;

@@ -15,8 +15,6 @@ import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
 
-export const DATABASES = 16;
-
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
 interface PrefixFilter {
   readonly prefix: Buffer;

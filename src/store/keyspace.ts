@@ -3,6 +3,7 @@
  * and so is its inverse. Cloning takes constant time.
  */
 import { assert, present } from '../base/assert.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
 import { MemoryBudget } from './budget.ts';
@@ -15,7 +16,7 @@ import type { EarlierValue, UndoLog } from './changes/undo-log.ts';
 import { Collection } from './collection.ts';
 import type { ValueType } from './collections.ts';
 import type { Command, KeyspaceWriter } from './command.ts';
-import { Database, DATABASES } from './database.ts';
+import { Database } from './database.ts';
 import { buildEntry, Entry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
 import { EvictionSettings } from './eviction/settings.ts';
@@ -60,7 +61,8 @@ export interface Savepoint {
 
 export class Keyspace implements KeyspaceWriter {
   readonly catalog: Catalog;
-  #databases = Array.from({ length: DATABASES }, (_, number) => new Database(number));
+  /** Further ones are added when they are needed. */
+  #databases = Array.from({ length: DATABASES_MIN }, (_, number) => new Database(number));
   #waiters = new Waiters();
   #scripts = new Scripts();
   spaces = new Spaces();
@@ -79,6 +81,8 @@ export class Keyspace implements KeyspaceWriter {
   #revision = 0;
   #dataBytes = 0;
 
+  /** This member's setting, which is not part of the state. It never limits which databases are stored. */
+  configuredDatabases = DATABASES_MIN;
   readonly pace = new Pace();
   /** The executor of the current entry sets these two. */
   budget: Budget = new MemoryBudget(this, false);
@@ -214,7 +218,19 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   databaseAt(number: number): Database {
-    return present(this.#databases[number], 'the number of a database was checked before');
+    return this.#databases[number] ?? this.#addDatabases(number);
+  }
+
+  #addDatabases(last: number): Database {
+    assert(last >= 0 && last < DATABASES_MAX, 'the number of a database was checked before');
+    while (this.#databases.length <= last) this.#databases.push(new Database(this.#databases.length));
+    return this.databaseAt(last);
+  }
+
+  /** How many databases clients can select. That includes all with keys, so that a lower setting hides nothing. */
+  get databaseCount(): number {
+    if (this.#featureLevel === 1) return DATABASES_MIN;
+    return Math.max(this.configuredDatabases, this.#databases.findLastIndex(({ records }) => records.size > 0) + 1);
   }
 
   /** The databases that were used, by number. */
@@ -228,6 +244,7 @@ export class Keyspace implements KeyspaceWriter {
     copy.#waiters = this.#waiters.clone();
     copy.#scripts = this.#scripts.clone();
     copy.spaces = this.spaces.clone();
+    copy.configuredDatabases = this.configuredDatabases;
     copy.parts = [...this.parts];
     copy.#dataBytes = this.#dataBytes;
     copy.#usage = this.#usage;
@@ -659,7 +676,7 @@ export class Keyspace implements KeyspaceWriter {
     }
     // The inverse keeps the old databases, which share their values with the new ones.
     [this.#owner, this.#editor] = [{}, {}];
-    if (this.hashesChanges) this.hash.add(SWAPPED + 8 * (first + DATABASES * second));
+    if (this.hashesChanges) this.hash.add(SWAPPED + 8 * (first + DATABASES_MIN * second));
   }
 
   /** From now on, every key that doesn't exist counts as changed (rule S14). */
@@ -774,7 +791,7 @@ export class Keyspace implements KeyspaceWriter {
     if (!this.hashesChanges) return;
     const { hash } = this;
     hash.add(position);
-    hash.add((value.length * DATABASES + database) * 8 + kind);
+    hash.add((value.length * DATABASES_MIN + database) * 8 + kind);
     if (deadlineMs !== null) hash.add(deadlineMs);
     if (Buffer.isBuffer(value) && value.length <= HASHED_VALUE_BYTES_MAX) hash.add(hashOf(value));
   }

@@ -46,6 +46,10 @@ export class ReadView implements WholeKeyspaceView {
     return this.#keyspace.positionBy(this.database, hashOf(Buffer.from(seed)));
   }
 
+  get databaseCount(): number {
+    return this.#keyspace.databaseCount;
+  }
+
   get scripts(): Scripts {
     return this.#keyspace.scripts;
   }

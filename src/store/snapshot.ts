@@ -9,7 +9,7 @@ import { Chunks, LENGTH_BYTES } from './chunks.ts';
 import type { Collection, CollectionType } from './collection.ts';
 import { collectionOf } from './collections.ts';
 import type { Database } from './database.ts';
-import { DATABASES } from './database.ts';
+import { DATABASES_MAX } from '../base/databases.ts';
 import { ElementTree } from './element-tree.ts';
 import { Entry, isEntry, trailingDataOf } from './entry.ts';
 import { EvictionSettings } from './eviction/settings.ts';
@@ -283,7 +283,7 @@ export class KeyspaceReader {
     if (!this.#has(reader, DATABASE_BYTES)) return false;
     const [number, floor] = [reader.uint8(), reader.uint53()];
     const [youngCount, oldCount, keys] = [reader.uint32(), reader.uint32(), reader.uint53()];
-    if (number >= DATABASES) throw new MalformedBytesError(`the data contains an invalid database number ${number}`);
+    if (number >= DATABASES_MAX) throw new MalformedBytesError(`the data contains an invalid database number ${number}`);
     if (Math.max(youngCount, oldCount) > TOMBSTONES_PER_GENERATION_MAX)
       throw new MalformedBytesError('the data contains too many tombstones');
     this.#databasesLeft -= 1;

@@ -65,8 +65,12 @@ export class StateMachine {
     return new StateMachine(new Keyspace(catalog));
   }
 
-  /** @param dataBytesMax this member's limit for data, which sizes the replies of reads */
-  superviseBy(supervisor: Supervisor, dataBytesMax: number): void {
+  /**
+   * @param dataBytesMax this member's limit for data, which sizes the replies of reads
+   * @param databases this member's setting
+   */
+  superviseBy(supervisor: Supervisor, dataBytesMax: number, databases = this.#keyspace.configuredDatabases): void {
+    this.#keyspace.configuredDatabases = databases;
     this.#keyspace.pace.supervisor = supervisor;
     this.#reader.budget.dataBytesMax = dataBytesMax;
   }
@@ -246,6 +250,16 @@ export class StateMachine {
 
   get keysWithDeadline(): number {
     return this.#keyspace.keysWithDeadline;
+  }
+
+  /** This member's setting. */
+  get configuredDatabases(): number {
+    return this.#keyspace.configuredDatabases;
+  }
+
+  /** How many databases clients can select. */
+  get databaseCount(): number {
+    return this.#keyspace.databaseCount;
   }
 
   /** The databases with keys. */

@@ -167,6 +167,8 @@ export class SingleMemberService implements CommandService {
       processId: process.pid,
       timeMs: this.nowMs(),
       featureLevel: this.state.featureLevel,
+      databaseCount: this.state.databaseCount,
+      configuredDatabases: this.state.configuredDatabases,
       notifiedEvents: this.state.notifiedEvents.text,
       onlyReads: (sha) => this.state.onlyReads(sha),
     };

@@ -1260,6 +1260,14 @@ spec:
                       minimum: 1
                       maximum: 100000
                       format: int32
+                databases:
+                  description: >-
+                    How many Redis databases clients can select; 16 by default. Lowering it deletes nothing. A change restarts the
+                    members one by one. More than 16 need feature level 2.
+                  type: integer
+                  minimum: 16
+                  maximum: 254
+                  format: int32
                 eviction:
                   description: >-
                     Makes the cluster a cache: when the data reaches limits.dataBytesMax, keys are deleted to make room. Without

@@ -74,6 +74,9 @@ export interface NodeFacts {
   /** The current log time, in milliseconds since the Unix epoch (rule S13). */
   readonly timeMs: number;
   readonly featureLevel: number;
+  /** How many databases clients can select, and this member's setting for that. */
+  readonly databaseCount: number;
+  readonly configuredDatabases: number;
   /** The value of `notify-keyspace-events`. */
   readonly notifiedEvents: string;
   /** Whether the script with this SHA-1 is known to only read. */
@@ -145,4 +148,4 @@ export interface ShardService {
   halt(): Halt | null;
 }
 
-export type CommandFacts = Pick<NodeFacts, 'featureLevel' | 'onlyReads'>;
+export type CommandFacts = Pick<NodeFacts, 'featureLevel' | 'onlyReads' | 'databaseCount' | 'configuredDatabases'>;

@@ -143,6 +143,8 @@ export class NodeService implements RequestTarget, LocalNode {
       processId: this.#processId,
       timeMs: serving.replica.timeMs(),
       featureLevel: state.featureLevel,
+      databaseCount: state.databaseCount,
+      configuredDatabases: state.configuredDatabases,
       notifiedEvents: state.notifiedEvents.text,
       onlyReads: (sha) => state.onlyReads(sha),
     };

@@ -119,7 +119,7 @@ export function isBecomingSynchronous({ spec, status }: StorageCluster): boolean
 
 /** The settings of the node (src/api/node-settings.ts). */
 function environment(cluster: StorageCluster): readonly JsonObject[] {
-  const { limits, auth, podTemplate: template, replication, eviction } = cluster.spec;
+  const { limits, auth, podTemplate: template, replication, databases, eviction } = cluster.spec;
   // The spec can no longer contain the setting, but a pod that restarts before the switch needs it. It waits for a majority.
   const minReplicasToAck = isBecomingSynchronous(cluster) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
   const memory = environmentOfMemory(template.spec.resources.limits.memory);
@@ -153,6 +153,7 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     ...(limits.clientsMax === undefined ? [] : [value('limits.clientsMax', limits.clientsMax)]),
     ...(limits.scriptSecondsMax === undefined ? [] : [value('limits.scriptMsMax', limits.scriptSecondsMax * 1000)]),
     ...(replication.reads === 'Lease' ? [value('reads', replication.reads)] : []),
+    ...(databases === undefined ? [] : [value('databases', databases)]),
     ...(eviction ? [value('eviction.policy', eviction.policy)] : []),
     ...(eviction?.databases ? [value('eviction.databases', JSON.stringify(eviction.databases))] : []),
     // Kubernetes would replace `$(NAME)` and `$$` in the value.

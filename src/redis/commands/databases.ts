@@ -7,21 +7,23 @@ import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
-import { DATABASES } from '../../store/database.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../../store/errors.ts';
 import type { Entry } from '../../store/entry.ts';
 import { Key } from '../../store/key.ts';
+import { withNewOptions } from './new-options.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import type { CommandRow } from '../command-row.ts';
 
-function parseMove(command: CommandArguments, keys: readonly Key[], selected: number): Action {
+function parseMove(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean, selected: number): Action {
   const from = keyAt(keys, 0);
   const database = integerAt(command, 2);
   if (database === null) return invalid(NOT_AN_INTEGER);
-  if (database < 0 || database >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
+  if (database < 0 || database >= (hasNewOptions ? DATABASES_MAX : DATABASES_MIN)) return invalid(DATABASE_OUT_OF_RANGE);
   if (database === selected) return invalid(SAME_OBJECT);
   const to = new Key(from.bytes, Number(database), from.position);
   return growingWrite((writer) => {
+    if (database >= writer.databaseCount) return DATABASE_OUT_OF_RANGE;
     if (!writer.find(from) || writer.find(to)) return integerReply(0);
     writer.transfer('move', from, to);
     writer.notify('g', 'move_from', from);
@@ -30,12 +32,14 @@ function parseMove(command: CommandArguments, keys: readonly Key[], selected: nu
   });
 }
 
-function parseSwapdb(command: CommandArguments): Action {
+function parseSwapdb(command: CommandArguments, _keys: readonly Key[], hasNewOptions: boolean): Action {
   const [first, second] = [integerAt(command, 1), integerAt(command, 2)];
   if (typeof first !== 'number') return invalid(errorReply('ERR invalid first DB index'));
   if (typeof second !== 'number') return invalid(errorReply('ERR invalid second DB index'));
-  if (Math.min(first, second) < 0 || Math.max(first, second) >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
+  if (Math.min(first, second) < 0 || Math.max(first, second) >= (hasNewOptions ? DATABASES_MAX : DATABASES_MIN))
+    return invalid(DATABASE_OUT_OF_RANGE);
   return write((writer) => {
+    if (Math.max(first, second) >= writer.databaseCount) return DATABASE_OUT_OF_RANGE;
     if (!writer.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     if (first !== second) writer.swap(first, second);
     return OK;
@@ -96,10 +100,10 @@ const OBJECT_SUBCOMMANDS: readonly CommandRow[] = [
 // prettier-ignore
 export const databaseCommands = dataCommands('generic', [
   { name: 'move', syntax: 'key db:int', since: '1.0.0', summary: 'Transfers a key to another database',
-    opcode: 320, arity: 3, flags: FAST_WRITE, keys: ONE_KEY, parse: parseMove },
+    opcode: 320, arity: 3, flags: FAST_WRITE, keys: ONE_KEY, ...withNewOptions(parseMove) },
   { name: 'swapdb', syntax: 'index1:int index2:int', since: '4.0.0', group: 'server',
     summary: 'Exchanges the contents of two databases',
-    opcode: 321, arity: 3, flags: FAST_WRITE, categories: ['keyspace', 'dangerous'], parse: parseSwapdb },
+    opcode: 321, arity: 3, flags: FAST_WRITE, categories: ['keyspace', 'dangerous'], ...withNewOptions(parseSwapdb) },
   { name: 'object', since: '2.2.3', summary: 'Subcommands that inspect a stored value',
     opcode: 322, arity: -2, keys: AFTER_SUBCOMMAND, subcommands: OBJECT_SUBCOMMANDS, parse: parseObject },
 ]);

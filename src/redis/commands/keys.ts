@@ -14,8 +14,9 @@ import {
   SAME_OBJECT,
   SYNTAX_ERROR,
 } from '../../store/errors.ts';
-import { DATABASES } from '../../store/database.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { Key } from '../../store/key.ts';
+import { withNewOptions } from './new-options.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 
 /** DEL and UNLINK. */
@@ -64,7 +65,7 @@ function rename(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): 
 const INT32_MIN = -(2 ** 31);
 const INT32_MAX = 2 ** 31 - 1;
 
-function parseCopy(command: CommandArguments, keys: readonly Key[], selected: number): Action {
+function parseCopy(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean, selected: number): Action {
   let replaces = false;
   let target = selected;
   for (let at = 3; at < command.length; at += 1) {
@@ -75,7 +76,7 @@ function parseCopy(command: CommandArguments, keys: readonly Key[], selected: nu
       const database = integerAt(command, at);
       if (database === null) return invalid(NOT_AN_INTEGER);
       if (database < INT32_MIN || database > INT32_MAX) return invalid(INTEGER_OUT_OF_RANGE);
-      if (database < 0 || database >= DATABASES) return invalid(DATABASE_OUT_OF_RANGE);
+      if (database < 0 || database >= (hasNewOptions ? DATABASES_MAX : DATABASES_MIN)) return invalid(DATABASE_OUT_OF_RANGE);
       target = Number(database);
     } else return invalid(SYNTAX_ERROR);
   }
@@ -83,7 +84,9 @@ function parseCopy(command: CommandArguments, keys: readonly Key[], selected: nu
   const { bytes, position } = keyAt(keys, 1);
   const to = new Key(bytes, target, position);
   if (from.bytes.equals(bytes) && target === selected) return invalid(SAME_OBJECT);
-  return growingWrite((writer) => copy(writer, from, to, replaces));
+  return growingWrite((writer) =>
+    target === selected || target < writer.databaseCount ? copy(writer, from, to, replaces) : DATABASE_OUT_OF_RANGE,
+  );
 }
 
 function copy(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): Reply {
@@ -96,22 +99,19 @@ function copy(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): Re
 }
 
 function parseFlushdb(command: CommandArguments, _keys: readonly Key[], database: number): Action {
-  return flush(command, [database]);
+  return flush(command, () => [database]);
 }
 
 function parseFlushall(command: CommandArguments): Action {
-  return flush(
-    command,
-    Array.from({ length: DATABASES }, (_, number) => number),
-  );
+  return flush(command, ({ databaseCount }) => Array.from({ length: databaseCount }, (_, number) => number));
 }
 
-function flush(command: CommandArguments, databases: readonly number[]): Action {
+function flush(command: CommandArguments, databasesOf: (writer: KeyspaceWriter) => readonly number[]): Action {
   const option = optionAt(command, 1);
   if (command.length > 2 || (command.length === 2 && option !== 'ASYNC' && option !== 'SYNC')) return invalid(SYNTAX_ERROR);
   return write((writer) => {
     if (!writer.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
-    for (const database of databases) writer.removeAll(database);
+    for (const database of databasesOf(writer)) writer.removeAll(database);
     return OK;
   });
 }
@@ -120,7 +120,7 @@ function flush(command: CommandArguments, databases: readonly number[]): Action 
 export const keyCommands = dataCommands('generic', [
   { name: 'copy', syntax: 'source:key destination:key [DB:destination-db:int] [REPLACE]', since: '6.2.0',
     summary: 'Duplicates a value under another key, optionally in another database',
-    opcode: 17, arity: -3, flags: GROW, keys: TWO_KEYS, access: 'R W', parse: parseCopy },
+    opcode: 17, arity: -3, flags: GROW, keys: TWO_KEYS, access: 'R W', ...withNewOptions(parseCopy) },
   { name: 'del', syntax: 'key...', since: '1.0.0', summary: 'Removes keys',
     opcode: 21, arity: -2, flags: WRITE, keys: ALL_KEYS, access: 'W', parse: parseDelete },
   { name: 'exists', syntax: 'key...', since: '1.0.0', summary: 'Counts how many of the named keys exist',

@@ -4,9 +4,14 @@ import type { Key } from '../../store/key.ts';
 import type { Parse } from '../command-row.ts';
 
 /** @param parse without `hasNewOptions`, it must reject the new ones with the errors of that release (rule S16) */
-export function withNewOptions(parse: (words: CommandArguments, keys: readonly Key[], hasNewOptions: boolean) => Action): {
+export function withNewOptions(
+  parse: (words: CommandArguments, keys: readonly Key[], hasNewOptions: boolean, database: number) => Action,
+): {
   readonly parse: Parse;
   readonly parseAtLevel1: Parse;
 } {
-  return { parse: (words, keys) => parse(words, keys, true), parseAtLevel1: (words, keys) => parse(words, keys, false) };
+  return {
+    parse: (words, keys, database) => parse(words, keys, true, database),
+    parseAtLevel1: (words, keys, database) => parse(words, keys, false, database),
+  };
 }

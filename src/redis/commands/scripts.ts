@@ -12,7 +12,6 @@ import { fitsArity, invalid, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { choiceAt } from './collections.ts';
 import { COMPARISONS } from './comparisons.ts';
-import { DATABASES } from '../../store/database.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
 import { scriptEngine, sha1 } from '../../store/scripts.ts';
 import { sortDenied } from '../../users/permissions.ts';
@@ -112,7 +111,7 @@ class Host implements ScriptHost {
       }
       case 'select': {
         const database = integerAt(words, 1);
-        if (typeof database !== 'number' || database < 0 || database >= DATABASES) return DATABASE_OUT_OF_RANGE;
+        if (typeof database !== 'number' || database < 0 || database >= this.#view.databaseCount) return DATABASE_OUT_OF_RANGE;
         this.#database = database;
         return OK;
       }

@@ -1,6 +1,6 @@
 /** CONFIG: reports the configuration under Redis' names. Most of it can only be changed in the StorageCluster or the configuration file. */
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
-import { DATABASES } from '../../store/database.ts';
+import { DATABASES_MIN } from '../../base/databases.ts';
 import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../store/format-2/limits.ts';
 import { matchesGlob } from '../../base/glob.ts';
 import { VALUE_BYTES_MAX } from '../../store/limits.ts';
@@ -30,7 +30,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['client-output-buffer-limit', `normal ${limits.clientUnreadBytesMax} 0 0`],
     ['cluster-enabled', service.cluster ? 'yes' : 'no'],
     ['daemonize', 'no'],
-    ['databases', String(DATABASES)],
+    ['databases', String(facts?.databaseCount ?? DATABASES_MIN)],
     ['maxclients', String(limits.clientsMax)],
     ['maxmemory', String(facts?.dataBytesMax ?? 0)],
     ['maxmemory-policy', facts?.evictionPolicy ?? 'noeviction'],

@@ -1,4 +1,4 @@
-/** Commands that manage one Redis server, and what to do instead. They aren't in COMMAND, so that tools don't offer them. */
+/** Commands that manage one Redis server or need a type that we lack, and what to do instead. They aren't in COMMAND, so that tools don't offer them. */
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 
@@ -28,6 +28,12 @@ export const SINGLE_SERVER_COMMANDS: readonly (readonly [names: string, advice: 
     '`kubectl quorate status` shows the members, the load of the shards, and the slots that move',
   ],
   ['cluster|flushslot', 'find the keys with CLUSTER GETKEYSINSLOT, and delete them with UNLINK'],
+  ['xcfgset xidmprecord', 'streams have no idempotent producers; use an explicit ID, which a stream accepts only once'],
+  [
+    'arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan arseek arset',
+    'there are no arrays; use a list, or a hash with the indexes as fields',
+  ],
+  ['vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim', 'there are no vector sets'],
 ];
 
 const adviceByName = new Map(SINGLE_SERVER_COMMANDS.flatMap(([names, advice]) => names.split(' ').map((name) => [name, advice])));

@@ -2,7 +2,9 @@
  * AUTH and HELLO. The password of the user `default` is read on each attempt, so that it can be rotated without a restart
  * (rule S19). As in Redis, a connection stays authenticated when the password changes.
  */
-import { DATABASES } from '../../store/database.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
+import { DATABASE_OUT_OF_RANGE, NEEDS_FEATURE_LEVEL } from '../../store/errors.ts';
+import type { CommandFacts } from '../../member/calls/command-service.ts';
 import { timingSafeEqual } from 'node:crypto';
 import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -120,15 +122,18 @@ export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: 
 }
 
 /** Parses the argument of SELECT. Returns the database number, or the error to reply. */
-export function parseDatabase(word: Buffer | undefined): number | Reply {
+export function parseDatabase(word: Buffer | undefined, facts: CommandFacts | null): number | Reply {
   const text = word?.toString('latin1', 0, 32) ?? '';
   if (!/^(0|-?[1-9][0-9]{0,9})$/.test(text)) return NOT_AN_INTEGER;
   const number = Number(text);
-  return number >= 0 && number < DATABASES ? number : errorReply('ERR DB index is out of range');
+  if (number < 0 || number >= DATABASES_MAX) return DATABASE_OUT_OF_RANGE;
+  if (number < (facts?.databaseCount ?? DATABASES_MIN)) return number;
+  if (!facts) return errorReply('LOADING the member is loading its data');
+  return number < facts.configuredDatabases ? NEEDS_FEATURE_LEVEL : DATABASE_OUT_OF_RANGE;
 }
 
-export const select: Handler = ({ client }, words) => {
-  const database = parseDatabase(words[1]);
+export const select: Handler = ({ client, environment }, words) => {
+  const database = parseDatabase(words[1], environment.service.commandFacts());
   if (typeof database !== 'number') return database;
   client.database = database;
   return OK;

@@ -110,7 +110,7 @@ export class SessionTransactions {
 
   /** `run` is called at EXEC, after the data commands have taken effect. */
   queueLocal(run: () => Reply, words: readonly Buffer[]): void {
-    this.#queue((transaction) => transaction.queueLocal(run, words));
+    this.#queue((transaction) => transaction.queueLocal(run, words, this.#service.commandFacts()));
   }
 
   /** For EXEC with arguments. */

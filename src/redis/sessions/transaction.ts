@@ -6,6 +6,7 @@ import type { WatchedKey } from '../../store/operation.ts';
 import { assert } from '../../base/assert.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import type { CommandFacts } from '../../member/calls/command-service.ts';
 import { parseDatabase } from './authentication.ts';
 import { packCommand } from './packed-command.ts';
 import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
@@ -114,11 +115,11 @@ export class Transaction {
   }
 
   /** False when there is no room; the command was not taken. */
-  queueLocal(run: () => Reply, words: CommandArguments): boolean {
+  queueLocal(run: () => Reply, words: CommandArguments, facts: CommandFacts | null = null): boolean {
     this.#hasLocal = true;
     const name = nameOf(words);
     this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
-    const database = name === 'select' ? parseDatabase(words[1]) : null;
+    const database = name === 'select' ? parseDatabase(words[1], facts) : null;
     if (typeof database === 'number') this.database = database;
     const kept = words.map((word) => Buffer.from(word));
     return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));

@@ -6,7 +6,7 @@ import type { Announcement, WaiterId } from '../announcement.ts';
 import { decodeBatch } from '../batch-codec.ts';
 import { Collection } from '../collection.ts';
 import { collectionOf, storedValue, TYPES } from '../collections.ts';
-import { DATABASES } from '../database.ts';
+import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { Entry } from '../entry.ts';
 import { Key } from '../key.ts';
@@ -200,7 +200,7 @@ function readKey(reader: ChangeReader): Key {
 
 function readDatabase(reader: ChangeReader): number {
   const database = reader.number();
-  if (database >= DATABASES) throw new MalformedBytesError(`there is no database ${database}`);
+  if (database >= DATABASES_MAX) throw new MalformedBytesError(`there is no database ${database}`);
   return database;
 }
 

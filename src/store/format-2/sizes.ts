@@ -1,4 +1,5 @@
 /** The commands that are too large or too new for an entry of format 2. */
+import { DATABASES_MIN } from '../../base/databases.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, integerAt } from '../arguments.ts';
 import { commandBytes, isKeyAt } from '../command.ts';
@@ -36,7 +37,10 @@ export function resultError({ definition: { name }, arguments: words, action }: 
 }
 
 function levelError({ definition, arguments: words, keys, database }: Command): Reply | null {
-  const isNew = definition.sinceFeatureLevel > 1 || definition.parseAtLevel1?.(words, keys, database).type === 'invalid';
+  const isNew =
+    definition.sinceFeatureLevel > 1 ||
+    database >= DATABASES_MIN ||
+    definition.parseAtLevel1?.(words, keys, database).type === 'invalid';
   return isNew ? NEEDS_FEATURE_LEVEL : null;
 }
 

@@ -7,7 +7,7 @@ import { rangeAround } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import { Collection } from '../collection.ts';
 import { collectionOf, storedValue, TYPES } from '../collections.ts';
-import { DATABASES } from '../database.ts';
+import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
 import { entryAt } from '../entry.ts';
 import type { Entry } from '../entry.ts';
@@ -58,7 +58,7 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
   const sent = new Set(before.scripts.stored().map(({ source }) => source));
   for (const { kind, source } of now.scripts.stored())
     if (!sent.has(source)) yield new ByteWriter().uint8(SCRIPT).uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
-  for (let database = 0; database < DATABASES; database += 1) {
+  for (const database of new Set([...before.databases, ...now.databases].map(({ number }) => number))) {
     const [old, current] = [before.databaseAt(database).records, now.databaseAt(database).records];
     for (const range of slots) {
       const [oldPages, currentPages] = [pagesIn(old, range), pagesIn(current, range)];
@@ -142,7 +142,7 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
     } else {
       const database = reader.uint8();
       const key = new Key(reader.bytes(), database);
-      if (database >= DATABASES || key.bytes.length > keyBytesMax || !rangeAround(slots, slotAt(key.position)))
+      if (database >= DATABASES_MAX || key.bytes.length > keyBytesMax || !rangeAround(slots, slotAt(key.position)))
         throw new MalformedBytesError('a key is not part of the move');
       if (kind === REMOVED) keyspace.remove(key);
       else if (kind === ELEMENTS) addElements(keyspace, key, reader);

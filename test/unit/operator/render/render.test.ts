@@ -54,6 +54,12 @@ describe('the pod template', () => {
     expect(variables.join()).not.toContain('$');
   });
 
+  test('passes spec.databases to the member', () => {
+    expect(JSON.stringify(podTemplate(clusterOf({ databases: 32 }), settings))).toContain(
+      '{"name":"QUORATE_DATABASES","value":"32"}',
+    );
+  });
+
   test('does not depend on replicas or status', () => {
     for (const replicas of REPLICA_COUNTS) {
       const status = { ...formedStatus(voters(replicas)), leader: 'orders-shard-0-1', term: replicas, featureLevel: 2 };

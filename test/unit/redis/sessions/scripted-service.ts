@@ -171,6 +171,8 @@ export class ScriptedService implements CommandService {
       timeMs: 1_700_000_000_123,
       featureLevel: 1,
       notifiedEvents: '',
+      databaseCount: 16,
+      configuredDatabases: 16,
       onlyReads: (sha) => sha === 'a'.repeat(40),
     };
   }

@@ -1,0 +1,50 @@
+import { expect, test } from '@jest/globals';
+import { CATALOG } from '../../../src/catalog.ts';
+import { DATABASES_MAX } from '../../../src/base/databases.ts';
+import { decodeBatch, encodeBatch } from '../../../src/store/batch-codec.ts';
+import { Command } from '../../../src/store/command.ts';
+import { Pace } from '../../../src/store/pace.ts';
+import { commandOf } from '../../support/commands.ts';
+import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
+
+function configured(databases: number, state = stateAt(2)): Driver {
+  state.superviseBy(new Pace().supervisor, Infinity, databases);
+  return new Driver(state);
+}
+
+const selecting = (database: number, ...words: string[]): string[] => [
+  ...['EVAL', `redis.call('SELECT', ${database}) return redis.call(unpack(ARGV))`, '0'],
+  ...words,
+];
+
+test('the setting limits which databases commands can name', () => {
+  const driver = configured(32);
+  driver.line('SET k v');
+  const lines = ['COPY k k DB 32', 'MOVE k 32', 'SWAPDB 0 32', 'COPY k k DB 31', 'SWAPDB 31 20', 'MOVE k 31'];
+  const outOfRange = '-ERR DB index is out of range';
+  expect(lines.map((line) => driver.line(line))).toEqual([outOfRange, outOfRange, outOfRange, ':1', '+OK', ':1']);
+  expect(driver.state.databases.map(({ number }) => number)).toEqual([20, 31]);
+  expect(driver.run(...selecting(32, 'GET', 'k'))).toContain('out of range');
+});
+
+test('a member with a lower setting keeps and serves every database that has keys, and FLUSHALL empties them', () => {
+  const driver = configured(DATABASES_MAX);
+  for (let database = 0; database < DATABASES_MAX; database += 1) driver.run(...selecting(database, 'SET', 'k', `${database}`));
+  const other = configured(16, restore(snapshotOf(driver.state)));
+  expect([other.state.databaseCount, other.run(...selecting(253, 'GET', 'k'))]).toEqual([DATABASES_MAX, '253']);
+  other.line('FLUSHALL');
+  expect([other.state.keys, other.state.databaseCount]).toEqual([0, 16]);
+});
+
+test('a command keeps a high database on its way to the leader', () => {
+  const { definition, arguments: words } = commandOf('set', 'k', 'v');
+  const commands = [15, 16, 253].map((database) => Command.arrived(definition, words, database));
+  const operations = [...commands, { type: 'transaction', watches: [], commands } as const];
+  expect(decodeBatch(encodeBatch({ timeMs: 0, operations }), CATALOG).operations).toEqual(operations);
+});
+
+test('S16: feature level 1 has 16 databases, whatever the setting', () => {
+  const driver = configured(32, stateAt(1));
+  expect([driver.state.databaseCount, driver.line('MOVE k 16')]).toEqual([16, expect.stringContaining('feature level')]);
+  expect(driver.run(...selecting(16, 'SET', 'k', 'v'))).toContain('out of range');
+});
