@@ -2,6 +2,7 @@
 import { open, rename, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { openNodeDisk } from '../disk/node-disk.ts';
 import { encodeCommand } from '../redis/client/reply-parser.ts';
 import { connectAndAuthenticate } from '../redis/client/server.ts';
 import type { HandshakeOptions, RedisServer } from '../redis/client/server.ts';
@@ -43,8 +44,7 @@ export async function createRdbFile(path: string, write: (file: FileHandle) => P
     await file.datasync();
     const exported = await verify(part);
     await rename(part, path);
-    const folder = await open(dirname(path));
-    await folder.sync().finally(() => folder.close());
+    await openNodeDisk(dirname(path)).syncFolder('');
     return exported;
   } finally {
     await file.close();
@@ -96,7 +96,9 @@ async function receiveCopy({ server, user, password }: LiveSource, dialect: Dial
   const stream = await server.open();
   const received = { pieces: [] as Buffer[], errors: [] as string[], isComplete: false };
   const splitter = new ReplicationStream({
-    line: (line) => void (line.startsWith('-') && received.errors.push(line.slice(1))),
+    line: (line) => {
+      if (line.startsWith('-')) received.errors.push(line.slice(1));
+    },
     snapshotStart: () => undefined,
     snapshot: (piece) => void received.pieces.push(piece),
     snapshotEnd: () => void (received.isComplete = true),

@@ -127,6 +127,12 @@ export const SESSIONS: readonly Session[] = [
     test: 'test/integration/docs/migrate.long.test.ts',
   },
   {
+    name: 'the way back',
+    page: 'docs/guides/migrate.md',
+    headings: ['Let Redis or Valkey follow the cluster', 'Export an RDB file'],
+    test: 'test/integration/docs/migrate.long.test.ts',
+  },
+  {
     name: 'the plugin installed',
     page: 'docs/reference/kubectl-plugin.md',
     headings: ['Install'],

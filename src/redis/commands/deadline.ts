@@ -52,7 +52,8 @@ function optionsAt(name: string, words: CommandArguments): number {
 
 /** The deadline that a command sets, if it names a valid one as a Unix time; otherwise null. */
 export function absoluteDeadlineOf({ definition: { name }, arguments: words }: Command): number | null {
-  const unit = ABSOLUTE_UNITS.get(name);
+  const isRestore = name.startsWith('restore') && words.some((_word, at) => at > 3 && optionAt(words, at) === 'ABSTTL');
+  const unit = isRestore ? 'PXAT' : ABSOLUTE_UNITS.get(name);
   let expiry = unit ? deadlineOf(words, 2, unit) : null;
   for (let at = optionsAt(name, words); at < words.length; at += 1) {
     if (name.startsWith('h') && optionAt(words, at) === 'FIELDS')

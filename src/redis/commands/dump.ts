@@ -16,7 +16,7 @@ import type { Value } from '../../store/value.ts';
 import { dataCommands, GROW, ONE_KEY, READ } from '../command-row.ts';
 import { buildValue, UnsupportedValueError } from '../rdb/build-value.ts';
 import { hasChecksum, partsOfDump } from '../rdb/dump.ts';
-import { dumpOf } from '../rdb/write-value.ts';
+import { dumpOf, visibleAt } from '../rdb/write-value.ts';
 import { deadlineAt } from './deadline.ts';
 
 const BUSY_KEY = errorReply('BUSYKEY Target key name already exists.');
@@ -38,7 +38,7 @@ function parseDump(_command: CommandArguments, keys: readonly Key[]): Action {
     const { budget } = view;
     const spend = (bytes: number): boolean =>
       budget.spendElements(Math.ceil(bytes / WRITTEN_BYTES_PER_ELEMENT)) && budget.spendReplyBytes(bytes, 0);
-    const payload = dumpOf(entry.value, 'redis', spend);
+    const payload = dumpOf(visibleAt(view.nowMs, entry.value), 'redis', spend);
     return payload ? bulkReply(payload) : REPLY_TOO_LONG;
   });
 }

@@ -7,18 +7,19 @@ import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
 import { isAfter, parseId } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
 import type { Value } from '../../store/value.ts';
-import { UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
+import { NO_CONSUMER, UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
 import { HashValue } from '../../store/values/hash.ts';
 import { ListValue } from '../../store/values/list.ts';
 import { SetValue } from '../../store/values/set.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import { place } from '../../store/values/stream-nodes.ts';
 import { encodeFields, StreamValue } from '../../store/values/stream.ts';
+import { DELIVERIES_MAX } from './events.ts';
 import type { HashField, StreamConsumer, StreamMessage, StreamState, ValuePart } from './events.ts';
 import { unknownTypeReason } from './restore.ts';
 
-/** A stream stores times in six bytes. */
-const STREAM_TIME_MS_MAX = 2 ** 48 - 1;
+/** Streams store times in six bytes, and so does Redis for the deadlines of fields. */
+const TIME_MS_MAX = 2 ** 48 - 1;
 
 /** The payload is intact, but Quorate doesn't have its type. */
 export class UnsupportedValueError extends Error {
@@ -50,8 +51,8 @@ function idOf(text: string): StreamId {
   return id;
 }
 
-function streamTime(milliseconds: number): number {
-  return Math.max(0, Math.min(milliseconds, STREAM_TIME_MS_MAX));
+function inSixBytes(milliseconds: number): number {
+  return Math.max(0, Math.min(milliseconds, TIME_MS_MAX));
 }
 
 class ValueBuilder {
@@ -114,8 +115,12 @@ class ValueBuilder {
     return collection;
   }
 
-  #addField({ field, value }: HashField): void {
-    check(this.#growing(HashValue, field, value).set(field, value), 'a hash has a field twice');
+  #addField({ field, value, deadlineMs }: HashField): void {
+    const hash = this.#growing(HashValue, field, value);
+    check(hash.set(field, value), 'a hash has a field twice');
+    if (deadlineMs === null) return;
+    check(Number.isInteger(deadlineMs) && deadlineMs >= 0, 'a field has an invalid deadline');
+    this.#growing(HashValue, field, field).setDeadline(field, Math.max(1, inSixBytes(deadlineMs)));
   }
 
   #addMessage({ id: text, fields }: StreamMessage): void {
@@ -139,12 +144,19 @@ class ValueBuilder {
     const { groups } = this.#growing(StreamValue, name, name);
     const group = groups.find(groupName);
     check(group !== undefined && name.length <= GROUP_NAME_BYTES_MAX, 'a consumer has an invalid name');
-    const consumer = groups.consumer(group, name) ?? groups.createConsumer(group, name, streamTime(seenMs));
+    const numberOf = (): number =>
+      (groups.consumer(group, name) ?? groups.createConsumer(group, name, inSixBytes(seenMs))).number;
+    if (pending.length === 0 && (name.length > 0 || seenMs !== 0)) numberOf();
     for (const { id: text, deliveredMs, deliveries } of pending) {
       const id = idOf(text);
       check(!this.#growing(StreamValue, id).groups.pendingEntry(group, id), 'a pending entry has two consumers');
-      const entry = { id, consumer: consumer.number, deliveredMs: streamTime(deliveredMs), deliveries: BigInt(deliveries) };
-      groups.setPending(group, entry);
+      const isReleased = name.length === 0 && deliveredMs === 0;
+      groups.setPending(group, {
+        id,
+        consumer: isReleased ? NO_CONSUMER : numberOf(),
+        deliveredMs: inSixBytes(deliveredMs),
+        deliveries: deliveries === DELIVERIES_MAX ? INT64_MAX : BigInt(deliveries),
+      });
     }
   }
 }

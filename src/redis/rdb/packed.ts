@@ -20,7 +20,8 @@ export function readListpack(bytes: Buffer, checkCount: CheckCount): Buffer[] {
     const { value, end } = listpackItem(bytes, at);
     checkCount(items.push(value));
     // Skip the element's length, which is stored after it so that the list can be read backwards.
-    at = end + backLengthBytes(end - at);
+    // For lengths such as 2^14 - 1, Redis 7.0 puts a zero in front of it.
+    at = end + backLengthBytes(end - at) + (bytes[end] === 0 ? 1 : 0);
   }
   return items;
 }

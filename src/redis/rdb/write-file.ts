@@ -6,7 +6,7 @@ import type { Keyspace } from '../../store/keyspace.ts';
 import type { RecordLocation } from '../../store/record-tree.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbOutput } from './output.ts';
-import { formOf, RDB_VERSION } from './write-value.ts';
+import { formOf, RDB_VERSION, visibleAt } from './write-value.ts';
 import type { Dialect, RdbForm, Writing } from './write-value.ts';
 
 const LIBRARY = 245;
@@ -81,7 +81,8 @@ function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasF
     writeDatabase(out, database.number);
     for (const place of recordsOf(database)) {
       const entry = entryAt(place);
-      if (!keyspace.isExpired(entry)) yield* writeKey(out, entry.key, entry.deadlineMs, formOf(entry.value, dialect));
+      if (!keyspace.isExpired(entry))
+        yield* writeKey(out, entry.key, entry.deadlineMs, formOf(visibleAt(keyspace.nowMs, entry.value), dialect));
       if (++keys % KEYS_PER_PAUSE === 0 || out.isFull) yield;
     }
   }

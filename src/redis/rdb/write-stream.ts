@@ -12,7 +12,7 @@ import type { Writing } from './write-value.ts';
 const SAME_FIELDS = 2;
 /** Counting this many nodes takes about a millisecond. */
 const NODES_PER_PAUSE = 16;
-
+const PENDING_PER_PAUSE = 1024;
 const NO_NAME = Buffer.alloc(0);
 
 interface Message {
@@ -41,26 +41,31 @@ function writeId(out: RdbOutput, id: StreamId): RdbOutput {
   return out.number(millisecondsOf(id)).number(sequenceOf(id));
 }
 
+/** In this format, every pending entry has a consumer. Those that XNACK has released go to the one with an empty name. */
 function* writeGroup(out: RdbOutput, groups: ConsumerGroups, group: Group): Writing {
   writeId(out.string(group.name), group.lastId).number(BigInt.asUintN(64, group.entriesRead));
   out.number(groups.pendingCount(group));
-  for (const { id, deliveredMs, deliveries } of groups.pendingFrom(group, FIRST_ID)) {
+  const unnamed = groups.consumer(group, NO_NAME);
+  const isUnnamed = (consumer: number): boolean => consumer === NO_CONSUMER || consumer === unnamed?.number;
+  let unnamedCount = 0;
+  for (const { id, consumer, deliveredMs, deliveries } of groups.pendingFrom(group, FIRST_ID)) {
     out.raw(id).time(deliveredMs).number(BigInt.asUintN(64, deliveries));
+    if (isUnnamed(consumer)) unnamedCount += 1;
     if (out.isFull) yield;
   }
-  // In this format, every pending entry has a consumer. Those that XNACK has released get the one with the empty name.
-  const released: StreamId[] = [];
-  for (const { id, consumer } of groups.pendingFrom(group, FIRST_ID)) if (consumer === NO_CONSUMER) released.push(id);
-  const isAdded = released.length > 0 && !groups.consumer(group, NO_NAME);
-  out.number(groups.consumerCount(group) + Number(isAdded));
-  if (isAdded) out.string(NO_NAME).time(0).number(released.length).raw(Buffer.concat(released));
+  out.number(groups.consumerCount(group) + (!unnamed && unnamedCount > 0 ? 1 : 0));
+  if (unnamed || unnamedCount > 0) {
+    out.string(NO_NAME).time(unnamed?.seenMs ?? 0);
+    out.number(unnamedCount);
+    let scanned = 0;
+    for (const { id, consumer } of groups.pendingFrom(group, FIRST_ID)) {
+      if (isUnnamed(consumer)) out.raw(id);
+      if (++scanned % PENDING_PER_PAUSE === 0) yield;
+    }
+  }
   for (const consumer of groups.consumers(group)) {
-    const adopted = consumer.name.length === 0 ? released : [];
-    out
-      .string(consumer.name)
-      .time(consumer.seenMs)
-      .number(groups.pendingCountOf(consumer) + adopted.length);
-    out.raw(Buffer.concat(adopted));
+    if (consumer.name.length === 0) continue;
+    out.string(consumer.name).time(consumer.seenMs).number(groups.pendingCountOf(consumer));
     for (const { id } of groups.pendingFrom(group, FIRST_ID, consumer)) if (out.raw(id).isFull) yield;
     if (out.isFull) yield;
   }
@@ -100,8 +105,8 @@ function packOf(node: Node): Buffer {
   return pack.finish();
 }
 
-/** The largest length of an element that fits into one, two, three and four bytes behind it. */
-const BACK_LENGTHS_MAX = [127, 16_382, 2_097_150, 268_435_454];
+/** The largest length of an element that fits into one, two, three and four bytes behind it. Redis 7.0 expects one more byte for the last three. */
+const BACK_LENGTHS_MAX = [2 ** 7 - 1, 2 ** 14 - 1, 2 ** 21 - 1, 2 ** 28 - 1];
 const UNKNOWN_COUNT = 0xffff;
 
 class Listpack {

@@ -3,7 +3,7 @@ import { assertNever } from '../../base/assert.ts';
 import { Collection } from '../../store/collection.ts';
 import { valueBytes } from '../../store/value.ts';
 import type { Value } from '../../store/value.ts';
-import type { HashValue } from '../../store/values/hash.ts';
+import { HashValue } from '../../store/values/hash.ts';
 import type { ListValue } from '../../store/values/list.ts';
 import type { SetValue } from '../../store/values/set.ts';
 import type { SortedSetValue } from '../../store/values/sorted-set.ts';
@@ -58,8 +58,30 @@ export function formOf(value: Value, dialect: Dialect): RdbForm {
   }
 }
 
-function hashForm(hash: HashValue, _dialect: Dialect): RdbForm {
-  return counted(4, hash, (out, [field, value]) => out.string(field).string(value));
+function hashForm(hash: HashValue, dialect: Dialect): RdbForm {
+  const earliestMs = hash.firstDeadlineMs;
+  if (earliestMs === null || dialect === 'common')
+    return counted(4, hash, (out, [field, value]) => out.string(field).string(value));
+  if (dialect === 'valkey') {
+    const form = counted(22, hash, (out, [field, value]) =>
+      out
+        .string(field)
+        .string(value)
+        .time(hash.deadlineOf(field) ?? -1),
+    );
+    return { ...form, version: RDB_VERSION.valkey9 };
+  }
+  // Redis stores the earliest deadline, and for each field the distance from it plus one, or 0.
+  const { type, write } = counted(24, hash, (out, [field, value]) => {
+    out.number((hash.deadlineOf(field) ?? earliestMs - 1) - earliestMs + 1);
+    out.string(field).string(value);
+  });
+  return { type, version: RDB_VERSION.redis74, write: (out) => write(out.time(earliestMs)) };
+}
+
+/** The value without the fields that have expired at this time. */
+export function visibleAt(nowMs: number, value: Value): Value {
+  return value instanceof HashValue ? value.asOf(nowMs) : value;
 }
 
 /** The number of elements, and then each of them. */

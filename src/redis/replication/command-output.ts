@@ -37,20 +37,20 @@ export class CommandOutput {
   expect(bytes: number): boolean {
     this.#pace.count(Math.ceil(bytes / BYTES_PER_ELEMENT));
     this.#expectedBytes += bytes;
+    if (this.#bytes + this.#expectedBytes > this.#bytesMax) this.#bytes = Infinity;
     return !this.#isTooLong;
   }
 
   /** @param database null if it makes no difference */
   add(database: number | null, words: Words): void {
-    if (this.#isTooLong) return;
-    if (database !== null && database !== this.#database) this.#loose.push(encodeCommand(['SELECT', String(database)]));
-    this.#database = database ?? this.#database;
     this.#pace.count(words.length);
     this.#bytes += words.reduce((sum, { length }) => sum + length + '$0\r\n\r\n'.length, 0);
     this.#expectedBytes = 0;
+    if (this.#isTooLong) return;
+    if (database !== null && database !== this.#database) this.#loose.push(encodeCommand(['SELECT', String(database)]));
+    this.#database = database ?? this.#database;
     this.#commands += 1;
-    if (this.#isTooLong || this.#loose.push(encodeCommand(words)) < LOOSE_COMMANDS_MAX) return;
-    this.#joined.push(Buffer.concat(this.#loose.splice(0)));
+    if (this.#loose.push(encodeCommand(words)) >= LOOSE_COMMANDS_MAX) this.#joined.push(Buffer.concat(this.#loose.splice(0)));
   }
 
   /** Ends the entry. Null if it is too long. */
@@ -62,6 +62,6 @@ export class CommandOutput {
   }
 
   get #isTooLong(): boolean {
-    return this.#bytes + this.#expectedBytes > this.#bytesMax;
+    return this.#bytes > this.#bytesMax;
   }
 }

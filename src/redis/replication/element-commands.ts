@@ -28,33 +28,49 @@ export function* editsOf(tree: ElementTree | undefined): Generator<Edit, void, u
   }
 }
 
-/** Removals come last: if the collection were empty in between, the replica would delete the key with its deadline. */
-function* byName(tree: ElementTree | undefined, add: (name: Buffer) => Words | null, remove: Words): Iterable<Words> {
+/**
+ * Removals come last: if the collection were empty in between, the replica would delete the key with its deadline.
+ *
+ * @param add returns no commands if the element is gone
+ */
+function* byName(tree: ElementTree | undefined, add: (name: Buffer) => readonly Words[], remove: Words): Iterable<Words> {
   const removed: Buffer[] = [];
+  let previous: Buffer | null = null;
   for (const { key: name } of editsOf(tree)) {
-    const words = add(name);
-    if (words) yield words;
-    else removed.push(name);
+    // A field with a deadline has several records.
+    if (previous?.equals(name)) continue;
+    previous = name;
+    const commands = add(name);
+    if (commands.length === 0) removed.push(name);
+    yield* commands;
   }
   for (const name of removed) yield [...remove, name];
 }
 
+/** An older replica would discard the whole transaction because of an unknown command. It still gets HDEL when the field expires. */
+const EXPIRE_FIELD = "redis.pcall('HPEXPIREAT',KEYS[1],ARGV[1],'FIELDS',1,ARGV[2])";
+
+export function fieldDeadlineCommands(key: Buffer, hash: HashValue, field: Buffer): readonly Words[] {
+  const deadlineMs = hash.deadlineOf(field);
+  return deadlineMs === null ? [] : [['EVAL', EXPIRE_FIELD, '1', key, String(deadlineMs), field]];
+}
+
 export function hashCommands(key: Buffer, hash: HashValue): Iterable<Words> {
-  const add = (field: Buffer): Words | null => {
+  const add = (field: Buffer): readonly Words[] => {
     const value = hash.get(field);
-    return value ? ['HSET', key, field, value] : null;
+    return value ? [['HSET', key, field, value], ...fieldDeadlineCommands(key, hash, field)] : [];
   };
   return byName(hash.trees[0], add, ['HDEL', key]);
 }
 
 export function setCommands(key: Buffer, set: SetValue): Iterable<Words> {
-  return byName(set.trees[0], (member) => (set.has(member) ? ['SADD', key, member] : null), ['SREM', key]);
+  return byName(set.trees[0], (member) => (set.has(member) ? [['SADD', key, member]] : []), ['SREM', key]);
 }
 
 export function sortedSetCommands(key: Buffer, set: SortedSetValue): Iterable<Words> {
-  const add = (member: Buffer): Words | null => {
+  const add = (member: Buffer): readonly Words[] => {
     const score = set.score(member);
-    return score === undefined ? null : ['ZADD', key, scoreText(score), member];
+    return score === undefined ? [] : [['ZADD', key, scoreText(score), member]];
   };
   // The second tree has the members by name.
   return byName(set.trees[1], add, ['ZREM', key]);

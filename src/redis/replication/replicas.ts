@@ -151,6 +151,8 @@ export class Replicas {
     const { random } = this.#node.ports;
     const id = feed?.id ?? random.hex(ID_DIGITS);
     await link.open(request.takeOver);
+    // It must get no empty lines, which it would count as part of the stream.
+    if (!copy) link.state = 'online';
     if (request.resume) await link.sendLine(copy ? `+FULLRESYNC ${id} ${link.offset}` : `+CONTINUE ${id}`);
     if (copy) await link.sendCopy(copy, request.content, request.knowsEndMark ? random.hex(ID_DIGITS) : null);
   }

@@ -8,6 +8,7 @@ import { ChangeRecorder } from '../../store/changes/recorder.ts';
 import { UndoLog } from '../../store/changes/undo-log.ts';
 import { Collection } from '../../store/collection.ts';
 import type { Entry } from '../../store/entry.ts';
+import { EvictionSettings } from '../../store/eviction/settings.ts';
 import { slotAt } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
@@ -15,7 +16,7 @@ import type { ScriptKind } from '../../store/scripts.ts';
 import { StateMachine } from '../../store/state-machine.ts';
 import { LargeValue, valueBytes } from '../../store/value.ts';
 import type { StringValue, Value } from '../../store/value.ts';
-import type { HashValue } from '../../store/values/hash.ts';
+import { HashValue } from '../../store/values/hash.ts';
 import type { ListValue } from '../../store/values/list.ts';
 import type { SetValue } from '../../store/values/set.ts';
 import type { SortedSetValue } from '../../store/values/sorted-set.ts';
@@ -24,7 +25,7 @@ import { rangeAround } from '../../base/slots.ts';
 import type { Words } from '../rdb/restore.ts';
 import { dumpOf } from '../rdb/write-value.ts';
 import type { CommandOutput } from './command-output.ts';
-import { hashCommands, listCommands, setCommands, sortedSetCommands } from './element-commands.ts';
+import { fieldDeadlineCommands, hashCommands, listCommands, setCommands, sortedSetCommands } from './element-commands.ts';
 import { streamCommands } from './stream-commands.ts';
 
 /** The owner of values that nobody may change in place. */
@@ -43,6 +44,8 @@ export class Translator extends ChangeRecorder {
   /** @param keyspace a clone of the committed state, which this class changes */
   constructor(keyspace: Keyspace, output: CommandOutput) {
     super();
+    // Otherwise it would count uses of keys a second time, in the table that it shares with the member.
+    keyspace.eviction = EvictionSettings.none;
     this.keyspace = keyspace;
     this.#state = new StateMachine(keyspace);
     this.#output = output;
@@ -149,6 +152,8 @@ export class Translator extends ChangeRecorder {
   *#whole(key: Buffer, collection: Collection, deadlineMs: number | null): Iterable<Words> {
     const payload = dumpOf(collection, 'common', (bytes) => this.#output.expect(bytes));
     if (payload) yield ['RESTORE', key, String(deadlineMs ?? 0), payload, 'REPLACE', 'ABSTTL'];
+    if (collection instanceof HashValue && collection.mayHaveDeadlines)
+      for (const [field] of collection.from()) yield* fieldDeadlineCommands(key, collection, field);
   }
 }
 

@@ -8,6 +8,7 @@ import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { BUSY_NOTICE_MS } from '../../member/limits.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt } from '../../store/arguments.ts';
 import type { Command, CommandArguments, KeyFinder } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
@@ -28,6 +29,7 @@ const FIRST_OPTION = 6;
 const TIMEOUT_MS_DEFAULT = 1000;
 const TIMEOUT_MS_MAX = 3_600_000;
 const HOST_BYTES_MAX = 255;
+const CONVERTED_BYTES_PER_MS = 4096;
 /** What the target may send for each command. Its replies are short, and a longer one must not fill the memory. */
 const REPLY_BYTES_MAX = 64 * 1024;
 const OPTION_WORDS: ReadonlyMap<string, number> = new Map([
@@ -178,6 +180,12 @@ class Source {
     return { payload: asBuffer(payload.bytes), timeToLiveMs: time.value < 0 ? 0 : Math.max(1, Number(time.value)) };
   }
 
+  convert(payload: Buffer, dialect: Dialect): Buffer {
+    const expectedMs = payload.length / CONVERTED_BYTES_PER_MS;
+    if (expectedMs >= BUSY_NOTICE_MS) this.#context.environment.expectWork?.(expectedMs);
+    return inDialect(payload, dialect);
+  }
+
   /** False if the key has changed. */
   async delete(watched: WatchedKey): Promise<boolean> {
     return (await this.#transaction([watched], ['DEL'], watched.key.bytes)).length > 0;
@@ -213,7 +221,7 @@ async function moveKeys({ keys, copies, replaces }: Migration, source: Source, t
     const dumped = await source.dump(key);
     if (!dumped) continue;
     const isPortable = versionOfDump(dumped.payload) <= RDB_VERSION.redis7;
-    const payload = isPortable ? dumped.payload : inDialect(dumped.payload, await target.dialect());
+    const payload = isPortable ? dumped.payload : source.convert(dumped.payload, await target.dialect());
     const reply = await target.ask(['RESTORE', key, String(dumped.timeToLiveMs), payload, ...(replaces ? ['REPLACE'] : [])]);
     const isStored = reply.type === 'simple' && reply.text === 'OK';
     const own = !isStored ? refusalOf(reply) : !watched || (await source.delete(watched)) ? OK : CHANGED;

@@ -289,6 +289,13 @@ describe('connect', () => {
     expect((await run(['connect', 'orders', 'GET', 'large'])).out).toBe(`${value}\n`);
   });
 
+  test('export takes the same way, and writes an RDB file', async () => {
+    await run(['connect', 'orders', 'SET', 'exported', 'yes']);
+    const out = join(kubeconfig.folder, 'orders.rdb');
+    expect(await run(['export', 'orders', '--out', out])).toMatchObject({ code: 0, err: '' });
+    expect(readFileSync(out, 'latin1')).toMatch(/^REDIS0009.*exported/s);
+  });
+
   test('options come before the cluster, and everything after it is the command', async () => {
     const ran = await run(['-n', NAMESPACE, 'connect', '-3', '--member', 'orders-shard-0-2', 'orders', 'ECHO', '--help']);
     expect(ran).toEqual({ code: 0, out: '--help\n', err: '' });

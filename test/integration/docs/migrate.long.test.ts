@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/migrate.md as the page shows them, from a Redis server to three members. */
+/** Runs the commands of docs/guides/migrate.md as the page shows them, from a Redis server to three members, and back. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
@@ -15,7 +15,7 @@ afterEach(async () => {
   for (const each of open.splice(0).reverse()) await each.stop();
 });
 
-test('the data of a Redis server is imported into a cluster, from the server and from its file', async () => {
+test('the data of a Redis server is imported into a cluster, from the server and its file, and moves back', async () => {
   const program = buildProgram();
   const cluster = await LocalCluster.create({ program });
   open.push(cluster);
@@ -36,6 +36,8 @@ test('the data of a Redis server is imported into a cluster, from the server and
   writeFileSync(join(cluster.folder, 'old-redis.password'), 'old');
   writeFileSync(join(cluster.folder, 'orders.password'), PASSWORD);
 
+  const fallback = await startRedisServer();
+  open.push(fallback);
   const member = present(cluster.members[0], 'there are three');
   const path = `${programFolder(cluster.folder, program)}:${process.env['PATH'] ?? ''}`;
   const shell = new Shell({
@@ -44,6 +46,8 @@ test('the data of a Redis server is imported into a cluster, from the server and
     replacements: [
       ['old-redis:6379', `127.0.0.1:${redis.port}`],
       ['old-redis-0:6379', `127.0.0.1:${redis.port}`],
+      ['fallback:6379', `127.0.0.1:${fallback.port}`],
+      ['orders 6379', `127.0.0.1 ${member.clientPort}`],
       ['orders:6379', `127.0.0.1:${member.clientPort}`],
     ],
   });
@@ -59,4 +63,14 @@ test('the data of a Redis server is imported into a cluster, from the server and
   expect(await shell.run(reading.next('--verify'))).toContain('Compared 2005 keys.');
   expect(await shell.run(reading.next('--restore-ttls'))).toContain('Restored 0 TTLs.');
   for (const block of reading.rest()) expect(await shell.run(block)).toContain('Compared 2005 keys.');
+
+  const back = new Reading('the way back');
+  const follow = back.next('REPLICAOF orders');
+  await shell.run({ ...follow, text: `unset REDISCLI_AUTH\n${follow.text}` });
+  await shell.run(back.next('REPLICAOF NO ONE'));
+  const promoted = await RespClient.connect({ host: '127.0.0.1', port: fallback.port });
+  await promoted.ask('DEL', 'switchover');
+  expect(await promoted.ask('DBSIZE')).toEqual({ type: 'integer', value: 2005 });
+  promoted.close();
+  expect(await shell.run(back.next('quorate export'))).toContain('contains 2006 keys');
 });
