@@ -42,7 +42,13 @@ import { streamReferenceCommands } from './commands/stream-references.ts';
 import { stringCommands } from './commands/strings.ts';
 import { Command, commandBytes, fitsArity, invalid, mayWait } from '../store/command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
-import { ARGUMENT_TOO_LONG, NEEDS_FEATURE_LEVEL, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
+import {
+  ARGUMENT_TOO_LONG,
+  DATABASE_OUT_OF_RANGE,
+  NEEDS_FEATURE_LEVEL,
+  unknownCommand,
+  wrongNumberOfArguments,
+} from '../store/errors.ts';
 import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from '../store/format-2/limits.ts';
 import { resultError, sizeError } from '../store/format-2/sizes.ts';
 import { VALUE_BYTES_MAX } from '../store/limits.ts';
@@ -159,8 +165,11 @@ export function prepareCommand(
   if (words.some(({ length }) => length > VALUE_BYTES_MAX)) return invalid(ARGUMENT_TOO_LONG);
   const command = Command.arrived(definition, words, database);
   const older = featureLevel === 1 ? definition.parseAtLevel1?.(words, command.keys, database) : null;
-  // Members of release 0.2.0 run the same scripts, which must get the same errors there.
-  if (older?.type === 'invalid') return isInScript || command.action.type === 'invalid' ? older : invalid(NEEDS_FEATURE_LEVEL);
+  if (older?.type === 'invalid') {
+    // Members of release 0.2.0 run the same scripts, which must get the same errors there. More databases also need a setting.
+    const keepsError = isInScript || command.action.type === 'invalid' || older.reply === DATABASE_OUT_OF_RANGE;
+    return keepsError ? older : invalid(NEEDS_FEATURE_LEVEL);
+  }
   if (command.action.type === 'invalid') return command.action;
   const tooLarge = featureLevel === 1 && resultError(command);
   return tooLarge ? invalid(tooLarge) : command;

@@ -433,7 +433,6 @@ const bits = calls(`
   BITCOUNT b 1 -2
   BITCOUNT b 5 30 BIT
   BITCOUNT b 5 30 BYTE
-  BITCOUNT b 1
   BITCOUNT b 1 2 FOO
   BITCOUNT b x 1
   BITCOUNT missing

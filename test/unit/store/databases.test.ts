@@ -45,6 +45,6 @@ test('a command keeps a high database on its way to the leader', () => {
 
 test('S16: feature level 1 has 16 databases, whatever the setting', () => {
   const driver = configured(32, stateAt(1));
-  expect([driver.state.databaseCount, driver.line('MOVE k 16')]).toEqual([16, expect.stringContaining('feature level')]);
+  expect([driver.state.databaseCount, driver.line('MOVE k 16')]).toEqual([16, '-ERR DB index is out of range']);
   expect(driver.run(...selecting(16, 'SET', 'k', 'v'))).toContain('out of range');
 });
