@@ -87,6 +87,10 @@ export class Drafts {
     return this.#committed === null;
   }
 
+  get lookups(): Readonly<LeaderExecutor['lookups']> {
+    return this.#executor.lookups;
+  }
+
   get isOpen(): boolean {
     return this.#open !== null;
   }

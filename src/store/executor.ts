@@ -215,6 +215,8 @@ export abstract class Executor {
  * other errors don't undo anything.
  */
 export class LeaderExecutor extends Executor {
+  /** Keys that the reads of transactions have found and missed. Some clients send every cached read in one. */
+  readonly lookups = { found: 0, missed: 0 };
   protected readonly budget = new MemoryBudget(this.keyspace, false);
   readonly #scans = new ReadView(this.keyspace, this.budget);
   readonly #evictor = new Evictor(this.keyspace, this.budget);
@@ -280,6 +282,8 @@ export class LeaderExecutor extends Executor {
     budget.hasHeadroom = budget.hasRoom(0);
     const replies: Reply[] = [];
     for (const command of commands) {
+      if (command.action.type === 'read')
+        for (const key of command.keys) this.lookups[this.keyspace.find(key) ? 'found' : 'missed'] += 1;
       const reply = this.runCommand(command);
       if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
       if (replies.length < commands.length - 1) budget.checkChanges();

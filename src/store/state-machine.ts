@@ -272,7 +272,8 @@ export class StateMachine {
   get counts(): Readonly<Record<'expiredKeys' | 'evictedKeys' | 'hits' | 'misses', number>> {
     const { found, missed } = this.#reader.view;
     const { expiredKeys, evictedKeys } = this.#keyspace;
-    return { expiredKeys, evictedKeys, hits: found, misses: missed };
+    const { lookups } = this.drafts;
+    return { expiredKeys, evictedKeys, hits: found + lookups.found, misses: missed + lookups.missed };
   }
 
   /** The work so far, in elements of collections. */

@@ -6,6 +6,7 @@ import { addressOf, seenFrom } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
 import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import { voterIds } from '../../consensus/quorum.ts';
 import type { InterfaceParts } from '../../member/interface.ts';
 import type { ChannelResult } from '../../member/channels/channel-call.ts';
 import { TICK_MS } from '../../member/limits.ts';
@@ -28,6 +29,8 @@ const LEARNED_NAMES_MAX = 32;
 /** For the incomplete command of a connection, and for its unread replies. */
 const CONNECTION_BYTES_MAX = 16 * 1024;
 const UNREAD_BYTES_MAX = 256 * 1024;
+/** For input and replies of all connections. Beyond it, those with more than their share are closed. */
+const HELD_BYTES_MAX = 16 * 1024 * 1024;
 const COMMANDS_PER_TURN = 16;
 const KEEP_ALIVE_MS = 300_000;
 const DEFAULT_MASTER_NAME = 'mymaster';
@@ -37,7 +40,9 @@ type Parts = Pick<InterfaceParts, 'node' | 'log' | 'tls' | 'findUser'> & { reado
 /** Answers the call of a member that got SENTINEL FAILOVER. Counts 1 if this member leads, and has begun the transfer. */
 export function answerFailover({ serving }: StorageNode): ChannelResult {
   const status = serving?.replica.status;
-  const mayTransfer = status?.role === 'leader' && status.progress.some(({ id, caughtUp }) => caughtUp && id !== status.id);
+  const mayTransfer =
+    status?.role === 'leader' &&
+    status.progress.some(({ id, caughtUp }) => caughtUp && id !== status.id && voterIds(status.configuration).includes(id));
   if (mayTransfer) void serving?.admin.transferLeadership(null);
   return { counts: [Number(mayTransfer)], names: [] };
 }
@@ -80,10 +85,20 @@ export class SentinelServer {
   #watch(before: SentinelView): void {
     const now = this.#parts.views.current();
     for (const { channel, text } of eventsBetween(before, now)) {
-      for (const name of [...this.#masterNames, ...this.#learnedNames])
-        for (const connection of this.#connections.values()) connection.publish(channel, (shown) => text(name, shown));
+      const names = [...this.#masterNames, ...this.#learnedNames];
+      for (const connection of this.#connections.values())
+        connection.publish(channel, (shown) => names.map((name) => text(name, shown)));
     }
+    this.#limitMemory();
     this.#cancelWatch = this.#parts.node.ports.clock.schedule(TICK_MS, () => this.#watch(now));
+  }
+
+  #limitMemory(): void {
+    let bytes = 0;
+    for (const connection of this.#connections.values()) bytes += connection.heldBytes;
+    if (bytes <= HELD_BYTES_MAX) return;
+    const share = HELD_BYTES_MAX / this.#connections.size;
+    for (const [socket, { heldBytes }] of this.#connections) if (heldBytes > share) socket.destroy();
   }
 
   #accept(socket: Socket): void {
@@ -152,10 +167,14 @@ class Connection {
     });
   }
 
-  publish(channel: string, text: (shown: (address: Address) => string) => string): void {
+  get heldBytes(): number {
+    return this.#parser.heldBytes + this.#socket.readableLength + this.#socket.writableLength;
+  }
+
+  publish(channel: string, texts: (shown: (address: Address) => string) => readonly string[]): void {
     if (!this.#session.isSubscribed) return;
     const shown = (address: Address): string => `${this.#shown(address).host} ${address.port}`;
-    this.#send(this.#session.messagesFor(channel, text(shown)));
+    this.#send(this.#session.messagesFor(channel, () => texts(shown)));
   }
 
   #advance(): void {

@@ -14,8 +14,8 @@ import { acceptsPassword, greeting, parseProtocol } from '../sessions/authentica
 import { sentinelCommand, sentinelInfo, sentinelRole } from './sentinel-command.ts';
 import type { SentinelContext } from './sentinel-command.ts';
 
-/** For the channels and patterns of a connection. Sentinel has about 40 channels. */
-const SUBSCRIPTIONS_MAX = 128;
+/** For the channels and patterns of a connection. Clients use up to 6. */
+const SUBSCRIPTIONS_MAX = 32;
 /** For all arguments but passwords. */
 const WORD_BYTES_MAX = 256;
 
@@ -54,12 +54,14 @@ export class SentinelSession {
   }
 
   /** What the client gets of a message. */
-  messagesFor(channel: string, text: string): readonly Reply[] {
+  messagesFor(channel: string, texts: () => readonly string[]): readonly Reply[] {
     const matching = [...this.#patterns]
       .filter((pattern) => matchesGlob(pattern, channel))
       .map((pattern) => ['pmessage', pattern]);
     const starts = this.#channels.has(channel) ? [['message'], ...matching] : matching;
-    return starts.map((start) => ({ type: 'push', items: [...start, channel, text].map(bulkReply) }));
+    return starts.flatMap((start) =>
+      texts().map((text): Reply => ({ type: 'push', items: [...start, channel, text].map(bulkReply) })),
+    );
   }
 
   /** Returns the replies; SUBSCRIBE has one for each channel. */

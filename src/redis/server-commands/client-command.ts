@@ -161,6 +161,12 @@ function killCondition(registry: ClientRegistry, caller: ClientState | null, opt
     case 'user':
       if (value !== DEFAULT_USER && !registry.users.has(value)) return errorReply(`ERR No such user '${value}'`);
       return (each) => userNameOf(each) === value;
+    case 'maxage': {
+      const seconds = parseInteger(word);
+      if (seconds === null) return errorReply('ERR maxage is not an integer or out of range');
+      if (seconds <= 0) return errorReply('ERR maxage should be greater than 0');
+      return ({ openedAtMs }) => registry.nowMs() - openedAtMs >= seconds * 1000;
+    }
     case 'skipme':
       if (value.toLowerCase() === 'yes') return (each) => each !== caller;
       return value.toLowerCase() === 'no' ? () => true : SYNTAX_ERROR;

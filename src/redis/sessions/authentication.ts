@@ -18,7 +18,7 @@ import { assert } from '../../base/assert.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
 import { logDenial } from './denials.ts';
-import { COMPATIBLE_REDIS_VERSION } from '../version.ts';
+import { redisVersionAt } from '../version.ts';
 
 const NOT_AUTHENTICATED = errorReply('NOAUTH Authentication required.');
 const HELLO_NOT_AUTHENTICATED = errorReply(
@@ -94,7 +94,13 @@ export const hello: Handler = (context, words) => {
   if (!client.authenticated) return HELLO_NOT_AUTHENTICATED;
   client.protocol = protocol;
   const { service, master } = context.environment;
-  return greeting(client.id, protocol, service.cluster ? 'cluster' : 'standalone', master ? 'replica' : 'master');
+  return greeting(
+    client.id,
+    protocol,
+    service.cluster ? 'cluster' : 'standalone',
+    master ? 'replica' : 'master',
+    service.commandFacts()?.featureLevel,
+  );
 };
 
 export function parseProtocol(word: Buffer): 2 | 3 | Reply {
@@ -105,13 +111,13 @@ export function parseProtocol(word: Buffer): 2 | 3 | Reply {
 }
 
 /** The reply to HELLO. A sentinel has no role. */
-export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null): Reply {
+export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null, featureLevel?: number): Reply {
   const bulk = (text: string): Reply => ({ type: 'bulk', bytes: Buffer.from(text) });
   return {
     type: 'map',
     entries: [
       [bulk('server'), bulk('redis')],
-      [bulk('version'), bulk(COMPATIBLE_REDIS_VERSION)],
+      [bulk('version'), bulk(redisVersionAt(featureLevel))],
       [bulk('proto'), { type: 'integer', value: protocol }],
       [bulk('id'), { type: 'integer', value: clientId }],
       [bulk('mode'), bulk(mode)],

@@ -1,4 +1,6 @@
 /** Client-side caching, Sentinel and the commands that concern all members, on real processes. */
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
@@ -153,6 +155,18 @@ describe('three members', () => {
     expect(await client.call('CLIENT INFO')).toMatch(new RegExp(`flags=tR .* redir=${String(id)} `));
   });
 
+  test('INFO counts the hits of transactions, and scripts see the version that redis-py demands for its cache', async () => {
+    const client = await open((await cluster.leader()).clientPort);
+    const hits = async (): Promise<number> => Number(/keyspace_hits:(\d+)/.exec(String(await client.call('INFO stats')))?.[1]);
+    const before = await hits();
+    for (const command of ['SET hit 1', 'MULTI', 'GET hit', 'GET miss', 'EXEC']) await client.call(command);
+    expect(await hits()).toBe(before + 1);
+    const script = "return redis.call('INFO', 'server'):match('redis_version:(%S+)')";
+    expect(await client.call(['EVAL', script, '0'])).toBe('7.4.0');
+    expect(await client.call('HELLO')).toContain('7.4.0');
+    expect(await client.call(['SCRIPT', 'SHOW', String(await client.call(['SCRIPT', 'LOAD', script]))])).toBe(script);
+  });
+
   test('CLIENT PAUSE holds the writes of all members, but no reads', async () => {
     const [leader, follower, other] = await roles();
     const [admin, writer, reader] = [
@@ -199,6 +213,13 @@ describe('three members', () => {
     await pushed(stranger, ['message', '+switch-master', `unlisted 127.0.0.1 ${leader.clientPort} 127.0.0.1 ${next.clientPort}`]);
     await eventually('node-redis uses the new master', () => nodeRedis.getMasterNode()?.port === next.clientPort);
     expect(await master.incr('found')).toBe(2);
+  });
+
+  test('a sentinel answers a pipeline whose sender has closed its side, and rejects a long command', async () => {
+    const ask = (input: string): Promise<string> =>
+      text(connect(cluster.member('member-1').sentinelPort, '127.0.0.1').end(input));
+    expect(await ask('PING\r\n'.repeat(100))).toBe('+PONG\r\n'.repeat(100));
+    expect(await ask(`*2\r\n$4\r\nPING\r\n$100000\r\n${'x'.repeat(20_000)}`)).toMatch(/^-ERR .*16384 bytes/);
   });
 
   test('no cache keeps an old value when the leader is killed, and Sentinel reports it as down', async () => {
