@@ -31,8 +31,8 @@ export const commandComparisons: ReadonlyMap<string, Row> = new Map([
   ),
   ...rows('same shape', 'each server describes its own commands', 'command'),
   ...rows('same shape', 'we have other settings, and CONFIG SET changes none of them', 'config'),
-  ...rows('same shape', 'the reply is the current time', 'time'),
-  ...rows('same shape', 'the reply describes the server', 'slowlog memory latency'),
+  ...rows('same shape', 'the reply is the current time', 'time lastsave'),
+  ...rows('same shape', 'the reply describes the server', 'slowlog memory latency role lolwut'),
   ...rows('same shape', 'the number of replicas depends on the cluster', 'wait'),
 ]);
 

@@ -83,7 +83,9 @@ describe.each([2, 3] as const)('the script with RESP%i', (protocol) => {
 
   test('calls every supported command', () => {
     const called = new Set(answered.map(({ command }) => command));
-    expect([...catalogue.values()].filter((each) => !called.has(each.name) && !isNewerThanRedis(each))).toEqual([]);
+    // The script runs at feature level 1.
+    const compared = [...catalogue.values()].filter((each) => each.sinceFeatureLevel === 1 && !isNewerThanRedis(each));
+    expect(compared.map(({ name }) => name).filter((name) => !called.has(name))).toEqual([]);
   });
 });
 
@@ -139,9 +141,12 @@ describe('information about the server', () => {
     const [told, expected] = await both('INFO', 'everything');
     const known = new Set(textOf(expected).match(/^[a-z_]+(?=:)/gm));
     const [shared = ''] = textOf(told).split('# Quorate');
-    const others = (shared.match(/^[a-z_]+(?=:)/gm) ?? []).filter((name) => !known.has(name));
+    const others = (shared.match(/^[a-z_]+(?=:)/gm) ?? []).filter(
+      (name) => !known.has(name) && !name.startsWith('latency_percentiles_usec_'),
+    );
     const since72 = ['total_blocking_keys', 'total_blocking_keys_on_nokey', 'client_output_buffer_limit_disconnections'];
-    expect(others).toEqual(['quorate_version', ...since72]);
+    const ofValkey = ['pubsub_clients', 'watching_clients', 'paused_actions', 'paused_timeout_milliseconds'];
+    expect(others).toEqual(['quorate_version', ...ofValkey, ...since72]);
   });
 });
 

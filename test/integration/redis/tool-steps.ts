@@ -46,6 +46,19 @@ export const toolSteps: readonly Step[] = [
     CONFIG SET slowlog-log-slower-than 10000
     SLOWLOG RESET
     SLOWLOG LEN
+    ROLE
+    LOLWUT
+    MODULE LIST
+    MODULE NOTHING
+    LATENCY HISTOGRAM nothing
+    LASTSAVE
+    SAVE x
+    BGSAVE x
+    BGREWRITEAOF x
+    SYNC x
+    PSYNC
+    REPLCONF x
+    MIGRATE
     SET measured value
     MEMORY USAGE measured
     MEMORY USAGE measured SAMPLES 5
