@@ -29,6 +29,7 @@ const sentinelSpec = interfaceSpec.extend({
       .max(MASTER_NAMES_MAX)
       .optional(),
     'The names of the master that applications use; mymaster by default. Most clients work with any name, but redis-py needs its name here.',
+    { listType: 'atomic' },
   ),
 });
 

@@ -475,6 +475,7 @@ spec:
                             type: string
                             maxLength: 128
                             pattern: ^[A-Za-z0-9._:@/-]{1,128}$
+                          x-kubernetes-list-type: atomic
                 service:
                   description: The Service <name>, to which applications connect. A change restarts no member.
                   type: object
