@@ -48,7 +48,9 @@ describe('the pod template', () => {
   test('passes spec.eviction to the member, without anything that Kubernetes would expand', () => {
     const eviction = { policy: 'volatile-lfu', databases: [0, 3], prefixes: ['a,b', '$(QUORATE_NAME)$$"é'] } as const;
     const text = JSON.stringify(podTemplate(clusterOf({ eviction }), settings));
-    const variables = [...text.matchAll(/\{"name":"QUORATE_EVICTION.*?"\}/g)].map(([json]) => Object.values(JSON.parse(json)));
+    const variables = [...text.matchAll(/\{"name":"QUORATE_EVICTION.*?"\}/g)].map(
+      ([json]) => Object.values(JSON.parse(json) as object) as [string, string],
+    );
     const given = settingsIn(Object.fromEntries(variables), Object.keys(NODE_SETTINGS));
     expect(evictionSettings.parse(given['eviction'])).toEqual(eviction);
     expect(variables.join()).not.toContain('$');
