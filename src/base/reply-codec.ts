@@ -31,6 +31,7 @@ const typeCodes = {
   push: 17,
   'big-number': 18,
   decimal: 19,
+  'by-protocol': 20,
 } as const;
 
 export function writeReply(writer: ByteWriter, reply: Reply): void {
@@ -67,6 +68,11 @@ export function writeReply(writer: ByteWriter, reply: Reply): void {
         writeReply(writer, key);
         writeReply(writer, value);
       }
+      return;
+    case 'by-protocol':
+      writer.uint8(typeCodes[reply.type]);
+      writeReply(writer, reply.resp2);
+      writeReply(writer, reply.resp3);
       return;
     case 'lazy':
       writer.uint8(typeCodes[reply.shape]).uint32(reply.length);
@@ -130,6 +136,8 @@ function readNested(reader: ByteReader, depth: number): Reply {
       return { type: 'pairs', entries: readEntries(reader, depth) };
     case typeCodes.keyed:
       return { type: 'keyed', entries: readEntries(reader, depth) };
+    case typeCodes['by-protocol']:
+      return { type: 'by-protocol', resp2: readNested(reader, depth + 1), resp3: readNested(reader, depth + 1) };
     case typeCodes.decimal:
       return { type: 'decimal', value: reader.float64() };
     case typeCodes.double:

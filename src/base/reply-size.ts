@@ -19,6 +19,8 @@ function bytesOf(reply: Reply, isAll: boolean): number {
   switch (reply.type) {
     case 'bulk':
       return isAll || reply.bytes.length < SHARED_BYTES_MIN ? reply.bytes.length + 16 : 16;
+    case 'by-protocol':
+      return bytesOf(reply.resp3, isAll);
     case 'lazy':
       return isAll ? LAZY_PIECE_BYTES : 16;
     case 'array':

@@ -33,6 +33,8 @@ export type Reply =
   | { readonly type: 'boolean'; readonly value: boolean }
   /** RESP3 `=txt:…`, RESP2 bulk */
   | { readonly type: 'verbatim'; readonly text: string }
+  /** For the few commands whose replies have different shapes */
+  | { readonly type: 'by-protocol'; readonly resp2: Reply; readonly resp3: Reply }
   | LazyReply;
 
 /** A long reply whose elements are created only while it is sent. */

@@ -23,6 +23,8 @@ import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 
 const CLUSTER_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const LEFT_OUT = 'An RDB file has no S3 objects, etcd keys, users or settings, and no scripts of SCRIPT LOAD.';
+const NEEDS_MODULE =
+  'only Redis 8, or a server with RedisJSON or valkey-json, can load the file; for others, export with --skip-json-keys';
 
 const READERS: Readonly<Record<string, string>> = {
   REDIS0009: 'Redis 5 and newer, and Valkey',
@@ -63,6 +65,7 @@ export function addExportCommand(program: CommandUnknownOpts, context: CommandCo
     .description('save all Redis data as an RDB file for Redis or Valkey')
     .requiredOption('--out <FILE>', 'file to create')
     .addOption(new Option('--format <NAME>', 'how to write TTLs of hash fields').choices(DIALECTS).default('redis' as const))
+    .option('--skip-json-keys', 'leave out JSON documents, for a server without a JSON module')
     .option('--password-file <FILE>', 'file with the password of the cluster')
     .option('--cacert <FILE>', 'certificate authorities of a rediss:// address', certificateFile)
     .option('--json', 'print JSON')
@@ -75,17 +78,19 @@ export function addExportCommand(program: CommandUnknownOpts, context: CommandCo
       if (kind !== 'archive' && (options.time ?? options.backup ?? options.clusterId) !== undefined)
         throw new UsageError('--time, --backup and --cluster-id only apply to an archive');
       const password = passwordFrom(options.passwordFile, context.env['REDISCLI_AUTH']);
+      const format = { dialect: options.format, omitsJson: options.skipJsonKeys === true };
       const warn = (text: string): void => void context.stderr.write(`warning: ${text}\n`);
       const print = (exported: Exported, asOfMs?: number): void => {
         const asOf = asOfMs === undefined ? undefined : timeText(asOfMs);
         const json = `${JSON.stringify({ file: out, ...exported, asOf }, null, 2)}\n`;
+        if (exported.jsonKeys > 0) warn(`${exported.jsonKeys} keys are JSON documents; ${NEEDS_MODULE}`);
         context.stdout.write(options.json === true ? json : textOf(out, exported, asOf));
       };
       const fromCluster = async (live: Omit<LiveSource, 'warn'>): Promise<void> =>
-        print(await createRdbFile(out, (file) => exportCluster({ ...live, warn }, options.format, file)));
+        print(await createRdbFile(out, (file) => exportCluster({ ...live, warn }, format, file)));
       const fromState = async (state: StateMachine, asOfMs: number): Promise<void> => {
         if (state.shard?.isSharded) warn(`the snapshot has only the keys of shard ${state.shard.number} of several`);
-        print(await createRdbFile(out, (file) => exportState(state, options.format, file)), asOfMs);
+        print(await createRdbFile(out, (file) => exportState(state, format, file)), asOfMs);
       };
       if (kind === 'address') {
         const { host, port, trust, ...login } = endpointOf(source, password, options.cacert);

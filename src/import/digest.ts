@@ -7,6 +7,8 @@ import { DELIVERIES_MAX } from '../redis/rdb/events.ts';
 import type { ValuePart } from '../redis/rdb/events.ts';
 import type { Word } from '../redis/rdb/restore.ts';
 import { scoreText } from '../redis/rdb/restore.ts';
+import { parseJson } from '../store/json/parser.ts';
+import { JsonError, sortedText } from '../store/json/text.ts';
 
 const HASH_BYTES = 16;
 const HYPERLOGLOG_MAGIC = 'HYLL';
@@ -69,6 +71,9 @@ export class Digest {
           this.add('pending', part.group, part.consumer, id, String(Math.min(deliveries, DELIVERIES_MAX)));
         }
         return;
+      case 'json':
+        this.add(comparableJson(part.text));
+        return;
       case 'module':
         this.add('module');
         return;
@@ -77,6 +82,16 @@ export class Digest {
 
   get text(): string {
     return this.#sum.toString('hex');
+  }
+}
+
+/** Servers spell numbers and strings differently, and RedisJSON reorders the members of an object when it removes one. */
+function comparableJson(bytes: Buffer): Word {
+  try {
+    return sortedText(parseJson(bytes).text);
+  } catch (error) {
+    if (error instanceof JsonError) return bytes;
+    throw error;
   }
 }
 

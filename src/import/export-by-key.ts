@@ -8,8 +8,8 @@ import { librariesOfDump } from '../redis/rdb/functions.ts';
 import { PIECE_BYTES, RdbOutput } from '../redis/rdb/output.ts';
 import type { Words } from '../redis/rdb/restore.ts';
 import { END_OF_FILE, signatureOf, writeDatabase, writeKey, writeStart } from '../redis/rdb/write-file.ts';
-import { RDB_VERSION } from '../redis/rdb/write-value.ts';
-import type { Dialect } from '../redis/rdb/write-value.ts';
+import type { RdbContent } from '../redis/rdb/write-file.ts';
+import { MODULE_TYPE, RDB_VERSION } from '../redis/rdb/write-value.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
 
 /** The values of this many keys are in memory at once. */
@@ -19,7 +19,11 @@ const NO_BYTES = Buffer.alloc(0);
 const bytesOf = (reply: ReceivedReply | undefined): Buffer => (reply?.type === 'bulk' ? reply.bytes : NO_BYTES);
 const itemsOf = (reply: ReceivedReply | undefined): readonly ReceivedReply[] => (reply?.type === 'array' ? reply.items : []);
 
-export async function exportKeyByKey(connection: RespConnection, dialect: Dialect, file: FileHandle): Promise<void> {
+export async function exportKeyByKey(
+  connection: RespConnection,
+  { dialect, omitsJson }: Pick<RdbContent, 'dialect' | 'omitsJson'>,
+  file: FileHandle,
+): Promise<void> {
   const out = new RdbOutput();
   const [functions] = await askAll(connection, [['FUNCTION', 'DUMP']]);
   const libraries = librariesOfDump(bytesOf(functions), Infinity, Infinity);
@@ -30,6 +34,7 @@ export async function exportKeyByKey(connection: RespConnection, dialect: Dialec
     let isFirst = true;
     for await (const { key, payload, deadlineMs } of keysOf(connection)) {
       const form = formOfDump(inDialect(payload, dialect));
+      if (omitsJson === true && form.type === MODULE_TYPE) continue;
       version = Math.max(version, form.version);
       if (isFirst) writeDatabase(out, database);
       isFirst = false;

@@ -8,6 +8,7 @@ import { connectAndAuthenticate } from '../redis/client/server.ts';
 import type { HandshakeOptions, RedisServer } from '../redis/client/server.ts';
 import { RdbParser } from '../redis/rdb/parser.ts';
 import { rdbFile } from '../redis/rdb/write-file.ts';
+import type { RdbContent } from '../redis/rdb/write-file.ts';
 import type { Dialect } from '../redis/rdb/write-value.ts';
 import { SEVERAL_SHARDS } from '../redis/replication/replicas.ts';
 import type { StateMachine } from '../store/state-machine.ts';
@@ -26,8 +27,12 @@ const VERSION_OPTIONS: Readonly<Record<Dialect, readonly string[]>> = {
   common: ['version', '8.0.0'],
 };
 
+export type ExportFormat = Pick<RdbContent, 'dialect' | 'omitsJson'>;
+
 export interface Exported {
   readonly keys: number;
+  /** How many of the keys are JSON documents. */
+  readonly jsonKeys: number;
   readonly libraries: number;
   /** Such as `REDIS0009`. */
   readonly format: string;
@@ -54,21 +59,22 @@ export async function createRdbFile(path: string, write: (file: FileHandle) => P
 
 async function verify(path: string): Promise<Exported> {
   const [parser, read] = [new RdbParser(), fileReader(path)];
-  let [keys, libraries, format] = [0, 0, ''];
+  let [keys, jsonKeys, libraries, format] = [0, 0, 0, ''];
   for (let chunk = await read(); chunk !== null; chunk = await read()) {
     format ||= chunk.toString('latin1', 0, 9);
     parser.push(chunk);
     for (let event = parser.next(); event !== null; event = parser.next()) {
       if (event.type === 'key') keys += 1;
+      if (event.type === 'part' && event.part.kind === 'json') jsonKeys += 1;
       if (event.type === 'library') libraries += 1;
     }
   }
   if (!parser.isAtEnd) throw new Error(`the data ends too early, after ${parser.position} bytes; nothing was saved`);
-  return { keys, libraries, format, fileBytes: parser.position };
+  return { keys, jsonKeys, libraries, format, fileBytes: parser.position };
 }
 
-export async function exportState(state: StateMachine, dialect: Dialect, file: FileHandle): Promise<void> {
-  for (const piece of rdbFile(state.frozenKeys(), { dialect, hasKeys: true, hasFunctions: true }))
+export async function exportState(state: StateMachine, format: ExportFormat, file: FileHandle): Promise<void> {
+  for (const piece of rdbFile(state.frozenKeys(), { ...format, hasKeys: true, hasFunctions: true }))
     if (piece.length > 0) await file.writeFile(piece);
 }
 
@@ -77,8 +83,8 @@ export interface LiveSource extends Omit<HandshakeOptions, 'protocol'> {
   readonly warn: (text: string) => void;
 }
 
-export async function exportCluster(source: LiveSource, dialect: Dialect, file: FileHandle): Promise<void> {
-  const refusal = await receiveCopy(source, dialect, file);
+export async function exportCluster(source: LiveSource, format: ExportFormat, file: FileHandle): Promise<void> {
+  const refusal = await receiveCopy(source, format, file);
   if (refusal === null) return;
   if (!refusal.startsWith(SEVERAL_SHARDS)) {
     const advice = refusal.startsWith('NOAUTH') ? '; pass the password in REDISCLI_AUTH or --password-file' : '';
@@ -88,11 +94,15 @@ export async function exportCluster(source: LiveSource, dialect: Dialect, file: 
     'the cluster has several shards, so keys are read one by one; the file shows a single moment only if nothing writes',
   );
   const connection = await connectAndAuthenticate(source.server, { ...source, protocol: 2 });
-  await exportKeyByKey(connection, dialect, file).finally(() => connection.close());
+  await exportKeyByKey(connection, format, file).finally(() => connection.close());
 }
 
 /** Resolves with the first error of the member, or with null once the file is complete. */
-async function receiveCopy({ server, user, password }: LiveSource, dialect: Dialect, file: FileHandle): Promise<string | null> {
+async function receiveCopy(
+  { server, user, password }: LiveSource,
+  format: ExportFormat,
+  file: FileHandle,
+): Promise<string | null> {
   const stream = await server.open();
   const received = { pieces: [] as Buffer[], errors: [] as string[], isComplete: false };
   const splitter = new ReplicationStream({
@@ -106,7 +116,8 @@ async function receiveCopy({ server, user, password }: LiveSource, dialect: Dial
   });
   const silence = setTimeout(() => stream.destroy(new Error(`no data for ${SILENCE_MS_MAX / 1000} s`)), SILENCE_MS_MAX);
   const authentication = password === null ? [] : [['AUTH', user ?? 'default', password]];
-  const commands = [...authentication, ['REPLCONF', 'capa', 'eof', 'rdb-only', '1', ...VERSION_OPTIONS[dialect]], ['SYNC']];
+  const content = format.omitsJson === true ? 'rdb-only-without-json' : 'rdb-only';
+  const commands = [...authentication, ['REPLCONF', 'capa', 'eof', content, '1', ...VERSION_OPTIONS[format.dialect]], ['SYNC']];
   stream.write(Buffer.concat(commands.map(encodeCommand)));
   try {
     for await (const chunk of stream as AsyncIterable<Buffer>) {

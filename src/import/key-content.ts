@@ -2,6 +2,7 @@
 import type { PendingMessage, StreamMessage, ValuePart } from '../redis/rdb/events.ts';
 import type { Words } from '../redis/rdb/restore.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
+import { JSON_TYPE } from '../store/values/json.ts';
 
 export type Ask = (words: Words) => Promise<ReceivedReply>;
 
@@ -45,6 +46,9 @@ export async function* contentOf(ask: Ask, key: Buffer, type: string): AsyncGene
       return;
     case 'stream':
       yield* streamOf(ask, key);
+      return;
+    case JSON_TYPE:
+      for (const text of stringsIn([await ask(['JSON.GET', key])])) yield { kind: 'json', text };
       return;
     default:
       yield { kind: 'module', module: type };

@@ -99,6 +99,7 @@ function positionsIn(row: ReceivedReply): readonly (readonly [string, KeyPositio
 export function reduced(words: readonly Buffer[], isSelected: (key: Buffer) => boolean): Words | null {
   const name = words[0]?.toString('latin1').toUpperCase() ?? '';
   if (name === 'DEL' || name === 'UNLINK') return [name, ...words.slice(1).filter(isSelected)];
-  if (name !== 'MSET') return null;
-  return [name, ...words.slice(1).filter((_, index, pairs) => isSelected(pairs[index - (index % 2)] ?? Buffer.alloc(0)))];
+  if (name !== 'MSET' && name !== 'JSON.MSET') return null;
+  const step = name === 'MSET' ? 2 : 3;
+  return [name, ...words.slice(1).filter((_, index, groups) => isSelected(groups[index - (index % step)] ?? Buffer.alloc(0)))];
 }

@@ -5,6 +5,7 @@ import { pause } from '../base/timing.ts';
 import type { Random } from '../base/random.ts';
 import type { RdbEvent, ValuePart } from '../redis/rdb/events.ts';
 import { RdbParser } from '../redis/rdb/parser.ts';
+import { JSON_TYPE } from '../store/values/json.ts';
 import { Digest } from './digest.ts';
 import { contentOf, itemsIn, RejectedError, textOf } from './key-content.ts';
 import type { Ask } from './key-content.ts';
@@ -179,6 +180,7 @@ const askOn =
 /** The names of the types as TYPE returns them. */
 function typeOf({ kind }: ValuePart): string {
   if (kind === 'sorted-set') return 'zset';
+  if (kind === 'json') return JSON_TYPE;
   return ['messages', 'group', 'consumer'].includes(kind) ? 'stream' : kind;
 }
 

@@ -120,6 +120,8 @@ export function valueOfReply(reply: Reply, protocol: Protocol): Value {
         parts.set('format', 'txt');
         return parts;
       });
+    case 'by-protocol':
+      return valueOfReply(protocol === 3 ? reply.resp3 : reply.resp2, protocol);
     case 'lazy':
       return valueOfReply(materialize(reply), protocol);
     case 'array':

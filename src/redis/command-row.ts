@@ -68,6 +68,7 @@ export const GROUPS = {
   geo: { title: 'Positions', categories: ['geo'] },
   hyperloglog: { title: 'HyperLogLog', categories: ['hyperloglog'] },
   stream: { title: 'Streams', categories: ['stream'] },
+  json: { title: 'JSON', categories: ['json'] },
   generic: { title: 'Keys and expiry', categories: ['keyspace'] },
   scripting: { title: 'Scripts', categories: ['scripting'] },
   transactions: { title: 'Transactions', categories: ['transaction'] },

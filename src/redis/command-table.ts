@@ -40,6 +40,7 @@ import { streamInfoCommands } from './commands/stream-info.ts';
 import { streamReadCommands } from './commands/stream-reads.ts';
 import { streamReferenceCommands } from './commands/stream-references.ts';
 import { stringCommands } from './commands/strings.ts';
+import { jsonCommands } from './json/commands.ts';
 import { Command, commandBytes, fitsArity, invalid, mayWait } from '../store/command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
 import {
@@ -93,6 +94,7 @@ const rows = [
   ...streamClaimCommands,
   ...streamReferenceCommands,
   ...streamInfoCommands,
+  ...jsonCommands,
 ];
 
 /** As in Redis, they don't protect a key from eviction. */

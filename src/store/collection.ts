@@ -1,5 +1,5 @@
 /**
- * The base class of hashes, lists, sets, sorted sets and streams. A small collection is packed: all its elements are in one
+ * The base class of hashes, lists, sets, sorted sets, streams and JSON. A small collection is packed: all its elements are in one
  * buffer, which is stored like a string. A larger one is stored in trees, so that the cost of a change hardly depends on its
  * size. It stays in trees even if it shrinks.
  */
@@ -7,7 +7,7 @@ import { PAGE_BYTES } from './page.ts';
 import { Packed } from './packed.ts';
 import type { ElementTree } from './element-tree.ts';
 
-export type CollectionType = 'hash' | 'list' | 'set' | 'zset' | 'stream';
+export type CollectionType = 'hash' | 'list' | 'set' | 'zset' | 'stream' | 'ReJSON-RL';
 
 /** Longer collections use trees. Each tree counts as at least one page. */
 export const PACKED_BYTES_MAX = 8 * 1024;

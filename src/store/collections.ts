@@ -1,6 +1,7 @@
 /** Creates collections from their stored content. */
 import type { Collection, CollectionType, StoredCollection } from './collection.ts';
 import { HashValue } from './values/hash.ts';
+import { JSON_TYPE, JsonValue } from './values/json.ts';
 import { ListValue } from './values/list.ts';
 import { SetValue } from './values/set.ts';
 import { SortedSetValue } from './values/sorted-set.ts';
@@ -13,7 +14,7 @@ import type { Value } from './value.ts';
 const NO_BYTES = Buffer.alloc(0);
 
 /** The index is the number in a key's record; 0 is a string. Never change or reuse one. */
-export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'] as const;
+export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', JSON_TYPE] as const;
 
 export type ValueType = (typeof TYPES)[number];
 
@@ -23,6 +24,7 @@ const constructors: Readonly<Partial<Record<CollectionType, new (stored: StoredC
   set: SetValue,
   zset: SortedSetValue,
   stream: StreamValue,
+  [JSON_TYPE]: JsonValue,
 };
 
 /** Undefined if this build doesn't know the type. */

@@ -112,3 +112,13 @@ export const EVALUATED_SCRIPTS_MAX = 500;
 
 /** Libraries in one FUNCTION RESTORE. They share the steps that loading one library may take. */
 export const RESTORED_LIBRARIES_MAX = 256;
+
+/** The text of a JSON document, and what it counts for. So the text always fits into one string and one command. */
+export const JSON_BYTES_MAX = 128 * MIB;
+export const JSON_DEPTH_MAX = 128;
+export const JSON_PATH_BYTES_MAX = 64 * KIB;
+export const JSON_FILTER_DEPTH_MAX = 32;
+
+/** The work for the paths of one command in one document. A step is about one visited value. */
+export const JSON_SEARCH_STEPS_MIN = 1_000_000;
+export const JSON_SEARCH_STEPS_PER_BYTE = 4;

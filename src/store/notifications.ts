@@ -1,9 +1,9 @@
 /** The setting `notify-keyspace-events`: which changes of keys are published, and on which channels. */
 
-/** As in Redis: generic, string, list, set, hash, sorted set, expired, evicted, stream, key miss (never occurs here), new key. */
-export type EventClass = 'g' | '$' | 'l' | 's' | 'h' | 'z' | 'x' | 'e' | 't' | 'm' | 'n';
+/** As in Redis: generic, string, list, set, hash, sorted set, expired, evicted, stream, JSON, key miss (never occurs here), new key. */
+export type EventClass = 'g' | '$' | 'l' | 's' | 'h' | 'z' | 'x' | 'e' | 't' | 'd' | 'm' | 'n';
 
-/** `A` enables all of these. `d` is for the types of modules. */
+/** `A` enables all of these. */
 const ALL = ['g', '$', 'l', 's', 'h', 'z', 'x', 'e', 't', 'd'];
 const FLAGS = [...ALL, 'K', 'E', 'm', 'n'];
 

@@ -6,7 +6,7 @@ import table from './commands.json' with { type: 'json' };
 
 /** In the order of ACL CAT. */
 export const CATEGORIES: readonly string[] =
-  'keyspace read write set sortedset list hash string bitmap hyperloglog geo stream pubsub admin fast slow blocking dangerous connection transaction scripting'.split(
+  'keyspace read write set sortedset list hash string bitmap hyperloglog geo stream pubsub admin fast slow blocking dangerous connection transaction scripting json'.split(
     ' ',
   );
 

@@ -78,6 +78,7 @@ function encodingOf({ type, value }: Entry): string {
     if (Buffer.isBuffer(value) && /^(0|-?[1-9][0-9]{0,18})$/.test(value.toString('latin1'))) return 'int';
     return value.length <= 44 ? 'embstr' : 'raw';
   }
+  if (value.type === 'ReJSON-RL') return 'raw';
   if (value.packed) return 'listpack';
   return { hash: 'hashtable', list: 'quicklist', set: 'hashtable', zset: 'skiplist', stream: 'stream' }[value.type];
 }

@@ -77,7 +77,7 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
     }
     checked += 1;
     last = position;
-    if ((type !== null && type !== entry.type) || (glob && !glob.matches(key))) continue;
+    if ((type !== null && type !== entry.type.toLowerCase()) || (glob && !glob.matches(key))) continue;
     if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
     found.push(bulkReply(key));
   }

@@ -3,12 +3,16 @@ import { assertNever } from '../../base/assert.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import { INT64_MAX } from '../../store/arguments.ts';
 import { Collection } from '../../store/collection.ts';
-import { GROUP_NAME_BYTES_MAX } from '../../store/limits.ts';
+import { treeBytesOf } from '../../store/json/branch.ts';
+import { parseJson, TOO_LARGE } from '../../store/json/parser.ts';
+import { JsonError } from '../../store/json/text.ts';
+import { GROUP_NAME_BYTES_MAX, JSON_BYTES_MAX } from '../../store/limits.ts';
 import { isAfter, parseId } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
 import type { Value } from '../../store/value.ts';
 import { NO_CONSUMER, UNKNOWN_COUNT } from '../../store/values/consumer-groups.ts';
 import { HashValue } from '../../store/values/hash.ts';
+import { JsonValue } from '../../store/values/json.ts';
 import { ListValue } from '../../store/values/list.ts';
 import { SetValue } from '../../store/values/set.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
@@ -100,6 +104,9 @@ class ValueBuilder {
       case 'consumer':
         this.#addConsumer(part);
         return;
+      case 'json':
+        this.#setJson(part.text);
+        return;
       case 'module':
         throw new UnsupportedValueError(unknownTypeReason(part));
       default:
@@ -113,6 +120,20 @@ class ValueBuilder {
     this.value = collection;
     this.#grow(collection.length + (first?.length ?? 0) + (second?.length ?? 0));
     return collection;
+  }
+
+  #setJson(bytes: Buffer): void {
+    this.#grow(bytes.length);
+    const keepTime = (): void => this.#grow(bytes.length);
+    try {
+      const { text } = parseJson(bytes, keepTime);
+      const storedBytes = treeBytesOf(text);
+      if (storedBytes > JSON_BYTES_MAX) throw new UnsupportedValueError(TOO_LARGE);
+      this.#grow(storedBytes);
+      this.value = JsonValue.of(text, () => this.#grow(storedBytes));
+    } catch (error) {
+      throw error instanceof JsonError ? new MalformedBytesError(error.message) : error;
+    }
   }
 
   #addField({ field, value, deadlineMs }: HashField): void {

@@ -22,7 +22,9 @@ export type ValuePart =
   | { readonly kind: 'sorted-set'; readonly members: readonly ScoredMember[] }
   | { readonly kind: 'hash'; readonly fields: readonly HashField[] }
   | StreamPart
-  /** The value of a module, such as RedisJSON, or of ARRAY_TYPE. It is skipped. */
+  /** A whole document, which may still be invalid. */
+  | { readonly kind: 'json'; readonly text: Buffer }
+  /** The value of another module, or of ARRAY_TYPE. It is skipped. */
   | { readonly kind: 'module'; readonly module: string };
 
 /** What TYPE calls the arrays of Redis 8.8. */

@@ -1,6 +1,9 @@
-/** Skips the values of modules. Since Redis 4.0, each part is preceded by its type, so the module isn't needed. */
+/** Reads JSON documents, and skips the values of other modules. Since Redis 4.0, each part is preceded by its type, so the module isn't needed. */
 import { MalformedBytesError } from '../../base/bytes.ts';
+import { JSON_TYPE } from '../../store/values/json.ts';
 import type { RdbInput } from './input.ts';
+import { JSON_VERSIONS, jsonOfItems } from './json.ts';
+import type { ModuleItem } from './json.ts';
 import type { ValueReader } from './values.ts';
 
 const NAME_CHARACTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
@@ -14,41 +17,44 @@ export function moduleName(id: bigint): string {
   }).join('');
 }
 
-/** Returns false at the end of the value. */
-export function skipModulePart(input: RdbInput): boolean {
+/** Null at the end of the value. */
+export function readModuleItem(input: RdbInput): ModuleItem | null {
   const kind = input.length();
   switch (kind) {
     case 0:
-      return false;
+      return null;
     case 1:
     case 2:
-      input.number();
-      return true;
+      return input.number();
     case 3:
-      input.raw(4);
-      return true;
+      return input.raw(4).readFloatLE();
     case 4:
-      input.raw(8);
-      return true;
+      return input.double();
     case 5:
-      input.string();
-      return true;
+      return input.string();
     default:
       throw new MalformedBytesError(`a module value has a part of the unknown kind ${kind}`);
   }
 }
 
-export function skipModuleValue(): ValueReader {
-  let name: string | null = null;
+export function moduleValue(): ValueReader {
+  let id: bigint | null = null;
   let isAtEnd = false;
+  const items: ModuleItem[] = [];
   return (input) => {
     if (isAtEnd) return null;
-    if (name === null) {
-      name = moduleName(input.number());
+    if (id === null) {
+      id = input.number();
       input.mark();
     }
-    while (skipModulePart(input)) input.mark();
+    const [name, version] = [moduleName(id), Number(id & 1023n)];
+    const isJson = name === JSON_TYPE && JSON_VERSIONS.includes(version);
+    for (let item = readModuleItem(input); item !== null; item = readModuleItem(input)) {
+      if (isJson) items.push(item);
+      input.mark();
+    }
     isAtEnd = true;
-    return { kind: 'module', module: name };
+    if (isJson) return { kind: 'json', text: jsonOfItems(version, items) };
+    return { kind: 'module', module: name === JSON_TYPE ? `${name} in the unknown version ${version}` : name };
   };
 }

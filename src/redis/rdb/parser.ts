@@ -6,7 +6,7 @@ import { MalformedBytesError } from '../../base/bytes.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { RdbEvent } from './events.ts';
 import { MISSING_BYTES, RdbInput } from './input.ts';
-import { moduleName, skipModulePart } from './modules.ts';
+import { moduleName, readModuleItem } from './modules.ts';
 import { valueReader } from './values.ts';
 import type { ValueReader } from './values.ts';
 
@@ -134,7 +134,7 @@ export class RdbParser {
     this.#input.length();
     this.#input.length();
     this.#step = () => {
-      while (skipModulePart(this.#input)) this.#input.mark();
+      while (readModuleItem(this.#input) !== null) this.#input.mark();
       this.#step = () => this.#entry();
       return null;
     };

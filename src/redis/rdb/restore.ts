@@ -48,6 +48,8 @@ export class KeyRestorer {
       case 'group':
       case 'consumer':
         return (this.#stream ??= new StreamRestorer(key)).part(part);
+      case 'json':
+        return [['JSON.SET', key, '$', part.text]];
       case 'module':
         return null;
       default:

@@ -4,7 +4,7 @@ import { ARRAY_TYPE } from './events.ts';
 import type { HashField, ScoredMember, ValuePart } from './events.ts';
 import { MISSING_BYTES } from './input.ts';
 import type { RdbInput } from './input.ts';
-import { skipModuleValue } from './modules.ts';
+import { moduleValue } from './modules.ts';
 import { readIntset, readListpack, readZiplist, readZipmap } from './packed.ts';
 import { streamReader } from './streams.ts';
 
@@ -43,7 +43,7 @@ export function valueReader(type: number, { isValkey }: FileFormat): ValueReader
     case 5:
       return items((input) => ({ member: input.string(), score: input.double() }), sortedSetPart);
     case 7:
-      return skipModuleValue();
+      return moduleValue();
     case 9:
       return once((input) => hashPart(fieldsOf(input.pack(readZipmap))));
     case 10:

@@ -4,6 +4,7 @@ import type { Database } from '../../store/database.ts';
 import { entryAt, typeAt } from '../../store/entry.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import type { RecordLocation } from '../../store/record-tree.ts';
+import { JSON_TYPE } from '../../store/values/json.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbOutput } from './output.ts';
 import { formOf, RDB_VERSION, visibleAt } from './write-value.ts';
@@ -23,6 +24,8 @@ export interface RdbContent {
   readonly dialect: Dialect;
   readonly hasKeys: boolean;
   readonly hasFunctions: boolean;
+  /** For a server without a JSON module. */
+  readonly omitsJson?: boolean;
 }
 
 /** The first bytes of a file. Their number is the same for all versions. */
@@ -64,7 +67,7 @@ export function* rdbFile(keyspace: Keyspace, content: RdbContent): Generator<Buf
   yield checksum.digest();
 }
 
-function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasFunctions }: RdbContent): Writing {
+function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasFunctions, omitsJson }: RdbContent): Writing {
   const libraries = hasFunctions ? keyspace.scripts.libraries.map(({ source }) => source) : [];
   const databases = hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : [];
   const recordsOf = (database: Database): Iterable<RecordLocation> => database.recordsFrom(0, keyspace.shard?.owned);
@@ -81,7 +84,7 @@ function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasF
     writeDatabase(out, database.number);
     for (const place of recordsOf(database)) {
       const entry = entryAt(place);
-      if (!keyspace.isExpired(entry))
+      if (!keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE))
         yield* writeKey(out, entry.key, entry.deadlineMs, formOf(visibleAt(keyspace.nowMs, entry.value), dialect));
       if (++keys % KEYS_PER_PAUSE === 0 || out.isFull) yield;
     }

@@ -4,11 +4,14 @@ import { Collection } from '../../store/collection.ts';
 import { valueBytes } from '../../store/value.ts';
 import type { Value } from '../../store/value.ts';
 import { HashValue } from '../../store/values/hash.ts';
+import { JSON_TYPE } from '../../store/values/json.ts';
+import type { JsonValue } from '../../store/values/json.ts';
 import type { ListValue } from '../../store/values/list.ts';
 import type { SetValue } from '../../store/values/set.ts';
 import type { SortedSetValue } from '../../store/values/sorted-set.ts';
 import type { StreamValue } from '../../store/values/stream.ts';
 import { Crc64 } from './crc64.ts';
+import { writeJson } from './json.ts';
 import { RdbOutput } from './output.ts';
 import { writeStream } from './write-stream.ts';
 
@@ -21,6 +24,9 @@ export type Dialect = (typeof DIALECTS)[number];
 
 /** Versions of the format, by the first server that reads them. */
 export const RDB_VERSION = { redis5: 9, redis7: 10, redis74: 12, valkey9: 80 } as const;
+
+/** The type of JSON documents. Only a server with a JSON module reads them. */
+export const MODULE_TYPE = 7;
 
 /** Pauses now and then, so that the caller can take the output and let other work run. */
 export type Writing = Iterable<void>;
@@ -53,6 +59,8 @@ export function formOf(value: Value, dialect: Dialect): RdbForm {
       return hashForm(value as HashValue, dialect);
     case 'stream':
       return { type: 19, version: RDB_VERSION.redis7, write: (out) => writeStream(out, value as StreamValue) };
+    case JSON_TYPE:
+      return { type: MODULE_TYPE, version: RDB_VERSION.redis5, write: (out) => writeJson(out, value as JsonValue) };
     default:
       return assertNever(type);
   }

@@ -17,6 +17,8 @@ import { StateMachine } from '../../store/state-machine.ts';
 import { LargeValue, valueBytes } from '../../store/value.ts';
 import type { StringValue, Value } from '../../store/value.ts';
 import { HashValue } from '../../store/values/hash.ts';
+import { JSON_TYPE } from '../../store/values/json.ts';
+import type { JsonValue } from '../../store/values/json.ts';
 import type { ListValue } from '../../store/values/list.ts';
 import type { SetValue } from '../../store/values/set.ts';
 import type { SortedSetValue } from '../../store/values/sorted-set.ts';
@@ -26,6 +28,7 @@ import type { Words } from '../rdb/restore.ts';
 import { dumpOf } from '../rdb/write-value.ts';
 import type { CommandOutput } from './command-output.ts';
 import { fieldDeadlineCommands, hashCommands, listCommands, setCommands, sortedSetCommands } from './element-commands.ts';
+import { jsonCommands } from './json-commands.ts';
 import { streamCommands } from './stream-commands.ts';
 
 /** The owner of values that nobody may change in place. */
@@ -144,6 +147,8 @@ export class Translator extends ChangeRecorder {
         return listCommands(key, collection as ListValue, this.#output.marker);
       case 'stream':
         return streamCommands(key, before?.outside as StreamValue, collection as StreamValue);
+      case JSON_TYPE:
+        return jsonCommands(key, collection as JsonValue);
       default:
         return assertNever(type);
     }

@@ -181,6 +181,9 @@ export class ReplyEncoder {
           for (const part of pair) this.write(part, protocol);
         }
         return;
+      case 'by-protocol':
+        this.write(protocol === 3 ? reply.resp3 : reply.resp2, protocol);
+        return;
       case 'keyed':
         this.#number(protocol === 3 ? '%' : '*', reply.entries.length);
         for (const pair of reply.entries) {

@@ -22,6 +22,7 @@ class ReplicaOptions {
   isCopyOnly = false;
   hasKeys = true;
   hasFunctions = true;
+  omitsJson = false;
   /** Only Valkey tells its version. */
   dialect: Dialect = 'redis';
 }
@@ -47,11 +48,16 @@ function setOption(options: ReplicaOptions, name: string, word: Buffer): Reply |
       return null;
     case 'rdb-only':
       options.isCopyOnly = number === 1;
+      options.omitsJson = false;
       return number === 0 || number === 1 ? null : NOT_AN_INTEGER;
     case 'rdb-filter-only':
       if (text !== '' && text !== 'functions') return errorReply('ERR Unsupported rdb-filter-only option');
       [options.hasKeys, options.hasFunctions] = [false, text === 'functions'];
       return null;
+    // Quorate's own, for `quorate export`.
+    case 'rdb-only-without-json':
+      options.isCopyOnly = options.omitsJson = number === 1;
+      return number === 0 || number === 1 ? null : NOT_AN_INTEGER;
     case 'ip-address':
     case 'ack':
     case 'getack':

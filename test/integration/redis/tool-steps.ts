@@ -48,7 +48,6 @@ export const toolSteps: readonly Step[] = [
     SLOWLOG LEN
     ROLE
     LOLWUT
-    MODULE LIST
     MODULE NOTHING
     LATENCY HISTOGRAM nothing
     LASTSAVE

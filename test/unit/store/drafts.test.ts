@@ -34,7 +34,11 @@ const COMMANDS = `
 /** From feature level 2 on. */
 const NEWER_COMMANDS = `HSETEX h:KEY PX :MS FIELDS 1 :NAME :VALUE | HSETEX h:KEY PX :MS FIELDS 2 a 1 count 2 |
   HPEXPIRE h:KEY :MS FIELDS 3 :NAME :NAME a | HPERSIST h:KEY FIELDS 2 a :NAME | HGETDEL h:KEY FIELDS 2 a :NAME |
-  XTRIM x:KEY MAXLEN :SMALL ACKED | XADD x:KEY DELREF MAXLEN :SMALL * f v | XREADGROUP GROUP g d CLAIM :MS BLOCK 900 STREAMS x:KEY >`
+  XTRIM x:KEY MAXLEN :SMALL ACKED | XADD x:KEY DELREF MAXLEN :SMALL * f v | XREADGROUP GROUP g d CLAIM :MS BLOCK 900 STREAMS x:KEY > |
+  JSON.SET j:KEY $ :JSON | JSON.SET j:KEY $ :JSON NX | JSON.SET j:KEY $.o :JSON | JSON.MERGE j:KEY $ :JSON | JSON.DEL j:KEY $..a[1] |
+  JSON.ARRINSERT j:KEY $..a 1 :JSON | JSON.ARRAPPEND j:KEY $.a :SMALL | JSON.ARRPOP j:KEY $.a 0 | JSON.ARRTRIM j:KEY $.a 1 -2 |
+  JSON.NUMINCRBY j:KEY $..n 1 | JSON.STRAPPEND j:KEY $.s "x" | JSON.TOGGLE j:KEY $..b | JSON.CLEAR j:KEY $.o |
+  JSON.MSET j:KEY $.n 1 j:KEY $.o :JSON`
   .split('|')
   .map((line) => line.trim().split(' '));
 const RARE_COMMANDS = [['FLUSHDB'], ['SWAPDB', '0', '1'], ['SCRIPT', 'FLUSH'], ['FUNCTION', 'FLUSH']];
@@ -86,7 +90,7 @@ class Operations {
   }
 
   #words(): string[] {
-    const usual = this.#level > 1 && this.#random.below(8) === 0 ? NEWER_COMMANDS : COMMANDS;
+    const usual = this.#level > 1 && this.#random.below(4) === 0 ? NEWER_COMMANDS : COMMANDS;
     return this.#pick(this.#random.below(150) === 0 ? RARE_COMMANDS : usual).flatMap((word) => this.#fill(word));
   }
 
@@ -97,10 +101,11 @@ class Operations {
       ':VALUE': () => String(below(10)).repeat(this.#pick([1, 30, 900, 3000, 20_000])),
       ':NAME': name,
       ':MANY': () => Array.from({ length: this.#pick([6, 80, 1200]) }, name),
+      ':JSON': () => JSON.stringify({ n: 1, b: true, s: name(), a: Array.from({ length: this.#pick([3, 60, 500]) }, name) }),
       ':MS': () => String(1 + below(3000)),
       ':OFFSET': () => String(below(30_000)),
       ':SMALL': () => String(1 + below(9)),
-      ':ANY': () => `${this.#pick('sshltzxp'.split(''))}:${below(3)}`,
+      ':ANY': () => `${this.#pick('sshltzxpj'.split(''))}:${below(3)}`,
       ':SCRIPT': () => `return ${below(20)}`,
       ':LIBRARYNAME': () => `l${below(3)}`,
       ':LIBRARY': () => `#!lua name=l${below(3)}\nredis.register_function('f${below(5)}', function() return 1 end)`,

@@ -40,6 +40,8 @@ export function show(reply: Reply): Shown {
     case 'pairs':
     case 'keyed':
       return reply.entries.flat().map(show);
+    case 'by-protocol':
+      return show(reply.resp2);
     case 'double':
       return String(reply.value);
     default:
