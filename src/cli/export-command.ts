@@ -112,7 +112,8 @@ export function addExportCommand(program: CommandUnknownOpts, context: CommandCo
     });
 }
 
-function textOf(out: string, { keys, libraries, format }: Exported, asOf: string | undefined): string {
+function textOf(out: string, { keys, jsonKeys, libraries, format }: Exported, asOf: string | undefined): string {
   const contents = `${keys} keys and ${libraries} function libraries${asOf === undefined ? '' : `, as of ${asOf}`}`;
-  return `${out} contains ${contents}.\nIt can be loaded by ${READERS[format] ?? format}.\n${LEFT_OUT}\n`;
+  const module = jsonKeys > 0 ? ' The server needs a JSON module.' : '';
+  return `${out} contains ${contents}.\nIt can be loaded by ${READERS[format] ?? format}.${module}\n${LEFT_OUT}\n`;
 }

@@ -21,6 +21,8 @@ export const RESTRICTED_OPCODES: ReadonlyMap<string, number> = new Map([
   ['fcall_ro', 405],
 ]);
 const ADDED_ARGUMENTS = 2;
+/** Members of release 0.2.0 would reject these rules, and with them the script. At feature level 1, they make no difference. */
+const JSON_RULES = /(?<=(?:^| )\(?)[-+](?:@json|json\.[^ )]+)/gi;
 
 export interface ScriptCaller {
   readonly permissions: Permissions;
@@ -29,7 +31,8 @@ export interface ScriptCaller {
 }
 
 export function restrictedArguments(words: CommandArguments, featureLevel: number, { source }: Permissions): CommandArguments {
-  return [...words, Buffer.from(String(featureLevel)), source];
+  const rules = featureLevel === 1 ? Buffer.from(source.toString().replaceAll(JSON_RULES, '')) : source;
+  return [...words, Buffer.from(String(featureLevel)), rules];
 }
 
 /** The command as the client sent it. */

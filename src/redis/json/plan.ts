@@ -3,6 +3,7 @@ import { argumentAt } from '../../store/arguments.ts';
 import type { CommandArguments, KeyspaceWriter } from '../../store/command.ts';
 import { OUT_OF_MEMORY } from '../../store/errors.ts';
 import { treeBytesOf } from '../../store/json/branch.ts';
+import { childOf, kindOf, valueAt } from '../../store/json/nodes.ts';
 import { parseJson, TOO_DEEP, TOO_LARGE } from '../../store/json/parser.ts';
 import type { ParsedJson } from '../../store/json/parser.ts';
 import { JsonError } from '../../store/json/text.ts';
@@ -73,6 +74,18 @@ export class Plan {
 
   get isEmpty(): boolean {
     return this.#edits.length === 0;
+  }
+
+  /** False if it is empty, or if another plan has since removed the parent of a value that it sets. */
+  get hasItsPlaces(): boolean {
+    const root = documentAt(this.#writer, this.#key)?.root;
+    const exists = ({ path }: JsonEdit): boolean => {
+      const parent = root && valueAt(root, path.slice(0, -1));
+      const last = path.at(-1);
+      if (last === undefined || parent === undefined) return last === undefined;
+      return typeof last === 'string' ? kindOf(parent) === 'object' : childOf(parent, last) !== undefined;
+    };
+    return !this.isEmpty && this.#edits.every(exists);
   }
 
   set(path: readonly Step[], value: ParsedJson): void {

@@ -111,10 +111,11 @@ export class TextReply {
   }
 
   #layOut(piece: string, layout: Layout): void {
-    for (let at = 0, end = 0; at < piece.length; at = end) {
+    for (let at = 0; at < piece.length;) {
       const isEmpty = piece.startsWith('[]', at) || piece.startsWith('{}', at);
-      end = piece.charAt(at) === '"' ? endOfString(piece, at) : at + (isEmpty ? 2 : 1);
+      const end = piece.charAt(at) === '"' ? endOfString(piece, at) : at + (isEmpty ? 2 : 1);
       const token = piece.slice(at, end);
+      at = end;
       if (token === ']' || token === '}') this.#breakLine(-1, layout);
       this.#add(token);
       if (token === ':') this.#add(layout.SPACE);

@@ -6,6 +6,7 @@ import { growingWrite, invalid, keyAt, write } from '../../store/command.ts';
 import type { CommandArguments, KeyspaceWriter } from '../../store/command.ts';
 import { wrongNumberOfArguments } from '../../store/errors.ts';
 import { childOf, kindOf, sizeOf, textOfJson } from '../../store/json/nodes.ts';
+import { UINT64_MAX } from '../../store/json/parser.ts';
 import { arrayText, floatText, JsonError, unquoted } from '../../store/json/text.ts';
 import type { JsonKind } from '../../store/json/text.ts';
 import type { Key } from '../../store/key.ts';
@@ -92,10 +93,12 @@ function arithmetic(
   onIntegers: (left: bigint, right: bigint) => bigint | null,
   onFloats: (left: number, right: number) => number,
 ): Parse {
-  const calculate = (left: number | bigint, right: number | bigint): string => {
-    if (typeof left === 'bigint' && typeof right === 'bigint' && left <= INT64_MAX && right <= INT64_MAX) {
+  const calculate = (left: number | bigint, right: number | bigint, isElement: boolean): string => {
+    if (typeof left === 'bigint' && typeof right === 'bigint') {
+      // As in RedisJSON, an element of an array may become an integer without a sign.
+      const max = isElement || left > INT64_MAX || right > INT64_MAX ? UINT64_MAX : INT64_MAX;
       const exact = onIntegers(left, right);
-      if (exact === null || exact > INT64_MAX || exact < INT64_MIN) throw new JsonError('numeric overflow');
+      if (exact === null || exact > max || exact < INT64_MIN) throw new JsonError('numeric overflow');
       return String(exact);
     }
     const result = onFloats(Number(left), Number(right));
@@ -106,7 +109,7 @@ function arithmetic(
     const { text: operand } = jsonAt(update.writer, update.command, 3);
     const results = update.run(['integer', 'number'], ({ path, value }, plan) => {
       if (!isNumber(operand)) throw new JsonError('bad input number');
-      const text = calculate(numberOf(textOfJson(value)), numberOf(operand));
+      const text = calculate(numberOf(textOfJson(value)), numberOf(operand), typeof path.at(-1) === 'number');
       plan.set(path, { text, depth: 0 });
       return text;
     });

@@ -54,9 +54,16 @@ function planSet(writer: KeyspaceWriter, key: Key, path: Path, value: ParsedJson
   return plan;
 }
 
+/** With these, RedisJSON saves memory in arrays of floats. Here they keep all their digits. */
+const FLOAT_TYPES = ['BF16', 'FP16', 'FP32', 'FP64'];
+
 export const parseSet: Parse = (command, keys) => {
-  const condition = optionAt(command, 4);
-  if (command.length > 5 || (command.length === 5 && condition !== 'NX' && condition !== 'XX')) return invalid(SYNTAX_ERROR);
+  let condition = '';
+  for (let at = 4; at < command.length; at += 1) {
+    const option = optionAt(command, at);
+    if (condition === '' && (option === 'NX' || option === 'XX')) condition = option;
+    else if (option !== 'FPHA' || !FLOAT_TYPES.includes(optionAt(command, ++at))) return invalid(SYNTAX_ERROR);
+  }
   return growingWrite(
     replying((writer) => {
       const plan = planSet(writer, keyAt(keys, 0), parsePath(command[2]), jsonAt(writer, command, 3), condition);
@@ -82,8 +89,12 @@ export const parseMset: Parse = (command, keys) => {
         plannedBytes += plan.check(plannedBytes).bytes;
         return plan;
       });
-      for (const plan of plans) plan.apply('json.mset');
-      return plans.some(({ isEmpty }) => isEmpty) ? NULL : OK;
+      let isComplete = true;
+      for (const plan of plans) {
+        isComplete &&= plan.hasItsPlaces;
+        plan.apply('json.mset');
+      }
+      return isComplete ? OK : NULL;
     }),
   );
 };

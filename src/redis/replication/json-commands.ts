@@ -1,7 +1,7 @@
 /** The commands for the edits of a large JSON document. The replica needs a JSON module. */
 import { present } from '../../base/assert.ts';
 import type { Json } from '../../store/json/branch.ts';
-import { childOf, sizeOf, textOfJson } from '../../store/json/nodes.ts';
+import { childOf, sizeOf, textOfJson, valueAt } from '../../store/json/nodes.ts';
 import type { Step } from '../../store/json/text.ts';
 import type { JsonValue } from '../../store/values/json.ts';
 import type { Words } from '../rdb/restore.ts';
@@ -30,7 +30,7 @@ function lastChangeOf(document: JsonValue): Words | null {
   const [path, first, removed = 0, inserted = 0] = document.lastChange;
   const unportable = path.findIndex((step) => !isPortable(step));
   const steps = unportable < 0 ? path : path.slice(0, unportable);
-  const value = steps.reduce<Json | undefined>((parent, step) => parent && childOf(parent, step), document.root);
+  const value = valueAt(document.root, steps);
   if (value === undefined) return null;
   const size = first === undefined || unportable >= 0 || !isPortable(first) ? 0 : sizeOf(value);
   // JSON.DEL would remove the key with the last child of the root.

@@ -110,21 +110,30 @@ export class Branch {
 
   /** The child must exist. */
   remove(step: Step, onRecord: () => unknown): void {
-    const child = this.child(step);
-    if (child instanceof Branch) child.clear(onRecord);
-    onRecord();
-    this.#tree.delete(this.id, present(this.#keyAt(step), 'the caller has found the child'));
-    if (typeof step === 'string') this.#tree.delete(this.id + 1, bytesOf(step));
+    const key = present(this.#keyAt(step), 'the caller has found the child');
+    this.#removeRange(this.#tree.rankOf(this.id, key) - this.#tree.rankOf(this.id), 1, onRecord);
   }
 
   clear(onRecord: () => unknown): void {
-    for (let index = this.size - 1; index >= 0; index -= 1)
-      this.remove(this.isArray ? index : this.#childIn(this.#recordAt(index).value, index)[0], onRecord);
+    this.#removeRange(0, this.size, onRecord);
+  }
+
+  #removeRange(start: number, count: number, onRecord: () => unknown): void {
+    const rank = this.#tree.rankOf(this.id) + start;
+    for (let left = count; left > 0; left -= 1) {
+      // Branches inside of this one have higher ids, so clearing them changes no rank here.
+      const { key, value } = present(this.#tree.at(rank + left - 1), 'the range was checked before');
+      const [step, child] = this.#childIn(value, 0);
+      if (child instanceof Branch) child.clear(onRecord);
+      onRecord();
+      this.#tree.delete(this.id, key);
+      if (typeof step === 'string') this.#tree.delete(this.id + 1, bytesOf(step));
+    }
   }
 
   /** For arrays. */
   splice(start: number, removed: number, inserted: readonly string[], onRecord: () => unknown): void {
-    for (let left = removed; left > 0; left -= 1) this.remove(start, onRecord);
+    this.#removeRange(start, removed, onRecord);
     if (inserted.length === 0) return;
     const { first, gap } = this.#makeRoom(start, inserted.length);
     for (const [at, child] of inserted.entries()) this.#add(first + at * gap, start + at, child, onRecord);

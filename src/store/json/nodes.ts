@@ -23,6 +23,10 @@ export function childOf(value: Json, step: Step): Json | undefined {
   return undefined;
 }
 
+export function valueAt(root: Json, path: readonly Step[]): Json | undefined {
+  return path.reduce<Json | undefined>((parent, step) => parent && childOf(parent, step), root);
+}
+
 /** The canonical text in pieces. None ends inside a string, a number, `[]` or `{}`. */
 export function* piecesOf(value: Json): Generator<string, void, undefined> {
   if (typeof value === 'string') {

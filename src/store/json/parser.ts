@@ -7,7 +7,7 @@ import { arrayText, endOfString, floatText, JsonError, objectText, quoted } from
 export const TOO_DEEP = `recursion limit exceeded: a JSON document has at most ${JSON_DEPTH_MAX} levels`;
 export const TOO_LARGE = `the JSON document exceeds the limit of ${JSON_BYTES_MAX / 2 ** 20} MiB`;
 
-const UINT64_MAX = 2n ** 64n - 1n;
+export const UINT64_MAX = 2n ** 64n - 1n;
 const INTEGER_LENGTH_MAX = 20;
 const SCALAR = /true|false|null|-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?/y;
 /** A backslash or a control character. */

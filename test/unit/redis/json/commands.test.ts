@@ -1,4 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import { ByteReader } from '../../../../src/base/bytes.ts';
+import { readReply } from '../../../../src/base/reply-codec.ts';
+import { restrictedArguments } from '../../../../src/redis/restricted-scripts.ts';
+import { encodedReply } from '../../../../src/store/changes/recorder.ts';
+import { Permissions } from '../../../../src/users/permissions.ts';
+import { parseRules } from '../../../../src/users/rules.ts';
+import { commandOf } from '../../../support/commands.ts';
 import { Driver, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
 
@@ -71,6 +78,9 @@ describe.each([
     ['SET k $..new 1', error('static path')],
     ['SET none $.a 1', error('at the root')],
     ['MSET k $.limit 1 k $.other 2', '+OK', '$["limit","other"]', '[1,2]'],
+    ['MSET k $.books [] k $.books[0].price 2 k $.limit 3', '(nil)', '$["books","limit"]', '[[],3]'],
+    ['SET k $.limit [0.1] FPHA fp16 XX', '+OK', 'limit', '[0.1]'],
+    ['SET k $.limit 1 FPHA FP8', error('syntax')],
     ['MSET k $.limit 1 k $.other {', error('line 1'), '.limit', '12'],
     [
       'MERGE k $.books[1] {"isbn":null,"padding":null,"n":{"a":null,"b":1}}',
@@ -178,4 +188,28 @@ test('a value that is copied to many places must fit into the data limit', () =>
 
 test('feature level 1 has no JSON', () => {
   expect(new Driver(stateAt(1)).line('JSON.SET k $ 1')).toEqual(error('feature level 2'));
+});
+
+test('at feature level 1, the rules that a script takes into the log name nothing of JSON', () => {
+  const rules = parseRules('+@JSON +eval ~json.* (-json.set +get +json.debug|memory)');
+  if (!rules.ok) throw new Error(rules.reason);
+  const logged = (level: number): string => String(restrictedArguments([], level, new Permissions(rules.value)).at(-1));
+  expect(parseRules(logged(1))).toMatchObject({ value: { text: '+eval ~json.* ( +get )' } });
+  expect(logged(2)).toBe(rules.value.text);
+});
+
+test('integers of 64 bits stay exact in sums', () => {
+  const driver = new Driver();
+  driver.run('JSON.SET', 'k', '$', '[9007199254740992,9223372036854775807,18446744073709551614]');
+  expect(driver.line('JSON.NUMINCRBY k $.* 1')).toBe('[9007199254740993,9223372036854775808,18446744073709551615]');
+  expect(driver.line('JSON.NUMINCRBY k $.* 1')).toEqual(error('overflow'));
+});
+
+test('RESP3 has its own replies, also in scripts and from another member', () => {
+  const driver = new Driver();
+  driver.line('JSON.SET k $ 1');
+  const script = "redis.setresp(3) return {redis.call('JSON.TYPE','k'), redis.call('JSON.NUMINCRBY','k','.',1)}";
+  expect(driver.run('EVAL', script, '0')).toEqual([['integer'], [':2']]);
+  const reply = driver.state.read(commandOf('JSON.TYPE', 'k'), driver.timeMs);
+  expect(readReply(new ByteReader(encodedReply(reply)))).toEqual(reply);
 });

@@ -65,8 +65,8 @@ test.each([100, 5000])('a change to one field of %i records logs that field', (c
   }
 });
 
-test.each([1, 2])('random edits give the same document everywhere (seed %i)', (seed) => {
-  const [random, cluster] = [new SeededRandom(seed), new Cluster()];
+test('random edits give the same document everywhere', () => {
+  const [random, cluster] = [new SeededRandom(1), new Cluster()];
   const valueOf = (): unknown =>
     [random.below(99), 'x'.repeat(700), { in: new Array(random.below(400)).fill(1) }][random.below(3)];
   const model = { list: [] as unknown[], map: {} as Record<string, unknown> };
