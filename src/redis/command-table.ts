@@ -181,7 +181,8 @@ export function prepareCommand(
 export function restrictScript(command: Command, featureLevel: number, permissions: Permissions): Command | RefusedCommand {
   const definition = byOpcode[RESTRICTED_OPCODES.get(command.definition.name) ?? 0];
   if (!definition) return command;
-  const words = restrictedArguments(command.arguments, featureLevel, permissions);
+  const isNewer = (name: string): boolean => (commandTable.get(name)?.sinceFeatureLevel ?? 1) > 1;
+  const words = restrictedArguments(command.arguments, featureLevel, permissions, isNewer);
   if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
   return new Command(definition, words, command.keys, command.database);
 }

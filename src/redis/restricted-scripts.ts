@@ -21,8 +21,8 @@ export const RESTRICTED_OPCODES: ReadonlyMap<string, number> = new Map([
   ['fcall_ro', 405],
 ]);
 const ADDED_ARGUMENTS = 2;
-/** Members of release 0.2.0 would reject these rules, and with them the script. At feature level 1, they make no difference. */
-const JSON_RULES = /(?<=(?:^| )\(?)[-+](?:@json|json\.[^ )]+)/gi;
+/** What rules can name since release 0.3.0, besides the data commands of feature level 2. */
+const NEWER_NAMES = /^(@json|(client\|capa|cluster\|myshardid|script\|show)$|(clusterscan|commandlog|waitaof)(\||$))/;
 
 export interface ScriptCaller {
   readonly permissions: Permissions;
@@ -30,8 +30,17 @@ export interface ScriptCaller {
   readonly find: (words: CommandArguments) => CommandDefinition | undefined;
 }
 
-export function restrictedArguments(words: CommandArguments, featureLevel: number, { source }: Permissions): CommandArguments {
-  const rules = featureLevel === 1 ? Buffer.from(source.toString().replaceAll(JSON_RULES, '')) : source;
+/** @param isNewer whether a data command needs feature level 2 */
+export function restrictedArguments(
+  words: CommandArguments,
+  featureLevel: number,
+  { source }: Permissions,
+  isNewer: (name: string) => boolean,
+): CommandArguments {
+  // Members of release 0.2.0 would reject a rule that they don't know, and with it the script. At level 1, such rules make no difference.
+  const ifKnown = (rule: string, name: string): string =>
+    NEWER_NAMES.test(name.toLowerCase()) || isNewer(name.toLowerCase().split('|')[0] ?? '') ? '' : rule;
+  const rules = featureLevel === 1 ? Buffer.from(source.toString().replaceAll(/(?<=(?:^| )\(?)[-+]([^ )]+)/g, ifKnown)) : source;
   return [...words, Buffer.from(String(featureLevel)), rules];
 }
 

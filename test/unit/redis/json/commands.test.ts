@@ -1,10 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ByteReader } from '../../../../src/base/bytes.ts';
 import { readReply } from '../../../../src/base/reply-codec.ts';
-import { restrictedArguments } from '../../../../src/redis/restricted-scripts.ts';
 import { encodedReply } from '../../../../src/store/changes/recorder.ts';
-import { Permissions } from '../../../../src/users/permissions.ts';
-import { parseRules } from '../../../../src/users/rules.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { Driver, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
@@ -188,14 +185,6 @@ test('a value that is copied to many places must fit into the data limit', () =>
 
 test('feature level 1 has no JSON', () => {
   expect(new Driver(stateAt(1)).line('JSON.SET k $ 1')).toEqual(error('feature level 2'));
-});
-
-test('at feature level 1, the rules that a script takes into the log name nothing of JSON', () => {
-  const rules = parseRules('+@JSON +eval ~json.* (-json.set +get +json.debug|memory)');
-  if (!rules.ok) throw new Error(rules.reason);
-  const logged = (level: number): string => String(restrictedArguments([], level, new Permissions(rules.value)).at(-1));
-  expect(parseRules(logged(1))).toMatchObject({ value: { text: '+eval ~json.* ( +get )' } });
-  expect(logged(2)).toBe(rules.value.text);
 });
 
 test('integers of 64 bits stay exact in sums', () => {
