@@ -226,6 +226,9 @@ export const StatusResponse = message({
   dbSizeQuota: integer(12, 'dbSizeQuota'),
 });
 
+export const SnapshotResponse = message({ header, remainingBytes: integer(2), blob: bytes(3) });
+export type SnapshotResponse = MessageOf<typeof SnapshotResponse>;
+
 export const AuthenticateRequest = message({ name: text(1), password: text(2) });
 
 export const AuthenticateResponse = message({ header, token: text(2) });

@@ -182,7 +182,7 @@ export class ServerCall implements Call {
           return;
         }
         const waiting = this.#received.subarray(this.#start, this.#end);
-        const isLast = this.#hasInputEnded && (!stream || this.#hasPartialRequest);
+        const isLast = this.#hasInputEnded && (!stream || stream.needsRequest === true || this.#hasPartialRequest);
         const length = this.#transport.measure(waiting, bytesMax) ?? (isLast ? waiting.length : null);
         if (length === null) break;
         this.#start += length;

@@ -34,6 +34,11 @@ export const CROWDED_STALLED_MS_MAX = 5000;
 /** Reads that become ready together run for this long, and then yield to heartbeats and writes. */
 export const READ_SLICE_MS = 10;
 
+/** Snapshots that a member sends at once. Each keeps the rows in memory that have changed since it began. */
+export const SNAPSHOTS_MAX = 2;
+/** A snapshot sends its pages once they have this size. */
+export const SNAPSHOT_MESSAGE_BYTES = 64 * 1024;
+
 /** Each attempt waits up to HOLD_MS for a leader. Together they last about as long as etcd's timeout. */
 export const ATTEMPTS_MAX = 3;
 

@@ -36,8 +36,11 @@ export interface Method<Request extends object = object, Response extends object
   readonly response: MessageType<Response>;
   /** If true, clients need no credentials. */
   readonly isAnonymous?: boolean;
-  /** Only for streams: how many requests are handled at once, and whether responses continue after the last request. */
-  readonly stream?: { readonly requestsMax: number; readonly isEndless: boolean };
+  /**
+   * Only for streams: how many requests are handled at once, and whether responses continue after the last request. With `needsRequest`,
+   * an empty input counts as a request, as in a call that is no stream.
+   */
+  readonly stream?: { readonly requestsMax: number; readonly isEndless: boolean; readonly needsRequest?: boolean };
   /** Sends its responses to the call. @throws EtcdError, which ends the call */
   handle(request: Request, call: Call<Response>): Promise<void>;
 }
@@ -51,7 +54,6 @@ const PATH_LENGTH_MAX = 128;
 
 /** Each pattern matches the paths of both gRPC and the JSON gateway. */
 const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
-  [/\/snapshot$/i, 'set spec.backup and create a Backup resource'],
   [/\/(MoveLeader|transfer-leadership)$/, 'use `kubectl quorate promote`'],
   [/Cluster\/Member|\/cluster\/member\//, 'change members with spec.replicas of the StorageCluster'],
   [/Auth\/|\/auth\//, 'manage users and their permissions in spec.users of the StorageCluster'],

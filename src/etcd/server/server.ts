@@ -24,6 +24,7 @@ import { clusterMethods, COMPATIBLE_ETCD_VERSION } from './cluster-methods.ts';
 import { keyMethods, leaseMethods } from './data-methods.ts';
 import { ANONYMOUS_CALLS_MAX, LEADERLESS_STREAM_MS_MAX, OPEN_ANONYMOUS_CALLS_MAX, STREAMS_PER_CONNECTION_MAX } from './limits.ts';
 import type { Client, Method } from './method.ts';
+import { snapshotMethods } from './snapshot-method.ts';
 import { GrpcTransport, JsonTransport } from './transports.ts';
 import type { Transport } from './transports.ts';
 import { unsupportedCall } from './method.ts';
@@ -111,7 +112,9 @@ export class EtcdServer {
     const onBug = (error: unknown): void =>
       log.error({ event: 'etcd-failed', error: errorMessage(error) }, 'the etcd API failed');
     this.#load = { clock, limits, calls: new Set(), requestBytes: 0, unreadBytes: 0, onBug };
-    const methods = [keyMethods, leaseMethods, clusterMethods].flatMap((methodsOf) => methodsOf(backend, access));
+    const methods = [keyMethods, leaseMethods, clusterMethods, snapshotMethods].flatMap((methodsOf) =>
+      methodsOf(backend, access),
+    );
     for (const each of [...methods, this.#watch.method]) {
       this.#methods.set(`grpc /etcdserverpb.${each.grpcPath}`, each);
       for (const path of each.jsonPaths)

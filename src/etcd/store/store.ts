@@ -137,6 +137,29 @@ export class StoreView {
     return [...changed].sort().map((key) => Buffer.from(key, 'latin1'));
   }
 
+  /** Current and replaced versions. */
+  get versionCount(): number {
+    return this.#keys.size + this.#replaced.size;
+  }
+
+  /** For each version, the revision that wrote it, and the one that replaced or deleted it. */
+  *lifetimes(): Generator<readonly [from: number, until: number], void, undefined> {
+    const from = (version: Buffer): number => version.readUIntBE(NUMBER_BYTES, NUMBER_BYTES);
+    for (const { value } of this.#keys.range(null, null, VERSION_HEADER_BYTES)) yield [from(value), Infinity];
+    for (const { key, value } of this.#replaced.range(null, null, VERSION_HEADER_BYTES))
+      yield [from(value), key.readUIntBE(key.length - NUMBER_BYTES, NUMBER_BYTES)];
+  }
+
+  /** @param number counts in the order of `lifetimes` */
+  versionAt(number: number): KeyValue {
+    const isCurrent = number < this.#keys.size;
+    const { key, value } = present(
+      isCurrent ? this.#keys.at(number) : this.#replaced.at(number - this.#keys.size),
+      'the version exists',
+    );
+    return decodeVersion(isCurrent ? key : Buffer.from(keyOfReplaced(key), 'latin1'), value);
+  }
+
   countChangesFrom(revision: number): number {
     return countRows(this.#changes, numberBytes(revision), null);
   }

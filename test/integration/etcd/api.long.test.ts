@@ -147,7 +147,7 @@ test('malformed and oversized requests get an error, and the member keeps servin
     expect(await call.ended).toMatch(error);
   }
   await expect(client.put('large', 'x'.repeat(1_600_000))).rejects.toThrow('request is too large');
-  await expect(client.call('Maintenance/Snapshot', [api.Empty, api.Empty], {})).rejects.toThrow('not supported');
+  await expect(client.call('Maintenance/HashKV', [api.Empty, api.Empty], {})).rejects.toThrow('not supported');
   for (const garbage of [
     'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\xff\xff\xff\xff\xff\xff\xff\xff\xff',
     'PRI garbage, and more garbage',

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { unsupportedCall } from '../../../../src/etcd/server/method.ts';
 
 test.each([
-  ['/etcdserverpb.Maintenance/Snapshot', '/v3/maintenance/snapshot', 'set spec.backup and create a Backup'],
   ['/etcdserverpb.Maintenance/MoveLeader', '/v3/maintenance/transfer-leadership', 'kubectl quorate promote'],
   ['/etcdserverpb.Cluster/MemberAdd', '/v3/cluster/member/add', 'spec.replicas'],
   ['/etcdserverpb.Auth/UserAdd', '/v3/auth/user/add', 'spec.users'],
