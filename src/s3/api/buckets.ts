@@ -1,8 +1,9 @@
 /** Creates, deletes and lists buckets, and lists their objects. */
 import type { Redundancy } from '../objects/copies.ts';
 import { LISTED_MAX, listPage } from '../objects/listing.ts';
-import type { ListPage, ListRequest } from '../objects/listing.ts';
-import { hasPrefix, headIn, rowsOf, SEPARATOR } from '../objects/records.ts';
+import type { Listed, ListPage, ListRequest } from '../objects/listing.ts';
+import { isBucketEmpty } from '../objects/machine.ts';
+import { headIn, rowsOf } from '../objects/records.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { S3Error } from '../http/errors.ts';
 import type { S3ErrorCode } from '../http/errors.ts';
@@ -72,11 +73,11 @@ export const deleteBucket: Handler = (call) =>
   untilUnchanged(async () => {
     const { bucket, copies } = call;
     const { rows } = await readBucket(call, bucket, (view) => {
-      if (hasPrefix(view.table('objects'), bucket + SEPARATOR)) throw errorOf('BucketNotEmpty');
+      if (!isBucketEmpty(view, bucket)) throw errorOf('BucketNotEmpty');
       return listPage(view, 'uploads', { bucket, prefix: '', delimiter: '', after: '', countMax: LISTED_MAX });
     });
     for (const { key } of rows) authorize(call.user, 'set', { bucket, key });
-    await mapConcurrently(rows, WRITES_PER_REQUEST_MAX, ({ key, uploadId }) =>
+    await mapConcurrently(rows, WRITES_PER_REQUEST_MAX, ({ key, id: uploadId }) =>
       copies.space.write({ type: 'abort', bucket, key, uploadId }),
     );
     const reply = await copies.space.write({ type: 'delete-bucket', bucket });
@@ -108,17 +109,17 @@ export interface Listing extends ListPage {
   readonly fields: XmlFields;
 }
 
-export async function list(call: Call, table: 'objects' | 'uploads', after: string): Promise<Listing> {
+export async function list(call: Call, table: Listed, after: string): Promise<Listing> {
   const { bucket, query, user } = call;
   const [prefix = '', delimiter = '', encoding] = [query.get('prefix'), query.get('delimiter'), query.get('encoding-type')];
   authorize(user, 'get', keysUnder(bucket, prefix));
   if (encoding !== undefined && encoding !== 'url') throw new S3Error('InvalidArgument', 'encoding-type must be url');
-  const limit = table === 'objects' ? 'max-keys' : 'max-uploads';
+  const limit = table === 'uploads' ? 'max-uploads' : 'max-keys';
   const countMax = Math.min(LISTED_MAX, parseCount(limit, query.get(limit)) ?? LISTED_MAX);
   const request: ListRequest = { bucket, prefix, delimiter, after, countMax };
   const { isChecked, ...page } = await readBucket(call, bucket, (view) => ({
     ...listPage(view, table, request),
-    isChecked: table === 'objects' && mayLackCopies(call.copies, view),
+    isChecked: table !== 'uploads' && mayLackCopies(call.copies, view),
   }));
   const redundancies = isChecked ? await redundanciesOf(call.copies, page.rows) : [];
   const encode = (text: string | undefined) => (encoding === undefined || text === undefined ? text : uriEncodePath(text));
@@ -132,7 +133,7 @@ export async function list(call: Call, table: 'objects' | 'uploads', after: stri
   return { ...page, redundancies, countMax, encode, fields };
 }
 
-function entriesOf({ rows, redundancies, encode }: Listing, further: XmlFields): readonly XmlFields[] {
+export function entriesOf({ rows, redundancies, encode }: Listing, further: XmlFields): readonly XmlFields[] {
   return rows.map(({ key, value }, at) => {
     const { modifiedMs, etag, size, checksum } = headIn(value);
     return {
@@ -179,21 +180,5 @@ const listObjectsV2: Handler = async (call) => {
     MaxKeys: countMax,
     ...fields,
     Contents: entriesOf(listing, { Owner: call.query.get('fetch-owner') === 'true' ? ownerOf(call) : undefined }),
-  });
-};
-
-/** Without versioning, each object has a single version, `null`. Tools use this call to empty a bucket. */
-export const listVersions: Handler = async (call) => {
-  const marker = call.query.get('key-marker') ?? '';
-  const listing = await list(call, 'objects', marker);
-  const { encode, next, countMax, fields } = listing;
-  return xmlAnswer('ListVersionsResult', {
-    Name: call.bucket,
-    KeyMarker: encode(marker),
-    NextKeyMarker: encode(next?.key),
-    NextVersionIdMarker: next ? 'null' : undefined,
-    MaxKeys: countMax,
-    ...fields,
-    Version: entriesOf(listing, { VersionId: 'null', IsLatest: true, Owner: ownerOf(call) }),
   });
 };

@@ -1,14 +1,16 @@
 /** Types and functions that the handlers of the S3 API share. */
 import type { OutgoingHttpHeaders } from 'node:http';
+import { expiryOf, rulesOf } from '../objects/lifecycle.ts';
 import { withLocations } from '../objects/locations.ts';
-import type { ObjectOperation, OperationReply, Rejection } from '../objects/operations.ts';
-import { BUCKETS_MAX, KEY_BYTES_MAX, objectOf, rowOf } from '../objects/records.ts';
-import type { Bucket, ObjectName, StoredObject } from '../objects/records.ts';
+import type { ObjectOperation, OperationReply, Rejection, VersionFacts } from '../objects/operations.ts';
+import { BUCKETS_MAX, KEY_BYTES_MAX, rowOf } from '../objects/records.ts';
+import type { Bucket, ObjectHead, ObjectName, StoredObject, VersionName } from '../objects/records.ts';
+import { NULL_VERSION, VERSION_ID, versionIdOf, versionOf } from '../objects/versions.ts';
 import type { SpaceView } from '../../base/space.ts';
 import type { RequestBody } from '../http/body.ts';
 import { S3Error } from '../http/errors.ts';
 import type { S3ErrorCode } from '../http/errors.ts';
-import { uriEncodePath } from '../http/request.ts';
+import { uriEncode, uriEncodePath } from '../http/request.ts';
 import type { S3Request } from '../http/request.ts';
 import { parseXml, xmlDocument } from '../http/xml.ts';
 import type { XmlElement, XmlFields } from '../http/xml.ts';
@@ -65,6 +67,8 @@ const REJECTIONS: Readonly<Record<Rejection, readonly [S3ErrorCode, string]>> = 
   NoSuchBucket: ['NoSuchBucket', 'the bucket does not exist'],
   NoSuchKey: ['NoSuchKey', 'the object does not exist'],
   NoSuchUpload: ['NoSuchUpload', 'the multipart upload does not exist; it may have been completed or aborted'],
+  NoSuchVersion: ['NoSuchVersion', 'the version does not exist'],
+  MethodNotAllowed: ['MethodNotAllowed', 'the version is a delete marker'],
   PreconditionFailed: ['PreconditionFailed', 'a precondition of the request failed'],
   TooManyBuckets: ['TooManyBuckets', `a cluster can have at most ${BUCKETS_MAX} buckets`],
   malformed: ['InvalidRequest', 'the request exceeds a limit'],
@@ -74,18 +78,56 @@ const REJECTIONS: Readonly<Record<Rejection, readonly [S3ErrorCode, string]>> = 
   changed: ['ServiceUnavailable', 'other requests keep changing the same object; try again'],
 };
 
-export function errorOf(rejection: Rejection): S3Error {
-  return new S3Error(...REJECTIONS[rejection]);
+export function errorOf(rejection: Rejection, headers: S3Error['headers'] = {}): S3Error {
+  return new S3Error(...REJECTIONS[rejection], { headers });
 }
 
-/** Returns the log time of the change. @throws S3Error */
-export function accepted({ rejection, timeMs }: OperationReply): number {
-  if (rejection !== null) throw errorOf(rejection);
-  return timeMs;
+/** @throws S3Error */
+export function accepted(reply: OperationReply): OperationReply {
+  if (reply.rejection !== null) throw errorOf(reply.rejection);
+  return reply;
 }
 
-export async function write({ copies }: Call, operation: ObjectOperation): Promise<number> {
+export async function write({ copies }: Call, operation: ObjectOperation): Promise<OperationReply> {
   return accepted(await copies.space.write(operation));
+}
+
+/** At feature level 1, members of release 0.2.0 may have to apply an operation (rule S16). The level never falls. */
+export async function isAtLevel2({ copies }: Call): Promise<boolean> {
+  const isRaised = (): boolean => (copies.node.serving?.replica.state.featureLevel ?? 1) >= 2;
+  return isRaised() || copies.space.read(isRaised);
+}
+
+export async function requireLevel2(call: Call, feature: string): Promise<void> {
+  if (!(await isAtLevel2(call))) throw new S3Error('NotImplemented', `${feature} needs feature level 2; raise the level first`);
+}
+
+/** Undefined if the text is absent or empty. @throws S3Error */
+export function parseVersionId(text: string | undefined): string | undefined {
+  if (text && !VERSION_ID.test(text)) throw new S3Error('InvalidArgument', 'the version ID is invalid');
+  return text || undefined;
+}
+
+/** The version ID for an operation. At feature level 1, operations have none, and every object is a null version. */
+export async function versionIdFor(call: Call, text: string | undefined): Promise<string | undefined> {
+  const versionId = parseVersionId(text);
+  if (versionId === undefined || (await isAtLevel2(call))) return versionId;
+  if (versionId !== NULL_VERSION) throw new S3Error('InvalidArgument', 'the bucket has no versioning, so versionId must be null');
+  return undefined;
+}
+
+/** The object or version that the URL names. */
+export async function versionNameOf(call: Call): Promise<VersionName> {
+  return { ...nameOf(call), versionId: await versionIdFor(call, call.query.get('versionId')) };
+}
+
+export function versionHeaders({ versionId, isMarker, expiry }: VersionFacts): Record<string, string> {
+  const expiration = expiry && `expiry-date="${new Date(expiry.atMs).toUTCString()}", rule-id="${uriEncode(expiry.ruleId)}"`;
+  return {
+    ...(versionId === undefined ? {} : { 'x-amz-version-id': versionId }),
+    ...(isMarker ? { 'x-amz-delete-marker': 'true' } : {}),
+    ...(expiration === undefined ? {} : { 'x-amz-expiration': expiration }),
+  };
 }
 
 /** For changes that depend on an earlier read. `attempt` returns null if that has become outdated. */
@@ -110,13 +152,24 @@ export function readBucket<Value>(
   });
 }
 
-export async function readObject(call: Call, name: ObjectName): Promise<StoredObject> {
-  const stored = await readBucket(call, name.bucket, (view) => {
-    const found = objectOf(view, name);
-    return found && { ...found, content: withLocations(view, found.content) };
+export function factsOf(view: SpaceView, { bucket, key }: ObjectName, { versioning }: Bucket, head: ObjectHead): VersionFacts {
+  return {
+    versionId: versioning && versionIdOf(head),
+    isMarker: head.isMarker,
+    expiry: expiryOf(rulesOf(view, bucket), key, head),
+  };
+}
+
+export function readObject(call: Call, name: VersionName): Promise<StoredObject & VersionFacts> {
+  return readBucket(call, name.bucket, (view, bucket) => {
+    const [found, isNamed] = [versionOf(view, name), name.versionId !== undefined];
+    if (!found) throw errorOf(isNamed ? 'NoSuchVersion' : 'NoSuchKey');
+    const { head, content } = found;
+    const facts = factsOf(view, name, bucket, head);
+    if (!head.isMarker) return { head, content: withLocations(view, content), ...facts };
+    const headers = { ...versionHeaders(facts), 'last-modified': new Date(head.modifiedMs).toUTCString() };
+    throw errorOf(isNamed ? 'MethodNotAllowed' : 'NoSuchKey', headers);
   });
-  if (!stored) throw errorOf('NoSuchKey');
-  return stored;
 }
 
 export function nameOf({ bucket, key }: ObjectName): ObjectName {

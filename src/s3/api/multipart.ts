@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto';
 import { LISTED_MAX } from '../objects/listing.ts';
 import { digestOf } from '../objects/machine.ts';
+import type { VersionFacts } from '../objects/operations.ts';
 import { firstOf, objectOf, partKey, PARTS_MAX, rowOf, rowsOf, SEPARATOR, uploadKey } from '../objects/records.ts';
-import type { Checksum, ChecksumKind, ObjectHead, Part, Upload, UploadName } from '../objects/records.ts';
+import type { Checksum, ChecksumKind, ObjectHead, Part, StoredObject, Upload, UploadName } from '../objects/records.ts';
 import type { SpaceView } from '../../base/space.ts';
 import { checkFormat, CHECKSUM_HEADER, checksumAlgorithmIn, isDigest, parseAlgorithm, RequestBody } from '../http/body.ts';
 import { DIGEST_BYTES, isCrc } from '../http/checksums.ts';
@@ -15,6 +16,7 @@ import { list } from './buckets.ts';
 import {
   accepted,
   errorOf,
+  factsOf,
   isoTime,
   locationOf,
   nameOf,
@@ -26,6 +28,7 @@ import {
   readXml,
   unquoted,
   untilUnchanged,
+  versionHeaders,
   write,
   xmlAnswer,
 } from './call.ts';
@@ -77,8 +80,8 @@ function checksumKindOf({ headers }: Call): ChecksumKind | undefined {
 export const putPart: Handler = async (call) => {
   const [number, name] = [parsePartNumber(call.query.get('partNumber')), uploadNameOf(call)];
   const { checksum: kind } = await readBucket(call, name.bucket, (view) => uploadIn(view, name));
-  const isCopy = call.headers.has(COPY_SOURCE);
-  const body = isCopy ? await copiedBody(call) : call.openBody();
+  const source = call.headers.has(COPY_SOURCE) ? await readSource(call) : null;
+  const body = source ? copiedBody(call, source) : call.openBody();
   body.algorithm ??= kind?.algorithm;
   if (kind && body.algorithm !== kind.algorithm)
     throw new S3Error(
@@ -91,14 +94,17 @@ export const putPart: Handler = async (call) => {
     body,
     commit: (content) => ({ type: 'put-part', ...name, number, etag: body.digests.etag, checksum: checksumOf(body), content }),
   });
-  const [timeMs, { etag, checksum }] = [accepted(reply), body.digests];
-  if (isCopy)
-    return xmlAnswer('CopyPartResult', { LastModified: isoTime(timeMs), ETag: quoted(etag), ...checksumField(checksum) });
+  const [{ timeMs }, { etag, checksum }] = [accepted(reply), body.digests];
+  if (source)
+    return xmlAnswer(
+      'CopyPartResult',
+      { LastModified: isoTime(timeMs), ETag: quoted(etag), ...checksumField(checksum) },
+      source.sourceHeaders,
+    );
   return { headers: { etag: quoted(etag), ...(checksum ? { [CHECKSUM_HEADER + checksum.algorithm]: checksum.value } : {}) } };
 };
 
-async function copiedBody(call: Call): Promise<RequestBody> {
-  const { head, content } = await readSource(call);
+function copiedBody(call: Call, { head, content }: StoredObject): RequestBody {
   const range = call.headers.get(`${COPY_SOURCE}-range`);
   const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(range ?? '') ?? [];
   const [start, end] = range === undefined ? [0, head.size] : [Number(first), Number(last) + 1];
@@ -127,17 +133,17 @@ export const completeUpload: Handler = async (call) => {
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0)))
     throw new S3Error('InvalidPartOrder', 'the parts must be in ascending order');
   return untilUnchanged(async () => {
-    const found = await readBucket(call, name.bucket, (view) => {
+    const found = await readBucket(call, name.bucket, (view, bucket) => {
       const head = objectOf(view, name)?.head;
       // This is a retry: the upload is already complete.
-      if (head?.uploadId === name.uploadId) return head;
+      if (head?.uploadId === name.uploadId) return { head, facts: factsOf(view, name, bucket, head) };
       return {
         upload: uploadIn(view, name),
         isAtRisk: mayLackCopies(call.copies, view),
         stored: numbers.map((number) => rowOf(view, 'parts', partKey(name.uploadId, number))),
       };
     });
-    if ('etag' in found) return completed(call, found);
+    if (found.head) return completed(call, found.head, found.facts);
     const parts = listed.map((element, at) => checkPart(element, found.stored[at], at === listed.length - 1));
     // After a success, the client may delete its own copy.
     if (found.isAtRisk && (await isAnyLost(call.copies, parts)))
@@ -158,8 +164,7 @@ export const completeUpload: Handler = async (call) => {
       ...head,
     });
     if (reply.rejection === 'changed') return null;
-    accepted(reply);
-    return completed(call, head);
+    return completed(call, head, accepted(reply));
   });
 };
 
@@ -204,9 +209,13 @@ function checkWhole({ headers }: Call, parts: readonly Part[], checksum: Checksu
     throw new S3Error('BadDigest', `the parts do not match ${CHECKSUM_HEADER}${algorithm}`);
 }
 
-function completed(call: Call, { etag, checksum }: Pick<ObjectHead, 'etag' | 'checksum'>): Answer {
+function completed(call: Call, { etag, checksum }: Pick<ObjectHead, 'etag' | 'checksum'>, facts: VersionFacts): Answer {
   const result = { Location: locationOf(call), Bucket: call.bucket, Key: call.key, ETag: quoted(etag) };
-  return xmlAnswer('CompleteMultipartUploadResult', { ...result, ...checksumField(checksum), ChecksumType: checksum?.type });
+  return xmlAnswer(
+    'CompleteMultipartUploadResult',
+    { ...result, ...checksumField(checksum), ChecksumType: checksum?.type },
+    versionHeaders(facts),
+  );
 }
 
 export const abortUpload: Handler = async (call) => {
@@ -253,12 +262,12 @@ export const listUploads: Handler = async (call) => {
     KeyMarker: encode(key),
     UploadIdMarker: uploadId,
     NextKeyMarker: encode(next?.key),
-    NextUploadIdMarker: next?.uploadId,
+    NextUploadIdMarker: next?.id,
     MaxUploads: countMax,
     ...fields,
     Upload: rows.map((row) => {
       const upload = JSON.parse(row.value.toString()) as Upload;
-      return { ...describeUpload(call, encode(row.key), row.uploadId, upload), Initiated: isoTime(upload.createdMs) };
+      return { ...describeUpload(call, encode(row.key), row.id, upload), Initiated: isoTime(upload.createdMs) };
     }),
   });
 };

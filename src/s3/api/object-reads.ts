@@ -4,7 +4,7 @@ import { PARTS_MAX } from '../objects/records.ts';
 import type { Checksum, Extent, StoredObject } from '../objects/records.ts';
 import { S3Error } from '../http/errors.ts';
 import type { XmlFields } from '../http/xml.ts';
-import { parseCount, quoted, readObject, xmlAnswer } from './call.ts';
+import { parseCount, quoted, readObject, versionHeaders, versionNameOf, xmlAnswer } from './call.ts';
 import type { Call, Handler } from './call.ts';
 import { checksumField, checksumHeaders, isHeaderValue, isNotModified, rangeOf, STORED_HEADERS } from './object-headers.ts';
 import type { ByteRange } from './object-headers.ts';
@@ -29,9 +29,13 @@ function checksumOfPart({ head }: StoredObject, { checksum }: Extent): Checksum 
 /** Also answers HEAD. */
 export const getObject: Handler = async (call) => {
   const partNumber = call.query.has('partNumber') ? parsePartNumber(call.query.get('partNumber')) : null;
-  const stored = await readObject(call, call);
+  const stored = await readObject(call, await versionNameOf(call));
   const { head, content } = stored;
-  const identity = { etag: quoted(head.etag), 'last-modified': new Date(head.modifiedMs).toUTCString() };
+  const identity = {
+    etag: quoted(head.etag),
+    'last-modified': new Date(head.modifiedMs).toUTCString(),
+    ...versionHeaders(stored),
+  };
   if (isNotModified(call.headers, '', head)) return { status: 304, headers: identity };
   const { range, checksum, partCount } = select(call, stored, partNumber);
   const { start, end } = range ?? { start: 0, end: head.size };
@@ -97,7 +101,7 @@ export const getAttributes: Handler = async (call) => {
   const names = header.split(',').map((name) => name.trim());
   const message = `x-amz-object-attributes must list one or more of ${ATTRIBUTES.join(', ')}`;
   if (header !== '' && !names.every((name) => ATTRIBUTES.includes(name))) throw new S3Error('InvalidArgument', message);
-  const stored = await readObject(call, call);
+  const stored = await readObject(call, await versionNameOf(call));
   if (header === '') throw new S3Error('InvalidRequest', message);
   const { etag, size, checksum, modifiedMs } = stored.head;
   const all: XmlFields = {
@@ -112,7 +116,8 @@ export const getAttributes: Handler = async (call) => {
     ObjectSize: size,
   };
   const wanted = Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name)));
-  return xmlAnswer('GetObjectAttributesResponse', wanted, { 'last-modified': new Date(modifiedMs).toUTCString() });
+  const headers = { 'last-modified': new Date(modifiedMs).toUTCString(), ...versionHeaders({ versionId: stored.versionId }) };
+  return xmlAnswer('GetObjectAttributesResponse', wanted, headers);
 };
 
 function describeParts({ headers }: Call, stored: StoredObject): XmlFields | undefined {

@@ -1,8 +1,9 @@
 /** Stores, copies and deletes objects. */
+import type { OutgoingHttpHeaders } from 'node:http';
 import type { ObjectOperation, OperationOf } from '../objects/operations.ts';
 import { LISTED_MAX } from '../objects/listing.ts';
 import { BLOB_BYTES_MAX, INLINE_BYTES_MAX } from '../objects/records.ts';
-import type { Checksum, ObjectName, StoredObject } from '../objects/records.ts';
+import type { Checksum, StoredObject, VersionName } from '../objects/records.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { CHECKSUM_HEADER, parseAlgorithm } from '../http/body.ts';
 import type { RequestBody } from '../http/body.ts';
@@ -26,6 +27,9 @@ import {
   readXml,
   unquoted,
   untilUnchanged,
+  versionHeaders,
+  versionIdFor,
+  versionNameOf,
   write,
   xmlAnswer,
 } from './call.ts';
@@ -60,30 +64,31 @@ export const putObject: Handler = async (call) => {
     checksum: checksumOf(body),
     content,
   });
-  if (size <= INLINE_BYTES_MAX) await write(call, commit((await body.read(size)).toString('base64')));
-  else accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }));
-  return {
-    headers: { etag: quoted(body.digests.etag), 'x-amz-object-size': body.digests.size, ...checksumHeaders(checksumOf(body)) },
-  };
+  const reply =
+    size <= INLINE_BYTES_MAX
+      ? await write(call, commit((await body.read(size)).toString('base64')))
+      : accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }));
+  const stored = { etag: quoted(body.digests.etag), 'x-amz-object-size': body.digests.size };
+  return { headers: { ...stored, ...checksumHeaders(checksumOf(body)), ...versionHeaders(reply) } };
 };
 
+interface Source extends StoredObject, VersionName {
+  /** For the response. */
+  readonly sourceHeaders: OutgoingHttpHeaders;
+}
+
 /** Checks the permission and the conditions for the source of a copy. */
-export async function readSource(call: Call): Promise<StoredObject & ObjectName> {
+export async function readSource(call: Call): Promise<Source> {
   const [path, query] = splitAt(Buffer.from(call.headers.get(COPY_SOURCE) ?? '', 'latin1').toString(), '?');
   const [bucket, key] = splitAt(uriDecode(path, 'InvalidArgument').replace(/^\//, ''), '/');
   if (key === '' || !isBucketName(bucket)) throw new S3Error('InvalidArgument', `${COPY_SOURCE} must be BUCKET/KEY`);
-  if (query !== '') checkVersion(query.replace(/^versionId=/, ''));
+  const versionId = await versionIdFor(call, query.replace(/^versionId=/, ''));
   checkName({ bucket, key });
   authorize(call.user, 'get', { bucket, key });
-  const source = await readObject(call, { bucket, key });
+  const source = await readObject(call, { bucket, key, versionId });
   if (isNotModified(call.headers, `${COPY_SOURCE}-`, source.head)) throw errorOf('PreconditionFailed');
-  return { ...source, bucket, key };
-}
-
-/** @throws S3Error */
-export function checkVersion(versionId: string | undefined): void {
-  if (versionId && versionId !== 'null')
-    throw new S3Error('InvalidArgument', 'versioning is not supported, so versionId must be null');
+  const sourceHeaders = source.versionId === undefined ? {} : { [`${COPY_SOURCE}-version-id`]: source.versionId };
+  return { head: source.head, content: source.content, bucket, key, versionId, sourceHeaders };
 }
 
 function replaces({ headers }: Call, what: 'metadata' | 'tagging'): boolean {
@@ -99,8 +104,8 @@ const copyObject: Handler = (call) =>
     const wanted = call.headers.get(`${CHECKSUM_HEADER}algorithm`);
     const algorithm = wanted === undefined ? undefined : parseAlgorithm(wanted);
     const source = await readSource(call);
-    const { bucket, key, head } = source;
-    if (bucket === call.bucket && key === call.key && !replacesMetadata)
+    const { bucket, key, versionId, head } = source;
+    if (bucket === call.bucket && key === call.key && versionId === undefined && !replacesMetadata)
       throw new S3Error('InvalidRequest', 'copying an object to itself requires x-amz-metadata-directive: REPLACE');
     const [{ etag, modifiedMs }, checksum] = [head, await checksumOfCopy(call, source, algorithm)];
     // Amazon S3 never copies the redirect.
@@ -113,17 +118,22 @@ const copyObject: Handler = (call) =>
       ...nameOf(call),
       description: { headers: replacesMetadata ? given.headers : kept, tags: (replacesTags ? given : head).tags },
       conditions: conditionsOf(call.headers),
-      source: { bucket, key, etag, modifiedMs },
+      source: { bucket, key, versionId, etag, modifiedMs },
       checksum,
     });
     if (reply.rejection === 'changed') return null;
-    const result = { LastModified: isoTime(accepted(reply)), ETag: quoted(etag), ChecksumType: checksum?.type };
-    return xmlAnswer('CopyObjectResult', { ...result, ...checksumField(checksum) });
+    const result = { LastModified: isoTime(accepted(reply).timeMs), ETag: quoted(etag), ChecksumType: checksum?.type };
+    return xmlAnswer(
+      'CopyObjectResult',
+      { ...result, ...checksumField(checksum) },
+      { ...versionHeaders(reply), ...source.sourceHeaders },
+    );
   });
 
 export const deleteObject: Handler = async (call) => {
-  await write(call, { type: 'delete', ...nameOf(call), conditions: { ifMatch: conditionsOf(call.headers).ifMatch } });
-  return NO_CONTENT;
+  const conditions = { ifMatch: conditionsOf(call.headers).ifMatch };
+  const reply = await write(call, { type: 'delete', ...(await versionNameOf(call)), conditions });
+  return { ...NO_CONTENT, headers: versionHeaders(reply) };
 };
 
 /** Deletes each object separately. If the cluster is unavailable, the whole request fails, so that clients retry it. */
@@ -144,10 +154,15 @@ async function deleteListed(call: Call, object: XmlElement): Promise<XmlFields> 
   const name = { bucket: call.bucket, key };
   try {
     checkName(name);
-    checkVersion(versionId);
     authorize(call.user, 'del', name);
-    await write(call, { type: 'delete', ...name, conditions: { ifMatch: etag ? unquoted(etag) : undefined } });
-    return { Key: key, VersionId: versionId };
+    const conditions = { ifMatch: etag ? unquoted(etag) : undefined };
+    const reply = await write(call, { type: 'delete', ...name, versionId: await versionIdFor(call, versionId), conditions });
+    return {
+      Key: key,
+      VersionId: versionId,
+      DeleteMarker: reply.isMarker,
+      DeleteMarkerVersionId: reply.isMarker && reply.versionId,
+    };
   } catch (error) {
     if (!(error instanceof S3Error)) throw error;
     return { Key: key, VersionId: versionId, Code: error.code, Message: error.message };

@@ -2,14 +2,16 @@
 import { S3Error } from '../http/errors.ts';
 import { authorize } from './access.ts';
 import type { Access } from './access.ts';
-import { createBucket, deleteBucket, listBuckets, listObjects, listVersions, withBucket, withoutSetting } from './buckets.ts';
-import { checkName, REGION, xmlAnswer } from './call.ts';
+import { createBucket, deleteBucket, listBuckets, listObjects, withBucket, withoutSetting } from './buckets.ts';
+import { checkName, parseVersionId, REGION, xmlAnswer } from './call.ts';
 import type { Answer, Call, Handler } from './call.ts';
 import { deleteCors, getCors, putCors } from './cors.ts';
+import { deleteLifecycle, getLifecycle, putLifecycle } from './lifecycle-rules.ts';
 import { abortUpload, completeUpload, createUpload, listParts, listUploads, putPart } from './multipart.ts';
 import { getAttributes, getObject } from './object-reads.ts';
-import { checkVersion, deleteObject, deleteObjects, putObject } from './object-writes.ts';
+import { deleteObject, deleteObjects, putObject } from './object-writes.ts';
 import { deleteBucketTags, deleteTags, getBucketTags, getTags, putBucketTags, putTags } from './tags.ts';
+import { getVersioning, listVersions, putVersioning } from './versioning.ts';
 
 /** The permission that a request needs for its bucket or object; null if the handler checks that, or if every user may send it. */
 type Route = readonly [Access | null, Handler];
@@ -22,7 +24,8 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
     'DELETE bucket': ['del', deleteBucket],
     'HEAD bucket': [null, withBucket({ headers: { 'x-amz-bucket-region': REGION } })],
     'GET bucket location': [null, withBucket(xmlAnswer('LocationConstraint', ''))],
-    'GET bucket versioning': [null, withBucket(xmlAnswer('VersioningConfiguration', ''))],
+    'GET bucket versioning': [null, getVersioning],
+    'PUT bucket versioning': ['set', putVersioning],
     'GET bucket policy': [null, withoutSetting('NoSuchBucketPolicy')],
     'GET bucket cors': ['get', getCors],
     'PUT bucket cors': ['set', putCors],
@@ -30,7 +33,9 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
     'GET bucket tagging': ['get', getBucketTags],
     'PUT bucket tagging': ['set', putBucketTags],
     'DELETE bucket tagging': ['set', deleteBucketTags],
-    'GET bucket lifecycle': [null, withoutSetting('NoSuchLifecycleConfiguration')],
+    'GET bucket lifecycle': ['get', getLifecycle],
+    'PUT bucket lifecycle': ['set', putLifecycle],
+    'DELETE bucket lifecycle': ['set', deleteLifecycle],
     'GET bucket object-lock': [null, withoutSetting('ObjectLockConfigurationNotFoundError')],
     'GET bucket': [null, listObjects],
     'GET bucket versions': [null, listVersions],
@@ -56,7 +61,8 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
  * Parameters that select an operation. They have no value, and Amazon S3 keeps adding new ones. Every unknown parameter without a
  * value therefore counts as an operation: otherwise, such a request would overwrite or delete its object.
  */
-const OPERATION = /^(uploadId|uploads|versions|location|delete|tagging|cors|attributes|acl|policy|retention|legal-hold)$/;
+const OPERATION =
+  /^(uploadId|uploads|versions|versioning|lifecycle|location|delete|tagging|cors|attributes|acl|policy|retention|legal-hold)$/;
 const MAY_BE_EMPTY =
   /^(prefix|delimiter|start-after|versionId|partNumber|encoding-type|max-.*|.*marker|.*token|response-.*|x-.*)$/i;
 
@@ -88,7 +94,8 @@ export function answerCall(call: Call): Promise<Answer> {
 }
 
 function checkFeatures({ headers, query, user }: Call, route: string): void {
-  checkVersion(query.get('versionId'));
+  if ((parseVersionId(query.get('versionId')) ?? 'null') !== 'null' && route === 'PUT object')
+    throw new S3Error('InvalidArgument', 'a version cannot be overwritten, so a PUT cannot have a versionId');
   if (route === 'PUT object' && query.has('partNumber')) throw new S3Error('InvalidArgument', 'partNumber requires uploadId');
   const unsupported = [...headers.keys(), ...query.keys()].find((name) => UNSUPPORTED_HEADERS.test(name.toLowerCase()));
   if (unsupported !== undefined) throw new S3Error('NotImplemented', `the header ${unsupported} is not supported`);

@@ -87,11 +87,15 @@ class S3Api {
       if (response.writableEnded) outcome = String(response.statusCode);
     } catch (error) {
       if (socket.destroyed) return;
-      const { code, message } = this.#s3ErrorOf(error);
+      const { code, message, headers } = this.#s3ErrorOf(error);
       outcome = String(S3_ERROR_STATUS[code]);
       // Closing the connection tells the client that the body is incomplete.
       if (response.headersSent) response.destroy();
-      else await this.#send(exchange, { ...xmlAnswer('Error', { Code: code, Message: message }), status: S3_ERROR_STATUS[code] });
+      else
+        await this.#send(exchange, {
+          ...xmlAnswer('Error', { Code: code, Message: message }, headers),
+          status: S3_ERROR_STATUS[code],
+        });
     } finally {
       this.#parts.requests.s3.record(exchange.operation, outcome, clock.monotonicMs() - startedMs);
       await exchange.body.return();

@@ -3,13 +3,14 @@ import type { Pairs } from '../objects/records.ts';
 import { S3Error } from '../http/errors.ts';
 import { splitAt, uriDecode } from '../http/request.ts';
 import type { XmlElement } from '../http/xml.ts';
-import { nameOf, NO_CONTENT, readBucket, readObject, readXml, write, xmlAnswer } from './call.ts';
+import { NO_CONTENT, readBucket, readObject, readXml, versionHeaders, versionNameOf, write, xmlAnswer } from './call.ts';
 import type { Answer, Handler } from './call.ts';
 
 const TAGS_MAX = { object: 10, bucket: 50 } as const;
 const TAG_TEXT = /^[\p{L}\p{Z}\p{N}_.:/=+@-]*$/u;
 
-function checkTags(tags: Pairs, owner: keyof typeof TAGS_MAX): Pairs {
+/** @throws S3Error */
+export function checkTags(tags: Pairs, owner: keyof typeof TAGS_MAX): Pairs {
   if (tags.length > TAGS_MAX[owner]) throw new S3Error('BadRequest', `each ${owner} can have at most ${TAGS_MAX[owner]} tags`);
   if (tags.some(([name, value]) => name.length === 0 || name.length > 128 || value.length > 256))
     throw new S3Error('InvalidTag', 'a tag key must be 1 to 128 characters, and a tag value at most 256');
@@ -40,20 +41,23 @@ export function parseTags(header: string): Pairs {
   return checkTags(tags, 'object');
 }
 
-function tagsAnswer(tags: Pairs = []): Answer {
-  return xmlAnswer('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } });
+function tagsAnswer(tags: Pairs = [], versionId?: string): Answer {
+  return xmlAnswer('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } }, versionHeaders({ versionId }));
 }
 
-export const getTags: Handler = async (call) => tagsAnswer((await readObject(call, call)).head.tags);
+export const getTags: Handler = async (call) => {
+  const { head, versionId } = await readObject(call, await versionNameOf(call));
+  return tagsAnswer(head.tags, versionId);
+};
 
 export const putTags: Handler = async (call) => {
-  await write(call, { type: 'tag', ...nameOf(call), tags: tagsIn(await readXml(call.openBody(), 'Tagging'), 'object') });
-  return {};
+  const tags = tagsIn(await readXml(call.openBody(), 'Tagging'), 'object');
+  return { headers: versionHeaders(await write(call, { type: 'tag', ...(await versionNameOf(call)), tags })) };
 };
 
 export const deleteTags: Handler = async (call) => {
-  await write(call, { type: 'tag', ...nameOf(call), tags: [] });
-  return NO_CONTENT;
+  const reply = await write(call, { type: 'tag', ...(await versionNameOf(call)), tags: [] });
+  return { ...NO_CONTENT, headers: versionHeaders(reply) };
 };
 
 export const getBucketTags: Handler = (call) =>

@@ -15,6 +15,7 @@ import type { SpaceView } from '../../base/space.ts';
 import { DiskError } from '../../disk/disk.ts';
 import { ByteRate } from '../../member/byte-rate.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
+import { LifecycleUpkeep } from './lifecycle-upkeep.ts';
 import { ObjectsError } from './object-space.ts';
 import { ShardUpkeep } from './shard-upkeep.ts';
 
@@ -56,11 +57,13 @@ export class Upkeep {
 
   start(): void {
     const shards = new ShardUpkeep(this.#copies, (error) => this.#report(error));
+    const lifecycle = new LifecycleUpkeep(this.#copies.space);
     const tasks: readonly Task[] = [
       (store, view) => this.#copyMissing(store, view),
       (store, view) => this.#sweep(store, view),
       (store, view) => this.#scrubNext(store, view),
       (_, view) => this.#expire(view),
+      (_, view) => lifecycle.step(view),
       (_, view) => shards.drop(view),
       (_, view) => shards.move(view),
     ];

@@ -42,6 +42,7 @@ export const S3_ERROR_STATUS = {
   NoSuchLifecycleConfiguration: 404,
   NoSuchTagSet: 404,
   NoSuchUpload: 404,
+  NoSuchVersion: 404,
   NotImplemented: 501,
   ObjectLockConfigurationNotFoundError: 404,
   PreconditionFailed: 412,
@@ -56,9 +57,12 @@ export type S3ErrorCode = keyof typeof S3_ERROR_STATUS;
 export class S3Error extends Error {
   override readonly name = 'S3Error';
   readonly code: S3ErrorCode;
+  /** Further headers of the response. */
+  readonly headers: Readonly<Record<string, string>>;
 
-  constructor(code: S3ErrorCode, message: string, options?: ErrorOptions) {
+  constructor(code: S3ErrorCode, message: string, options?: ErrorOptions & { readonly headers?: S3Error['headers'] }) {
     super(message, options);
     this.code = code;
+    this.headers = options?.headers ?? {};
   }
 }

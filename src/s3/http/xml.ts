@@ -1,7 +1,7 @@
 /** The XML of the S3 API: elements and text. Attributes are ignored, and document types are rejected, so no entity can expand. */
 import { S3Error } from './errors.ts';
 
-/** Arrays repeat an element, and undefined omits it. */
+/** Arrays repeat an element, and undefined omits it. The items under the name '' get no element, so different elements can alternate. */
 export interface XmlFields {
   readonly [name: string]: XmlValue | readonly XmlValue[] | undefined;
 }
@@ -19,7 +19,9 @@ function render(value: XmlValue): string {
   if (typeof value !== 'object')
     return String(value).replace(/[<>&"]|[^ -\u{10ffff}]/gu, (each) => ESCAPES.get(each) ?? `&#${each.charCodeAt(0)};`);
   return Object.entries(value)
-    .flatMap(([name, items]) => [items ?? []].flat().map((item) => `<${name}>${render(item)}</${name}>`))
+    .flatMap(([name, items]) =>
+      [items ?? []].flat().map((item) => (name === '' ? render(item) : `<${name}>${render(item)}</${name}>`)),
+    )
     .join('');
 }
 

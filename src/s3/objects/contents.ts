@@ -2,13 +2,14 @@
 import type { SpaceView } from '../../base/space.ts';
 import { locationOfBlob } from './locations.ts';
 import type { ObjectOperation } from './operations.ts';
-import { firstOf, objectOf, rowsOf, SEPARATOR } from './records.ts';
-import type { Blob, ObjectName } from './records.ts';
+import { blobsIn, contentIn, firstOf, headIn, rowOf, rowsOf, SEPARATOR } from './records.ts';
+import type { Blob, VersionName } from './records.ts';
+import { versionIdOf } from './versions.ts';
 
 const PAGE_BLOBS = 1024;
 
-/** `uploadId` is set for a multipart upload that is not complete yet. */
-export interface BlobOwner extends ObjectName {
+/** `uploadId` is set for a multipart upload that is not complete yet, and `versionId` in a bucket with versioning. */
+export interface BlobOwner extends VersionName {
   readonly uploadId?: string;
 }
 
@@ -25,10 +26,13 @@ export function* blobPages(view: SpaceView): Generator<readonly Blob[], void, un
 export function ownersOf(view: SpaceView, selectsCopy: (blob: string) => boolean): readonly BlobOwner[] {
   const selects = (id: string): boolean => selectsCopy(locationOfBlob(view, id)?.copy ?? id);
   const owners: BlobOwner[] = [];
-  for (const row of view.table('objects').range(null, null)) {
-    const [bucket = '', key = ''] = row.key.toString().split(SEPARATOR);
-    const content = objectOf(view, { bucket, key })?.content;
-    if (typeof content === 'object' && content.some(({ id }) => selects(id))) owners.push({ bucket, key });
+  for (const table of ['objects', 'versions']) {
+    for (const row of view.table(table).range(null, null)) {
+      if (!blobsIn(contentIn(row.value)).some(({ id }) => selects(id))) continue;
+      const [bucket = '', key = ''] = row.key.toString().split(SEPARATOR);
+      const hasVersioning = rowOf(view, 'buckets', bucket)?.versioning !== undefined;
+      owners.push(hasVersioning ? { bucket, key, versionId: versionIdOf(headIn(row.value)) } : { bucket, key });
+    }
   }
   for (const [name] of rowsOf(view, 'uploads')) {
     const [bucket = '', key = '', uploadId = ''] = name.split(SEPARATOR);
@@ -37,13 +41,15 @@ export function ownersOf(view: SpaceView, selectsCopy: (blob: string) => boolean
   return owners;
 }
 
-export function removalOf({ bucket, key, uploadId }: BlobOwner): ObjectOperation {
+export function removalOf({ bucket, key, uploadId, versionId }: BlobOwner): ObjectOperation {
+  if (versionId !== undefined) return { type: 'omit-version', bucket, key, versionId };
   return uploadId === undefined ? { type: 'delete', bucket, key, conditions: {} } : { type: 'abort', bucket, key, uploadId };
 }
 
 /** In quotes, because a key can contain control characters. */
-export function ownerText({ bucket, key, uploadId }: BlobOwner): string {
-  return JSON.stringify(`s3://${bucket}/${key}`) + (uploadId === undefined ? '' : ` (multipart upload ${uploadId})`);
+export function ownerText({ bucket, key, uploadId, versionId }: BlobOwner): string {
+  const version = versionId === undefined ? '' : ` (version ${versionId})`;
+  return JSON.stringify(`s3://${bucket}/${key}`) + (uploadId === undefined ? version : ` (multipart upload ${uploadId})`);
 }
 
 /** Names the first object that contains the blob. */

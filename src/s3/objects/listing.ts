@@ -1,23 +1,26 @@
-/** Lists the objects or uploads of a bucket in byte order, and folds keys with a delimiter into common prefixes. */
-import type { SpaceView } from '../../base/space.ts';
-import { endOf, SEPARATOR } from './records.ts';
+/** Lists the objects, versions or uploads of a bucket in byte order, and folds keys with a delimiter into common prefixes. */
+import type { Row, SpaceView } from '../../base/space.ts';
+import { endOf, headIn, SEPARATOR } from './records.ts';
+import { positionOf } from './versions.ts';
 
 export const LISTED_MAX = 1000;
+
+export type Listed = 'objects' | 'versions' | 'uploads';
 
 export interface ListRequest {
   readonly bucket: string;
   readonly prefix: string;
   /** Empty for a flat list. */
   readonly delimiter: string;
-  /** The listing starts after this key. For uploads, it consists of the key, the separator and the upload ID. */
+  /** The listing starts after this key. For uploads and versions, it consists of the key, the separator and the ID of a row. */
   readonly after: string;
   readonly countMax: number;
 }
 
 export interface ListedRow {
   readonly key: string;
-  /** Empty for objects. */
-  readonly uploadId: string;
+  /** The ID of an upload, or the position of a version; empty for objects. */
+  readonly id: string;
   readonly value: Buffer;
 }
 
@@ -25,28 +28,44 @@ export interface ListPage {
   readonly rows: readonly ListedRow[];
   readonly prefixes: readonly string[];
   /** The last row or prefix, if more follow. */
-  readonly next: Pick<ListedRow, 'key' | 'uploadId'> | null;
+  readonly next: Pick<ListedRow, 'key' | 'id'> | null;
 }
 
-/** Needs one lookup per result, no matter how many keys share a common prefix. */
-export function listPage(view: SpaceView, name: 'objects' | 'uploads', request: ListRequest): ListPage {
+/** Needs a few lookups per result, no matter how many keys share a common prefix. */
+export function listPage(view: SpaceView, listed: Listed, request: ListRequest): ListPage {
   const { bucket, prefix, delimiter, after, countMax } = request;
-  const table = view.table(name);
   const keyOf = (text: string): Buffer => Buffer.from(bucket + SEPARATOR + text);
+  const rowFrom = (from: Buffer) => (listed === 'versions' ? versionFrom(view, from) : firstFrom(view, listed, from));
   const [rows, prefixes]: [ListedRow[], string[]] = [[], []];
-  const end = table.rankOf(endOf(keyOf(prefix)));
-  let rank = Math.max(table.rankOf(keyOf(prefix)), table.rankOf(keyOf(`${after}\0`)));
+  const [start, resumed, end] = [keyOf(prefix), keyOf(`${after}\0`), endOf(keyOf(prefix))];
+  let from = start.compare(resumed) > 0 ? start : resumed;
   let last: ListPage['next'] = null;
-  for (let row = table.at(rank); row && rank < end; row = table.at(rank)) {
-    const [, key = '', uploadId = ''] = row.key.toString().split(SEPARATOR);
+  for (let row = rowFrom(from); row && row.key.compare(end) < 0; row = rowFrom(from)) {
+    const [, key = '', id = ''] = row.key.toString().split(SEPARATOR);
     const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
     const common = at === -1 ? null : key.slice(0, at + delimiter.length);
-    rank = common === null ? rank + 1 : table.rankOf(endOf(keyOf(common)));
+    from = common === null ? Buffer.concat([row.key, Buffer.of(0)]) : endOf(keyOf(common));
     if (common !== null && after.startsWith(common)) continue;
     if (rows.length + prefixes.length >= countMax) return { rows, prefixes, next: last };
-    if (common === null) rows.push({ key, uploadId, value: row.value });
+    if (common === null) rows.push({ key, id, value: row.value });
     else prefixes.push(common);
-    last = common === null ? { key, uploadId } : { key: common, uploadId: '' };
+    last = common === null ? { key, id } : { key: common, id: '' };
   }
   return { rows, prefixes, next: null };
+}
+
+function firstFrom(view: SpaceView, name: Listed, from: Buffer): Row | undefined {
+  const table = view.table(name);
+  return table.at(table.rankOf(from));
+}
+
+/** Merges the current objects into the table `versions`, under the keys that they would have there. */
+function versionFrom(view: SpaceView, from: Buffer): Row | undefined {
+  const older = firstFrom(view, 'versions', from);
+  const keyEnd = from.indexOf(SEPARATOR, from.indexOf(SEPARATOR) + 1);
+  for (const { key, value } of view.table('objects').range(keyEnd === -1 ? from : from.subarray(0, keyEnd), null)) {
+    const current = { key: Buffer.concat([key, Buffer.from(SEPARATOR + positionOf(headIn(value)))]), value };
+    if (current.key.compare(from) >= 0) return older && older.key.compare(current.key) < 0 ? older : current;
+  }
+  return older;
 }

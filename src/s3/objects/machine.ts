@@ -18,15 +18,15 @@ import {
   storable,
   store,
 } from './blobs.ts';
+import { expiryOf, isUploadDue, isVersionDue, rulesOf } from './lifecycle.ts';
 import { confirmDrops, usedShards } from './locations.ts';
 import { objectOperation } from './operations.ts';
-import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection } from './operations.ts';
+import type { Conditions, ObjectOperation, OperationOf, OperationReply, Rejection, VersionFacts } from './operations.ts';
 import {
   blobsIn,
   BUCKETS_MAX,
   deleteRow,
   hasPrefix,
-  objectKey,
   objectOf,
   objectRow,
   partKey,
@@ -37,11 +37,16 @@ import {
   uploadKey,
 } from './records.ts';
 import type { Blob, ObjectName, StoredObject, UploadName } from './records.ts';
+import { addVersion, deleteMarker, removeVersion, setVersion, versionIdOf, versionOf } from './versions.ts';
 
 /** Longer operations are malformed, so that no row exceeds the limit of a table. */
 const OPERATION_BYTES_MAX = 256 * 1024;
 /** The approximate size of the rows of one blob. */
 const BLOB_ROWS_BYTES = 256;
+/** A delete marker adds data, but lets lifecycle rules free more. So markers may exceed the memory limit by this much. */
+export const MARKER_RESERVE_BYTES = 8 * 1024 * 1024;
+
+type Outcome = Rejection | VersionFacts | null;
 
 /** The other operations free space or repair data, so they also work while the memory or the disk is full (rule S17). */
 const ADDS_DATA: ReadonlySet<ObjectOperation['type']> = new Set([
@@ -57,16 +62,21 @@ const ADDS_DATA: ReadonlySet<ObjectOperation['type']> = new Set([
   'put-part',
 ]);
 
+function addsData(operation: ObjectOperation): boolean {
+  return operation.type === 'set-lifecycle' ? operation.rules.length > 0 : ADDS_DATA.has(operation.type);
+}
+
 export const objectsMachine: SpaceMachine = {
   apply(space, payload) {
     const operation = parseOperation(payload);
-    const rejection = operation === null ? 'malformed' : (refusalOf(space, operation, payload.length) ?? apply(space, operation));
-    return Buffer.from(JSON.stringify({ rejection, timeMs: space.timeMs } satisfies OperationReply));
+    const outcome = operation === null ? 'malformed' : (refusalOf(space, operation, payload.length) ?? apply(space, operation));
+    const reply = typeof outcome === 'string' ? { rejection: outcome } : { rejection: null, ...outcome };
+    return Buffer.from(JSON.stringify({ ...reply, timeMs: space.timeMs } satisfies OperationReply));
   },
   usedShards,
   addsData(payload) {
     const operation = parseOperation(payload);
-    return operation === null || ADDS_DATA.has(operation.type);
+    return operation === null || addsData(operation);
   },
 };
 
@@ -93,14 +103,15 @@ function parseOperation(payload: Buffer): ObjectOperation | null {
 function refusalOf(space: SpaceWriter, operation: ObjectOperation, bytes: number): Rejection | null {
   if ('bucket' in operation && operation.type !== 'create-bucket' && !rowOf(space, 'buckets', operation.bucket))
     return 'NoSuchBucket';
-  return ADDS_DATA.has(operation.type) && !space.hasRoom(bytes + BLOB_ROWS_BYTES) ? 'memory-full' : null;
+  return addsData(operation) && !space.hasRoom(bytes + BLOB_ROWS_BYTES) ? 'memory-full' : null;
 }
 
-function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null {
+function apply(space: SpaceWriter, operation: ObjectOperation): Outcome {
   switch (operation.type) {
     case 'create-bucket':
       return createBucket(space, operation);
     case 'configure-bucket':
+    case 'set-versioning':
       return configureBucket(space, operation);
     case 'delete-bucket':
       return deleteBucket(space, operation.bucket);
@@ -156,6 +167,14 @@ function apply(space: SpaceWriter, operation: ObjectOperation): Rejection | null
       return null;
     case 'move':
       return move(space, operation);
+    case 'set-lifecycle':
+      return setLifecycle(space, operation);
+    case 'expire-versions':
+      return expireVersions(space, operation);
+    case 'expire-upload':
+      return expireUpload(space, operation);
+    case 'omit-version':
+      return omitVersion(space, operation);
     default:
       return assertNever(operation);
   }
@@ -168,18 +187,34 @@ function createBucket(space: SpaceWriter, { bucket, tags }: OperationOf<'create-
   return null;
 }
 
-function configureBucket(space: SpaceWriter, { bucket, tags, cors }: OperationOf<'configure-bucket'>): Rejection | null {
-  const current = rowOf(space, 'buckets', bucket);
+function configureBucket(space: SpaceWriter, operation: OperationOf<'configure-bucket' | 'set-versioning'>): Rejection | null {
+  const current = rowOf(space, 'buckets', operation.bucket);
   if (!current) return 'NoSuchBucket';
-  setRow(space, 'buckets', bucket, { ...current, tags: tags ?? current.tags, cors: cors ?? current.cors });
+  const settings =
+    operation.type === 'set-versioning'
+      ? { versioning: operation.versioning }
+      : { tags: operation.tags ?? current.tags, cors: operation.cors ?? current.cors };
+  setRow(space, 'buckets', operation.bucket, { ...current, ...settings });
   return null;
 }
 
+function setLifecycle(space: SpaceWriter, { bucket, rules }: OperationOf<'set-lifecycle'>): null {
+  if (rules.length === 0) deleteRow(space, 'lifecycles', bucket);
+  else setRow(space, 'lifecycles', bucket, rules);
+  setRow(space, 'counters', 'lifecycle', (rowOf(space, 'counters', 'lifecycle') ?? 0) + 1);
+  return null;
+}
+
+export function isBucketEmpty(view: SpaceView, bucket: string): boolean {
+  return !hasPrefix(view.table('objects'), bucket + SEPARATOR) && !hasPrefix(view.table('versions'), bucket + SEPARATOR);
+}
+
 function deleteBucket(space: SpaceWriter, bucket: string): Rejection | null {
-  if (hasPrefix(space.table('objects'), bucket + SEPARATOR)) return 'BucketNotEmpty';
+  if (!isBucketEmpty(space, bucket)) return 'BucketNotEmpty';
   // The member aborts them first, one at a time.
   if (hasPrefix(space.table('uploads'), bucket + SEPARATOR)) return 'changed';
   deleteRow(space, 'buckets', bucket);
+  deleteRow(space, 'lifecycles', bucket);
   return null;
 }
 
@@ -189,31 +224,26 @@ function failedCondition(current: StoredObject | undefined, { ifMatch, ifAbsent 
   return matches && ifAbsent !== true ? null : 'PreconditionFailed';
 }
 
-/** Adds the new references first, because both objects may contain the same blobs. */
-function replace(space: SpaceWriter, name: ObjectName, current: StoredObject | undefined, next: StoredObject | null): null {
-  addReferences(space, blobsIn(next?.content), 1);
-  addReferences(space, blobsIn(current?.content), -1);
-  if (next) space.table('objects').set(Buffer.from(objectKey(name)), objectRow(next));
-  else deleteRow(space, 'objects', objectKey(name));
-  return null;
+function write(space: SpaceWriter, name: ObjectName, next: StoredObject): VersionFacts {
+  const head = addVersion(space, name, next);
+  return { versionId: head.versionId, expiry: expiryOf(rulesOf(space, name.bucket), name.key, head) };
 }
 
-function put(space: SpaceWriter, operation: OperationOf<'put'>): Rejection | null {
+function put(space: SpaceWriter, operation: OperationOf<'put'>): Outcome {
   const { description, etag, checksum, content } = operation;
-  const current = objectOf(space, operation);
-  const failed = failedCondition(current, operation.conditions);
+  const failed = failedCondition(objectOf(space, operation), operation.conditions);
   if (failed) return failed;
   const headOf = (size: number) => ({ ...description, size, etag, checksum, modifiedMs: space.timeMs });
   if (typeof content === 'string')
-    return replace(space, operation, current, { head: headOf(Buffer.from(content, 'base64').length), content });
+    return write(space, operation, { head: headOf(Buffer.from(content, 'base64').length), content });
   const blob = storable(space, content);
   if (typeof blob === 'string') return blob;
   store(space, blob, content.holders);
-  return replace(space, operation, current, { head: headOf(blob.size), content: [blob] });
+  return write(space, operation, { head: headOf(blob.size), content: [blob] });
 }
 
-function copy(space: SpaceWriter, operation: OperationOf<'copy'>): Rejection | null {
-  const [source, current] = [objectOf(space, operation.source), objectOf(space, operation)];
+function copy(space: SpaceWriter, operation: OperationOf<'copy'>): Outcome {
+  const [source, current] = [versionOf(space, operation.source), objectOf(space, operation)];
   if (source?.head.etag !== operation.source.etag || source.head.modifiedMs !== operation.source.modifiedMs) return 'changed';
   const { size, etag } = source.head;
   const checksum = operation.checksum ?? source.head.checksum;
@@ -222,20 +252,58 @@ function copy(space: SpaceWriter, operation: OperationOf<'copy'>): Rejection | n
   const content = keepsParts ? source.content : blobsIn(source.content).map((blob) => ({ id: blob.id, size: blob.size }));
   const next = { head: { ...operation.description, size, etag, checksum, modifiedMs: space.timeMs }, content };
   if (!space.hasRoom(objectRow(next).length)) return 'memory-full';
-  return failedCondition(current, operation.conditions) ?? replace(space, operation, current, next);
+  return failedCondition(current, operation.conditions) ?? write(space, operation, next);
 }
 
-function tag(space: SpaceWriter, operation: OperationOf<'tag'>): Rejection | null {
-  const current = objectOf(space, operation);
-  if (!current) return 'NoSuchKey';
-  const head = { ...current.head, tags: operation.tags };
-  space.table('objects').set(Buffer.from(objectKey(operation)), objectRow({ ...current, head }));
+function tag(space: SpaceWriter, operation: OperationOf<'tag'>): Outcome {
+  const [found, isNamed] = [versionOf(space, operation), operation.versionId !== undefined];
+  if (!found) return isNamed ? 'NoSuchVersion' : 'NoSuchKey';
+  if (found.head.isMarker) return isNamed ? 'MethodNotAllowed' : 'NoSuchKey';
+  setVersion(space, operation, { ...found, head: { ...found.head, tags: operation.tags } });
+  return { versionId: found.head.versionId };
+}
+
+function deleteObject(space: SpaceWriter, operation: OperationOf<'delete'>): Outcome {
+  const { bucket, versionId, conditions } = operation;
+  const found = versionOf(space, operation);
+  if (conditions.ifMatch !== undefined && !found) return null;
+  if (conditions.ifMatch !== undefined && found?.head.isMarker) return 'PreconditionFailed';
+  const failed = failedCondition(found, conditions);
+  if (failed) return failed;
+  if (versionId === undefined && rowOf(space, 'buckets', bucket)?.versioning) return addMarker(space, operation);
+  if (found) removeVersion(space, operation, found);
+  return { versionId, isMarker: found?.head.isMarker };
+}
+
+function addMarker(space: SpaceWriter, name: ObjectName): Outcome {
+  if (!space.hasRoom(-MARKER_RESERVE_BYTES)) return 'memory-full';
+  return { versionId: versionIdOf(addVersion(space, name, deleteMarker(space.timeMs))), isMarker: true };
+}
+
+function expireVersions(space: SpaceWriter, { bucket, versions }: OperationOf<'expire-versions'>): null {
+  const [rules, hasVersioning] = [rulesOf(space, bucket), rowOf(space, 'buckets', bucket)?.versioning !== undefined];
+  for (const { key, versionId, modifiedMs } of versions) {
+    const name = { bucket, key, versionId };
+    const found = versionOf(space, name);
+    if (found?.head.modifiedMs !== modifiedMs || !isVersionDue(space, rules, name, found.head, space.timeMs)) continue;
+    if (hasVersioning && found.head.replacedMs === undefined && !found.head.isMarker) addMarker(space, name);
+    else removeVersion(space, name, found);
+  }
   return null;
 }
 
-function deleteObject(space: SpaceWriter, operation: OperationOf<'delete'>): Rejection | null {
-  const current = objectOf(space, operation);
-  return current ? (failedCondition(current, operation.conditions) ?? replace(space, operation, current, null)) : null;
+function expireUpload(space: SpaceWriter, name: UploadName): Rejection | null {
+  const upload = rowOf(space, 'uploads', uploadKey(name));
+  return upload && isUploadDue(rulesOf(space, name.bucket), name.key, upload, space.timeMs) ? abort(space, name) : null;
+}
+
+function omitVersion(space: SpaceWriter, name: OperationOf<'omit-version'>): null {
+  const found = versionOf(space, name);
+  if (!found) return null;
+  removeVersion(space, name, found);
+  if (found.head.replacedMs === undefined && objectOf(space, name))
+    addVersion(space, name, deleteMarker(space.timeMs), 'Enabled');
+  return null;
 }
 
 function createUpload(space: SpaceWriter, operation: OperationOf<'create-upload'>): Rejection | null {
@@ -257,7 +325,7 @@ function putPart(space: SpaceWriter, operation: OperationOf<'put-part'>): Reject
   return null;
 }
 
-function complete(space: SpaceWriter, operation: OperationOf<'complete'>): Rejection | null {
+function complete(space: SpaceWriter, operation: OperationOf<'complete'>): Outcome {
   const { uploadId, numbers, etag, checksum } = operation;
   const upload = rowOf(space, 'uploads', uploadKey(operation));
   if (!upload) return 'changed';
@@ -269,8 +337,8 @@ function complete(space: SpaceWriter, operation: OperationOf<'complete'>): Rejec
   const content = parts.map((part) => ({ id: part.id, size: part.size, checksum: checksum && part.checksum?.value }));
   const size = parts.reduce((sum, part) => sum + part.size, 0);
   const head = { headers: upload.headers, tags: upload.tags, size, etag, checksum, uploadId, modifiedMs: space.timeMs };
-  replace(space, operation, current, { head, content });
-  return abort(space, operation);
+  const written = write(space, operation, { head, content });
+  return abort(space, operation) ?? written;
 }
 
 function abort(space: SpaceWriter, name: UploadName): Rejection | null {

@@ -8,12 +8,18 @@ import {
   description,
   INLINE_BYTES_MAX,
   KEY_BYTES_MAX,
+  lifecycleRule,
   pairs,
   PARTS_MAX,
+  versioning,
 } from './records.ts';
+import type { Expiry } from './lifecycle.ts';
+import { VERSION_ID } from './versions.ts';
 
 /** Blobs that one background operation changes. */
 export const BLOBS_PER_OPERATION_MAX = 256;
+/** Versions that one operation expires. This many of the longest keys fit into an operation. */
+export const EXPIRED_PER_OPERATION_MAX = 32;
 const MEMBERS_MAX = 16;
 
 const id = z.string().regex(/^[0-9a-f]{32}$/);
@@ -27,6 +33,9 @@ const key = z
   .min(1)
   .refine((text) => Buffer.byteLength(text) <= KEY_BYTES_MAX && !text.includes('\0'));
 const object = { bucket, key };
+const versionId = z.string().regex(VERSION_ID);
+/** `versionId` needs feature level 2. */
+const version = { ...object, versionId: versionId.optional() };
 const upload = { ...object, uploadId: id };
 const size = z.int().min(0).max(BLOB_BYTES_MAX);
 /** A shard other than 0. */
@@ -75,12 +84,12 @@ export const objectOperation = z.discriminatedUnion('type', [
     ...object,
     description,
     conditions,
-    source: z.object({ ...object, etag, modifiedMs: z.number() }),
+    source: z.object({ ...version, etag, modifiedMs: z.number() }),
     /** If absent, the checksum of the source. */
     checksum: checksum.optional(),
   }),
-  variant('tag', { ...object, tags: pairs }),
-  variant('delete', { ...object, conditions }),
+  variant('tag', { ...version, tags: pairs }),
+  variant('delete', { ...version, conditions }),
   variant('create-upload', { ...upload, description, checksum: checksumKind.optional() }),
   variant('put-part', { ...upload, number: partNumber, etag, checksum: checksum.optional(), content: written }),
   /** `digest` identifies the blobs of the parts from which the member has computed `etag` and `checksum`. */
@@ -111,6 +120,21 @@ export const objectOperation = z.discriminatedUnion('type', [
   variant('dropped', { shard, blobs }),
   /** In shard 0: `content` replaces the copy `from` of the blob. */
   variant('move', { id, from: id, content: written }),
+
+  // These need feature level 2.
+  variant('set-versioning', { bucket, versioning }),
+  variant('set-lifecycle', { bucket, rules: z.array(lifecycleRule).readonly() }),
+  /** Skips the versions that have been replaced, and those that the current rules don't expire at the log time. */
+  variant('expire-versions', {
+    bucket,
+    versions: z
+      .array(z.object({ key, versionId, modifiedMs: z.number() }))
+      .max(EXPIRED_PER_OPERATION_MAX)
+      .readonly(),
+  }),
+  variant('expire-upload', upload),
+  /** A restore lacks the content of this version. An older version must not take its place. */
+  variant('omit-version', { ...object, versionId }),
 ]);
 
 export type ObjectOperation = z.output<typeof objectOperation>;
@@ -125,6 +149,8 @@ export type Rejection =
   | 'NoSuchBucket'
   | 'NoSuchKey'
   | 'NoSuchUpload'
+  | 'NoSuchVersion'
+  | 'MethodNotAllowed'
   | 'PreconditionFailed'
   | 'TooManyBuckets'
   | 'malformed'
@@ -134,7 +160,14 @@ export type Rejection =
   /** The operation is based on an outdated read. */
   | 'changed';
 
-export interface OperationReply {
+/** The version that an operation has written or deleted. All fields are absent in a bucket without versioning and lifecycle rules. */
+export interface VersionFacts {
+  readonly versionId?: string | undefined;
+  readonly isMarker?: true | undefined;
+  readonly expiry?: Expiry | undefined;
+}
+
+export interface OperationReply extends VersionFacts {
   readonly rejection: Rejection | null;
   readonly timeMs: number;
 }

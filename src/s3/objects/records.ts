@@ -14,6 +14,8 @@ export const BLOB_BYTES_MAX = 5 * 1024 ** 3;
 export const KEY_BYTES_MAX = 1024;
 export const PARTS_MAX = 10_000;
 export const BUCKETS_MAX = 1000;
+/** Keeps every expiry within the years that an HTTP date can have. */
+export const LIFECYCLE_DAYS_MAX = 1_000_000;
 
 export function chunkCount(bytes: number): number {
   return Math.ceil(bytes / CHUNK_BYTES);
@@ -42,6 +44,27 @@ export const corsRules = z
   )
   .readonly();
 
+export const versioning = z.enum(['Enabled', 'Suspended']);
+
+const days = z.int().min(1).max(LIFECYCLE_DAYS_MAX).optional();
+export const lifecycleRule = z.object({
+  id: z.string(),
+  isEnabled: z.boolean(),
+  /** The element in which the client gave the conditions. It expects to read them back in the same one. */
+  form: z.enum(['Prefix', 'Filter', 'And']),
+  prefix: z.string().optional(),
+  tags: pairs,
+  sizeAbove: z.int().optional(),
+  sizeBelow: z.int().optional(),
+  days,
+  dateMs: z.int().optional(),
+  removesMarkers: z.boolean().optional(),
+  noncurrentDays: days,
+  noncurrentKept: z.int().optional(),
+  uploadDays: days,
+});
+
+export type LifecycleRule = Readonly<z.output<typeof lifecycleRule>>;
 export type CorsRule = Readonly<z.output<typeof corsRules>[number]>;
 export type Checksum = Readonly<z.output<typeof checksum>>;
 export type ChecksumKind = Readonly<z.output<typeof checksumKind>>;
@@ -51,6 +74,8 @@ export interface Bucket {
   readonly createdMs: number;
   readonly tags?: Pairs | undefined;
   readonly cors?: readonly CorsRule[] | undefined;
+  /** Once set, it is never removed. */
+  readonly versioning?: z.output<typeof versioning> | undefined;
 }
 
 export interface Description {
@@ -66,6 +91,13 @@ export interface ObjectHead extends Description {
   readonly checksum?: Checksum | undefined;
   /** The multipart upload that created it, so that a repeated completion succeeds. */
   readonly uploadId?: string | undefined;
+  /** Absent for the null version. An ID is also the position of its version (versions.ts). */
+  readonly versionId?: string | undefined;
+  /** Only for a null version that was written while versioning was suspended. */
+  readonly position?: string | undefined;
+  readonly isMarker?: true | undefined;
+  /** When it stopped being the latest version. */
+  readonly replacedMs?: number | undefined;
 }
 
 export interface Blob {
@@ -114,6 +146,10 @@ export interface Group {
 
 interface Rows {
   readonly buckets: Bucket;
+  /** By bucket; never empty. */
+  readonly lifecycles: readonly LifecycleRule[];
+  /** By `objectKey`: the position of the null version, while that is in the table `versions`. */
+  readonly 'null-versions': string;
   /** By `uploadKey`. */
   readonly uploads: Upload;
   /** By `partKey`. */
@@ -188,6 +224,11 @@ export interface ObjectName {
   readonly key: string;
 }
 
+export interface VersionName extends ObjectName {
+  /** If absent, the latest version. */
+  readonly versionId?: string | undefined;
+}
+
 export interface UploadName extends ObjectName {
   readonly uploadId: string;
 }
@@ -232,9 +273,13 @@ export function blobsIn(content: Content | undefined): readonly Blob[] {
   return typeof content === 'object' ? content : [];
 }
 
+export function objectIn(row: Buffer): StoredObject {
+  return { head: headIn(row), content: contentIn(row) };
+}
+
 export function objectOf(view: SpaceView, name: ObjectName): StoredObject | undefined {
   const row = view.table('objects').get(Buffer.from(objectKey(name)));
-  return row && { head: headIn(row), content: contentIn(row) };
+  return row && objectIn(row);
 }
 
 export function objectRow({ head, content }: StoredObject): Buffer {

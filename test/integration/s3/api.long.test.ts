@@ -130,7 +130,7 @@ test('a body that does not match its checksum or its trailer stores nothing', as
 
 test('unsupported features are rejected and change nothing', async () => {
   await writer.ask('PUT /files/kept', 'kept');
-  for (const line of ['PUT /files/kept?acl', 'DELETE /files/kept?someNewFeature', 'PUT /files?versioning'])
+  for (const line of ['PUT /files/kept?acl', 'DELETE /files/kept?someNewFeature', 'PUT /files?website'])
     expect((await writer.ask(line, '<a/>')).outcome).toBe('NotImplemented');
   expect((await writer.ask('PUT /files/kept', 'x', { 'x-amz-server-side-encryption': 'AES256' })).outcome).toBe('NotImplemented');
   expect((await reader.ask('GET /files/kept')).bytes.toString()).toBe('kept');

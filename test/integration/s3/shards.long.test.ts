@@ -108,6 +108,22 @@ test('deleted and rejected content is removed from the disks of all shards', asy
   });
 });
 
+test('old versions keep their content in all shards until they are deleted', async () => {
+  await client.ask('PUT /history');
+  await client.ask('PUT /history?versioning', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+  const versions = new Map<string | null, Buffer>();
+  while (filesIn(1).length === 0 || versions.size < 4) {
+    const content = randomBytes(2000);
+    versions.set((await client.ask('PUT /history/key', content)).headers.get('x-amz-version-id'), content);
+  }
+  await client.ask('DELETE /history/key');
+  for (const [id, content] of versions) {
+    expect(md5((await client.ask(`GET /history/key?versionId=${id}`)).bytes)).toBe(md5(content));
+    await client.ask(`DELETE /history/key?versionId=${id}`);
+  }
+  await eventually('all files are deleted', () => cluster.members.flatMap(chunkFiles).length === 0);
+});
+
 test('a listing marks an object whose shard has lost its files', async () => {
   const key = await putInto(2, 'lost');
   await eventually('all members have the file', async () => {
