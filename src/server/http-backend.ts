@@ -293,7 +293,8 @@ export class NodeHttpBackend implements HttpBackend {
     const state = this.#upload.finish(request.sha256);
     if (!state.ok) return notRestorable(state.reason);
     // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
-    if (this.#parts.node.config.s3Port === undefined && state.value.spaces.view('objects').table('objects').size > 0)
+    const objects = state.value.spaces.view('objects');
+    if (this.#parts.node.config.s3Port === undefined && objects.table('objects').size + objects.table('versions').size > 0)
       return notRestorable(NO_S3_API);
     if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
