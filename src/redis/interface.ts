@@ -64,7 +64,7 @@ export class RedisInterface implements Interface {
       replica: replicaPort === undefined ? undefined : { ...addresses({ host: config.host, port: replicaPort }), master },
       // CLIENT LIST shows the clients of all members, and CLIENT KILL must not mistake one for another.
       idOffset: random.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
-      connect: (isClusterClient) => new RoutedCalls(service, isClusterClient),
+      connect: (clusterHost) => new RoutedCalls(service, clusterHost),
       limits: config.limits,
       copies: this.#copies,
       tlsGate: tls?.gates.clients,

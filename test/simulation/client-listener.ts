@@ -42,7 +42,7 @@ export class ClientListener {
       const state = registry.open(from.host, this.#process.host, true);
       const session = new build.ClientSession(
         state,
-        { ...shared, service: new build.RoutedCalls(service, port === 'cluster') },
+        { ...shared, service: new build.RoutedCalls(service, port === 'cluster' ? this.#process.host : null) },
         {
           ready: () => queueMicrotask(() => this.#flush(session, link)),
           unreadBytes: () => link.waitingBytes,

@@ -305,7 +305,7 @@ export class NodeGroup {
 
   /** Opens a client connection. */
   connect(member: GroupMember): CommandService {
-    return new RoutedCalls(new NodeService(present(member.node, 'the node runs'), 1), false);
+    return new RoutedCalls(new NodeService(present(member.node, 'the node runs'), 1), null);
   }
 
   /**

@@ -2,7 +2,7 @@
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { addressOf, seenFrom } from '../../base/address-book.ts';
+import { seenFrom } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
 import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -13,7 +13,7 @@ import { TICK_MS } from '../../member/limits.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { TlsGate } from '../../net/tls/gate.ts';
 import { listen } from '../../system/listen.ts';
-import { localAddressOf } from '../../system/socket-addresses.ts';
+import { localHostOf } from '../../system/socket-addresses.ts';
 import { encodeReply } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { eventsBetween } from './events.ts';
@@ -106,7 +106,7 @@ export class SentinelServer {
     const [oldest] = this.#connections.size >= node.config.limits.clientsMax ? this.#connections.keys() : [];
     // Otherwise, idle connections could lock out all clients. Those that lose theirs connect again.
     if (oldest) this.#connections.delete(oldest.destroy());
-    const localHost = addressOf(localAddressOf(socket))?.host ?? 'localhost';
+    const localHost = localHostOf(socket);
     const shown = (address: Address): Address => seenFrom(localHost, address);
     const session = new SentinelSession((this.#lastId += 1), {
       findUser,

@@ -5,10 +5,11 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { NodeLimits } from '../../api/node-settings.ts';
+import { seenFrom } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
 import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { localAddressOf, remoteAddressOf } from '../../system/socket-addresses.ts';
+import { localAddressOf, localHostOf, remoteAddressOf } from '../../system/socket-addresses.ts';
 import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
@@ -51,8 +52,8 @@ export interface ClientServerOptions {
   readonly replica?: (Address & { readonly master: () => Address }) | undefined;
   /** See ClientRegistry. */
   readonly idOffset?: number;
-  /** Creates the service for a new connection. */
-  readonly connect: (isClusterClient: boolean) => CommandService;
+  /** Creates the service for a new connection. A cluster client comes with the host that it has connected to. */
+  readonly connect: (clusterHost: string | null) => CommandService;
   readonly clock: Clock;
   /** Called for each connection and each AUTH; null if clients need no password. If it throws, authentication fails. */
   readonly passwords: () => readonly string[] | null;
@@ -199,11 +200,12 @@ export class ClientServer {
       this.#options.events.disconnected(address, 'too-many-clients');
       this.#reject(socket);
     } else {
+      const { cluster, replica } = this.#options;
       const environment: SessionEnvironment = {
         ...this.#environment,
         takeOver: (onInput) => connection.takeOver(onInput),
-        service: this.#options.connect(socket.localPort === this.#options.cluster?.port),
-        master: socket.localPort === this.#options.replica?.port ? this.#options.replica?.master : undefined,
+        service: this.#options.connect(socket.localPort === cluster?.port ? localHostOf(socket) : null),
+        master: replica && socket.localPort === replica.port ? () => seenFrom(localHostOf(socket), replica.master()) : undefined,
       };
       const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
         authenticated: () => this.#unauthenticated.left(connection),

@@ -5,6 +5,7 @@
 import type { Command } from '../../store/command.ts';
 import type { Key } from '../../store/key.ts';
 import { NO_SLOT, slotOfKeys } from '../../store/shard/refusals.ts';
+import { seenFrom } from '../../base/address-book.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../../member/channels/channel-call.ts';
@@ -33,6 +34,7 @@ const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains
 
 export class RoutedCalls implements CommandService, DispatchRules {
   readonly cluster: ClusterClient | null;
+  readonly #clusterHost: string | null;
   readonly #node: LocalNode;
   readonly #local: ShardService;
   readonly #dispatcher: Dispatcher;
@@ -43,8 +45,9 @@ export class RoutedCalls implements CommandService, DispatchRules {
   /** WAIT has reported on all writes so far, so the next write starts a new series. */
   #isReported = false;
 
-  /** @param isClusterClient it is connected to the port for clients of Redis Cluster */
-  constructor(node: LocalNode, isClusterClient: boolean) {
+  /** @param clusterHost where the client has reached the port for clients of Redis Cluster; null for a plain client */
+  constructor(node: LocalNode, clusterHost: string | null) {
+    this.#clusterHost = clusterHost;
     this.#node = node;
     this.#local = node.connectLocally();
     this.#dispatcher = new Dispatcher(node, this.#local, this);
@@ -53,7 +56,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
       describe: (done) => this.#describe(done),
       readAllShards: (command, done) => this.#runOnAll(command, { type: 'read', command }, done),
     };
-    this.cluster = isClusterClient ? cluster : null;
+    this.cluster = clusterHost === null ? null : cluster;
   }
 
   leaderFor(command: Command): Leader | null {
@@ -125,7 +128,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
     const address = leader === null ? null : shards.clusterAddressOf(leader);
     if (!address) return isOwn ? null : 'wait';
     shards.redirections += 1;
-    return errorReply(`MOVED ${slot} ${address.host}:${address.port}`);
+    return errorReply(`MOVED ${slot} ${seenFrom(this.#clusterHost ?? address.host, address).host}:${address.port}`);
   }
 
   sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {

@@ -1,0 +1,89 @@
+/** Sessions on real members, where the answer depends on the state of the cluster. */
+import { expect, test } from '@jest/globals';
+import { present } from '../../../../src/base/assert.ts';
+import { errorReply } from '../../../../src/base/reply.ts';
+import { NodeService } from '../../../../src/member/calls/node-service.ts';
+import { Copies } from '../../../../src/redis/replication/copies.ts';
+import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
+import { ClientSession } from '../../../../src/redis/sessions/session.ts';
+import { RoutedCalls } from '../../../../src/redis/shards/routed-calls.ts';
+import { commandOf } from '../../../support/commands.ts';
+import { NodeGroup } from '../../../support/node-group.ts';
+import type { GroupMember } from '../../../support/node-group.ts';
+import { LIMITS } from './scripted-service.ts';
+
+const ALL_INVALID = '>2\r\n$10\r\ninvalidate\r\n_\r\n';
+const invalidation = (key: string): string => `>2\r\n$10\r\ninvalidate\r\n*1\r\n$${key.length}\r\n${key}\r\n`;
+
+/** Returns a function that sends a command, if there is one, and waits for output. */
+function connect(group: NodeGroup, member: GroupMember): (line?: string) => Promise<string> {
+  const node = present(member.node, 'the node runs');
+  const [service, registry] = [new NodeService(node, 1), new ClientRegistry(group.time)];
+  const ignore = (): void => undefined;
+  const session = new ClientSession(
+    registry.open('10.0.0.1:1234', '10.0.0.2:6379', true),
+    {
+      ...{ service: new RoutedCalls(service, null), registry, passwords: () => null, limits: LIMITS },
+      copies: new Copies(node, { debug: ignore, info: ignore, warn: ignore, error: ignore }, () => service.connectLocally()),
+      takeOver: () => {
+        throw new Error('no connection becomes a replica here');
+      },
+    },
+    { ready: ignore, unreadBytes: () => 0, disconnect: ignore },
+  );
+  return async (line) => {
+    if (line !== undefined) session.receive(Buffer.from(`${line}\r\n`));
+    let output = '';
+    await group.until('there is output', () => (output += session.takeOutput().toString()) !== '');
+    return output;
+  };
+}
+
+test('a member that installs a snapshot invalidates all keys, and then tracks single ones again', async () => {
+  const group = await NodeGroup.create(3, { logMemoryBytesMax: 128 * 1024 });
+  const [leader, behind] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  const ask = connect(group, behind);
+  for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);
+  const cutAtMs = group.time.monotonicMs();
+  group.isolate(behind);
+  await group.run(leader, 'SET', 'price', '2');
+  for (let count = 0; count < 10; count += 1) await group.run(leader, 'SET', 'filler', 'x'.repeat(32 * 1024));
+  group.heal();
+  expect(await ask()).toBe(ALL_INVALID);
+  // A member without contact would also invalidate everything, but only later.
+  expect(group.time.monotonicMs() - cutAtMs).toBeLessThan(2000);
+  expect(behind.logged).toContain('snapshot-received');
+  expect(await ask('GET price')).toBe('$1\r\n2\r\n');
+  await group.run(leader, 'SET', 'price', '3');
+  expect(await ask()).toBe(invalidation('price'));
+});
+
+test('S16: at feature level 1, keys are tracked, and newer server commands say to raise the level', async () => {
+  const group = await NodeGroup.create(3, {}, undefined, undefined, 1);
+  const ask = connect(group, present(group.followers()[0], 'a follower'));
+  for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);
+  // MIGRATE is refused before it connects.
+  const copying = ['PSYNC ? -1', 'SYNC', 'DUMP price', 'RESTORE copy 0 payload', 'MIGRATE 127.0.0.1 1 price 0 1000'];
+  for (const line of [...copying, 'CLIENT PAUSE 1'])
+    expect([line, await ask(line)]).toEqual([line, expect.stringMatching(/^-ERR .*feature level 2/)]);
+  await group.run(present(group.leader(), 'a leader'), 'INCR', 'price');
+  expect(await ask()).toBe(invalidation('price'));
+  expect(await ask('GET price')).toBe('$1\r\n2\r\n');
+});
+
+test.each([
+  ['127.0.0.1', '10.0.0.2', '10.0.0.2'],
+  ['127.0.0.2', '127.0.0.1', '127.0.0.2'],
+  ['orders-0', '10.0.0.2', 'orders-0'],
+])('if members know each other as %s, a client of %s is redirected to %s', async (peers, reached, announced) => {
+  const group = await NodeGroup.create(3);
+  const node = present(group.followers()[0]?.node, 'a follower');
+  Object.assign(node.config, { peers, clusterPort: 6380 });
+  const service = new NodeService(node, 1);
+  const reply = new RoutedCalls(service, reached).redirect(
+    commandOf('SET', 'b', '1'),
+    3300,
+    present(service.shards(), 'it serves'),
+  );
+  expect(reply).toEqual(errorReply(`MOVED 3300 ${announced}:6380`));
+});
