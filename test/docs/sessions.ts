@@ -133,6 +133,12 @@ export const SESSIONS: readonly Session[] = [
     test: 'test/integration/docs/migrate.long.test.ts',
   },
   {
+    name: 'a Sentinel setup',
+    page: 'docs/guides/migrate.md',
+    headings: ['Switch a Sentinel setup, and back', 'Switch to the cluster', 'Switch back to the old servers'],
+    test: 'test/integration/docs/sentinel.long.test.ts',
+  },
+  {
     name: 'the plugin installed',
     page: 'docs/reference/kubectl-plugin.md',
     headings: ['Install'],
