@@ -37,8 +37,14 @@ interface Target {
   isDue: boolean;
 }
 
-/** Sends an invalidation to a client of this member. With RESP2, only a subscriber can get one. */
-export function sendInvalidation(client: ClientState, names: KeyNames): void {
+/** Sends invalidations to a client of this member. Redis only combines keys for BCAST, and Redisson expects one in each message. */
+export function sendInvalidation(client: ClientState, names: KeyNames, mayCombine = false): void {
+  if (names === null || mayCombine) sendMessage(client, names);
+  else for (const name of names) sendMessage(client, [name]);
+}
+
+/** With RESP2, only a subscriber can get it. */
+function sendMessage(client: ClientState, names: KeyNames): void {
   const keys = names ? arrayReply(names.map((name) => bulkReply(Buffer.from(name, 'latin1')))) : NULL;
   if (client.protocol === 3) client.push({ type: 'push', items: [bulkReply('invalidate'), keys] });
   else if (Object.values(client.subscriptions).some(({ size }) => size > 0))
@@ -95,7 +101,7 @@ export class Redirects {
       const isInOrder = number === (this.#sources.get(key)?.next ?? 0);
       if (isLast) this.#sources.delete(key);
       else this.#sources.set(key, { client, next: number + 1, silentMs: 0 });
-      if (!isInOrder || names?.length !== 0) sendInvalidation(client, isInOrder ? names : null);
+      sendInvalidation(client, isInOrder ? names : null);
       return 1;
     });
     this.#checkLater();

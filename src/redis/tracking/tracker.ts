@@ -187,14 +187,14 @@ export class Tracker {
   }
 
   #send(names: KeyNames): void {
-    const { redirect } = this.options;
+    const { redirect, mode } = this.options;
     if (this.#isStopped) return;
     if (redirect === null) {
-      if (this.client.protocol === 3) sendInvalidation(this.client, names);
+      if (this.client.protocol === 3) sendInvalidation(this.client, names, mode === 'bcast');
       return;
     }
     const target = this.#context.environment.registry.byId(redirect);
-    if (target) sendInvalidation(target, names);
+    if (target) sendInvalidation(target, names, mode === 'bcast');
     else if (!this.#context.environment.registry.redirects.send(redirect, names)) this.targetLost();
   }
 }

@@ -33,6 +33,14 @@ test('an invalidation waits for the reply with the old value, but not for a bloc
   expect(change('b', 'a')).toBe(invalidation('b'));
 });
 
+test('invalidations that have waited for a reply name one key each, as in Redis', () => {
+  const { conversation, send, change } = tracking();
+  send('MULTI\r\nGET a\r\nGET b\r\nEXEC');
+  change('a', 'b');
+  conversation.service.open[0]?.end(replied({ type: 'array', items: [integerReply(1), integerReply(2)] }));
+  expect(send('')).toBe(`*2\r\n:1\r\n:2\r\n${invalidation('a')}${invalidation('b')}`);
+});
+
 test.each([
   ['its write explains the change', 1, 1, ''],
   ['another client has changed the key, too', 2, 1, invalidation('a')],
