@@ -15,7 +15,7 @@ await runNamed('suite', {
     load: () => import('./apps/run.ts'),
   },
   clients: {
-    about: 'six Redis clients while the leader changes; needs Maven: ONLY=Jedis TIMES=10',
+    about: 'eight Redis clients in all their modes while the leader changes; needs Maven: ONLY=Jedis TIMES=5',
     load: () => import('./clients/run.ts'),
   },
   'shard-clients': {

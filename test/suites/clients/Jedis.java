@@ -2,25 +2,43 @@ import java.util.List;
 import java.util.Set;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.AbstractTransaction;
+import redis.clients.jedis.ClusterCommandObjects;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.JedisSentineled;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.UnifiedJedis;
+import redis.clients.jedis.csc.CacheConfig;
 
 /** Jedis with its default settings. */
 public final class Jedis {
   public static void main(String[] arguments) throws Exception {
-    HostAndPort address = new HostAndPort(System.getenv("HOST"), Integer.parseInt(System.getenv("PORT")));
-    JedisClientConfig config = DefaultJedisClientConfig.builder().password(System.getenv("PASSWORD")).build();
-    UnifiedJedis client = Loop.IS_CLUSTER ? new JedisCluster(Set.of(address), config) : new JedisPooled(address, config);
+    Loop.runAll(mode -> commandsOf(mode, connect(mode)));
+  }
+
+  private static UnifiedJedis connect(Loop.Mode mode) {
+    HostAndPort address = new HostAndPort(Loop.HOST, mode.port());
+    DefaultJedisClientConfig.Builder builder = DefaultJedisClientConfig.builder().password(Loop.PASSWORD);
+    if (mode.has("replicas")) builder.readOnlyForRedisClusterReplicas();
+    CacheConfig cache = mode.has("cache") ? CacheConfig.builder().build() : null;
+    JedisClientConfig config = (cache == null ? builder : builder.resp3()).build(), open = DefaultJedisClientConfig.builder().build();
+    Set<HostAndPort> seeds = Set.of(address);
+    if (mode.has("cluster")) return cache == null ? new JedisCluster(seeds, config) : new JedisCluster(seeds, config, cache);
+    if (!mode.has("sentinel")) return cache == null ? new JedisPooled(address, config) : new JedisPooled(address, config, cache);
+    return cache == null ? new JedisSentineled("mymaster", config, seeds, open) : new JedisSentineled("mymaster", config, cache, seeds, open);
+  }
+
+  private static Loop.Commands commandsOf(Loop.Mode mode, UnifiedJedis client) {
     String sha = Loop.TAGS > 0 ? client.scriptLoad(Loop.SCRIPT) : null;
-    Loop.run(new Loop.Commands() {
+    return new Loop.Commands() {
       public void set(String key, String value) { client.set(key, value); }
 
-      public String get(String key) { return client.get(key); }
+      public String get(String key) {
+        return mode.has("replicas") ? ((JedisCluster) client).executeCommandToReplica(new ClusterCommandObjects().get(key)) : client.get(key);
+      }
 
       public long incr(String key) { return client.incr(key); }
 
@@ -45,6 +63,6 @@ public final class Jedis {
       }
 
       public Object script(String first, String second) { return client.evalsha(sha, 2, first, second); }
-    });
+    };
   }
 }

@@ -1,9 +1,14 @@
 import io.lettuce.core.KeyValue;
+import io.lettuce.core.ReadFrom;
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.push.PushListener;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -11,34 +16,74 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.cluster.api.sync.RedisClusterCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.masterreplica.MasterReplica;
+import io.lettuce.core.masterreplica.StatefulRedisMasterReplicaConnection;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.support.caching.CacheAccessor;
+import io.lettuce.core.support.caching.CacheFrontend;
+import io.lettuce.core.support.caching.ClientSideCaching;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 
 /** Lettuce with its default settings. With the argument `refresh`, a cluster client follows changes of the topology. */
 public final class Lettuce {
   public static void main(String[] arguments) throws Exception {
-    RedisURI address = RedisURI.builder().withHost(System.getenv("HOST")).withPort(Integer.parseInt(System.getenv("PORT")))
-        .withPassword(System.getenv("PASSWORD").toCharArray()).build();
-    if (Loop.IS_CLUSTER) {
-      RedisClusterClient client = RedisClusterClient.create(address);
-      if (List.of(arguments).contains("refresh")) {
+    ClientResources resources = ClientResources.create();
+    Loop.runAll(mode -> connect(mode, resources, List.of(arguments).contains("refresh")));
+  }
+
+  private static Loop.Commands connect(Loop.Mode mode, ClientResources resources, boolean refreshes) {
+    RedisURI address = (mode.has("sentinel") ? RedisURI.Builder.sentinel(Loop.HOST, mode.port(), "mymaster") : RedisURI.Builder.redis(Loop.HOST, mode.port()))
+        .withPassword(Loop.PASSWORD.toCharArray()).build();
+    if (mode.has("cluster")) {
+      RedisClusterClient client = RedisClusterClient.create(resources, address);
+      if (refreshes) {
         client.setOptions(ClusterClientOptions.builder().validateClusterNodeMembership(false)
             .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder().enableAllAdaptiveRefreshTriggers().build()).build());
       }
       StatefulRedisClusterConnection<String, String> connection = client.connect();
-      run(connection.sync(), connection.async());
-    } else {
-      StatefulRedisConnection<String, String> connection = RedisClient.create(address).connect();
-      run(connection.sync(), connection.async());
+      if (mode.has("replicas")) connection.setReadFrom(ReadFrom.REPLICA);
+      return commandsOf(connection.sync(), connection.async(), connection.sync()::get);
     }
+    RedisClient client = RedisClient.create(resources, address);
+    if (mode.has("replicas")) {
+      StatefulRedisMasterReplicaConnection<String, String> connection = MasterReplica.connect(client, StringCodec.UTF8, address);
+      connection.setReadFrom(ReadFrom.REPLICA);
+      return commandsOf(connection.sync(), connection.async(), connection.sync()::get);
+    }
+    StatefulRedisConnection<String, String> connection = client.connect();
+    return commandsOf(connection.sync(), connection.async(), mode.has("cache") ? cachedReads(connection) : connection.sync()::get);
   }
 
-  private static void run(RedisClusterCommands<String, String> client, RedisClusterAsyncCommands<String, String> async) throws Exception {
+  /** Lettuce leaves it to the application to empty the cache and to track again after a lost connection. It also ignores an invalidation of all keys. */
+  private static UnaryOperator<String> cachedReads(StatefulRedisConnection<String, String> connection) {
+    Map<String, String> cache = new ConcurrentHashMap<>();
+    AtomicBoolean isLost = new AtomicBoolean();
+    connection.addListener(new RedisConnectionStateListener() {
+      public void onRedisDisconnected(RedisChannelHandler<?, ?> handler) { isLost.set(true); }
+    });
+    connection.addListener((PushListener) message -> { if (message.getContent().get(1) == null) cache.clear(); });
+    CacheFrontend<String, String> frontend = ClientSideCaching.enable(CacheAccessor.forMap(cache), connection, TrackingArgs.Builder.enabled());
+    return key -> {
+      if (isLost.getAndSet(false)) {
+        cache.clear();
+        connection.async().clientTracking(TrackingArgs.Builder.enabled());
+      }
+      return frontend.get(key);
+    };
+  }
+
+  private static Loop.Commands commandsOf(
+      RedisClusterCommands<String, String> client, RedisClusterAsyncCommands<String, String> async, UnaryOperator<String> read) {
     String sha = Loop.TAGS > 0 ? client.scriptLoad(Loop.SCRIPT) : null;
-    Loop.run(new Loop.Commands() {
+    return new Loop.Commands() {
       public void set(String key, String value) { client.set(key, value); }
 
-      public String get(String key) { return client.get(key); }
+      public String get(String key) { return read.apply(key); }
 
       public long incr(String key) { return client.incr(key); }
 
@@ -60,6 +105,6 @@ public final class Lettuce {
       }
 
       public Object script(String first, String second) { return client.evalsha(sha, ScriptOutputType.INTEGER, first, second); }
-    });
+    };
   }
 }

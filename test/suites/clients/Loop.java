@@ -1,9 +1,12 @@
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
-/** The commands that each Java client runs. See test/suites/clients/run.ts. */
+/** The commands that each Java client runs. See measure.ts. */
 final class Loop {
   interface Commands {
     void set(String key, String value);
@@ -12,37 +15,62 @@ final class Loop {
 
     long incr(String key);
 
-    Object mset(String first, String second, String value);
+    /** This and the following commands are only called with TAGS. */
+    default Object mset(String first, String second, String value) { throw new UnsupportedOperationException(); }
 
-    List<String> mget(String first, String second);
+    default List<String> mget(String first, String second) { throw new UnsupportedOperationException(); }
 
     /** Increments both keys, like `transaction` and `script`. */
-    Object pipeline(String first, String second) throws Exception;
+    default Object pipeline(String first, String second) throws Exception { throw new UnsupportedOperationException(); }
 
-    /** Not called in cluster mode, where neither library has transactions. */
-    Object transaction(String first, String second);
+    /** Not called in cluster mode, where the libraries have no transactions. */
+    default Object transaction(String first, String second) { throw new UnsupportedOperationException(); }
 
-    Object script(String first, String second);
+    default Object script(String first, String second) { throw new UnsupportedOperationException(); }
+  }
+
+  record Mode(String name, int port) {
+    boolean has(String word) { return name.contains(word); }
   }
 
   static final String SCRIPT = "redis.call('INCR', KEYS[1]) return redis.call('INCR', KEYS[2])";
-  static final boolean IS_CLUSTER = "cluster".equals(System.getenv("MODE"));
+  static final String HOST = System.getenv("HOST"), PASSWORD = System.getenv("PASSWORD");
   static final int TAGS = Integer.parseInt(System.getenv().getOrDefault("TAGS", "0"));
-  private static final Map<String, Integer> errors = new TreeMap<>();
-  private static int commands, increments, failedIncrements;
-  private static long longestMs;
+  private static final String[] MODES = System.getenv("MODES").split(" ");
+  private static volatile boolean isStopped;
+  private final Map<String, Integer> errors = new TreeMap<>();
+  private final Mode mode;
+  private final String name;
+  private int commands, increments, failedIncrements;
+  private long longestMs;
 
-  static void run(Commands client) throws Exception {
+  private Loop(Mode mode) {
+    this.mode = mode;
+    name = System.getenv("NAME") + ":" + mode.name();
+  }
+
+  static void runAll(Function<Mode, Commands> connect) throws Exception {
+    List<Thread> threads = new ArrayList<>();
+    for (String word : MODES) {
+      Mode mode = new Mode(word.split(":")[0], Integer.parseInt(word.split(":")[1]));
+      threads.add(new Thread(() -> new Loop(mode).run(connect.apply(mode)), mode.name()));
+    }
+    threads.forEach(Thread::start);
+    System.in.readAllBytes();
+    isStopped = true;
+    for (Thread thread : threads) thread.join();
+    System.exit(0);
+  }
+
+  private void run(Commands client) {
     int written = 0, stale = 0;
-    Thread input = new Thread(() -> { try { System.in.readAllBytes(); } catch (java.io.IOException ended) { } });
-    input.setDaemon(true);
-    input.start();
-    for (int number = 1; input.isAlive(); number++) {
+    String seen = null;
+    for (int number = 1; !isStopped; number++) {
       String text = String.valueOf(number), prefix = prefixOf(number);
       String value = prefix + ":value", count = prefix + ":count";
       boolean isWritten = attempt(() -> { client.set(value, text); return true; }) != null;
       if (isWritten) written = number;
-      String found = attempt(() -> client.get(value));
+      String found = mode.has("cache") ? null : attempt(() -> client.get(value));
       if (found != null && (isWritten || TAGS == 0) && Integer.parseInt(found) < written) stale++;
       increment(1, () -> client.incr(count));
       if (TAGS > 0) {
@@ -51,29 +79,32 @@ final class Loop {
         List<String> both = attempt(() -> client.mget(left, right));
         if (isSet && both != null && !both.equals(List.of(text, text))) stale++;
         increment(2, () -> client.pipeline(count, next));
-        if (!IS_CLUSTER) increment(2, () -> client.transaction(count, other));
+        if (!mode.has("cluster")) increment(2, () -> client.transaction(count, other));
         increment(2, () -> client.script(count, other));
+      } else {
+        String signal = attempt(() -> client.get(name + ":signal"));
+        boolean isNew = signal != null && !signal.equals(seen);
+        if (isNew && attempt(() -> { client.set(name + ":seen", signal); return true; }) != null) seen = signal;
       }
-      Thread.sleep(5);
+      LockSupport.parkNanos(5_000_000L * MODES.length);
     }
     StringBuilder kinds = new StringBuilder();
     errors.forEach((kind, times) -> kinds.append(kinds.isEmpty() ? "" : ",").append('"').append(kind).append("\":").append(times));
     System.out.printf(
-        "{\"commands\":%d,\"written\":%d,\"increments\":%d,\"failedIncrements\":%d,\"stale\":%d,\"longestMs\":%d,\"errors\":{%s}}%n",
-        commands, written, increments, failedIncrements, stale, longestMs, kinds);
-    System.exit(0);
+        "{\"mode\":\"%s\",\"commands\":%d,\"written\":%d,\"increments\":%d,\"failedIncrements\":%d,\"stale\":%d,\"longestMs\":%d,\"errors\":{%s}}%n",
+        mode.name(), commands, written, increments, failedIncrements, stale, longestMs, kinds);
   }
 
-  private static String prefixOf(int number) {
-    return TAGS == 0 ? System.getenv("NAME") : "{" + System.getenv("NAME") + ":" + number % TAGS + "}";
+  private String prefixOf(int number) {
+    return TAGS == 0 ? name : "{" + name + ":" + number % TAGS + "}";
   }
 
-  private static void increment(int times, Callable<Object> command) {
+  private void increment(int times, Callable<Object> command) {
     if (attempt(command) != null) increments += times;
     else failedIncrements += times;
   }
 
-  private static <T> T attempt(Callable<T> command) {
+  private <T> T attempt(Callable<T> command) {
     long began = System.nanoTime();
     commands++;
     try {

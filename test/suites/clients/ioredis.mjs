@@ -1,15 +1,19 @@
 /** ioredis with its default settings. */
 import { Cluster, Redis } from 'ioredis';
-import { isCluster, loop, SCRIPT } from './loop.mjs';
+import { loop, modes, SCRIPT } from './loop.mjs';
 
-const { HOST, PORT, PASSWORD } = process.env;
-const address = { host: HOST, port: Number(PORT) };
-const client = isCluster
-  ? new Cluster([address], { redisOptions: { password: PASSWORD } })
-  : new Redis({ ...address, password: PASSWORD });
-// Without a listener, ioredis prints each lost connection to stderr. Commands report their own errors.
-client.on('error', () => undefined);
-client.defineCommand('incrBoth', { numberOfKeys: 2, lua: SCRIPT });
+const password = process.env.PASSWORD;
+
+function connect({ topology, address }, usesReplicas) {
+  const client =
+    topology === 'cluster'
+      ? new Cluster([address], { redisOptions: { password }, scaleReads: usesReplicas ? 'slave' : 'master' })
+      : topology === 'sentinel'
+        ? new Redis({ sentinels: [address], name: 'mymaster', password, role: usesReplicas ? 'slave' : 'master' })
+        : new Redis({ ...address, password });
+  // Without a listener, ioredis prints each lost connection to stderr. Commands report their own errors.
+  return client.on('error', () => undefined);
+}
 
 async function run(batch) {
   const replies = await batch.exec();
@@ -17,15 +21,24 @@ async function run(batch) {
   return replies;
 }
 
-await loop(client, {
+for (const mode of modes) {
+  const client = connect(mode, false);
+  client.defineCommand('incrBoth', { numberOfKeys: 2, lua: SCRIPT });
+  if (mode.reads === 'replicas') {
+    const reader = connect(mode, true);
+    client.get = (key) => reader.get(key);
+  }
   // In cluster mode, ioredis rejects a pipeline for several shards.
-  pipeline: (first, second) =>
-    run(
-      client
-        .pipeline()
-        .incr(first)
-        .incr(isCluster ? first : second),
-    ),
-  transaction: (first, second) => run(client.multi().incr(first).incr(second)),
-  script: (first, second) => client.incrBoth(first, second),
-});
+  const isCluster = mode.topology === 'cluster';
+  void loop(mode, client, {
+    pipeline: (first, second) =>
+      run(
+        client
+          .pipeline()
+          .incr(first)
+          .incr(isCluster ? first : second),
+      ),
+    transaction: (first, second) => run(client.multi().incr(first).incr(second)),
+    script: (first, second) => client.incrBoth(first, second),
+  });
+}

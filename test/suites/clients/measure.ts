@@ -1,7 +1,10 @@
 /**
  * Measures what applications notice when the leader changes. Real clients with their default settings, each in its own process,
- * write, read and count while leadership is transferred or the leader is killed. Each prints one line of JSON (`ClientReport`)
- * when its input ends.
+ * write, read and count while leadership is transferred or the leader is killed.
+ *
+ * A program runs one loop for each word `mode:port` in MODES, with keys that start with `NAME:mode`. The loop sets and reads `value`, and
+ * increments `count`. It also reads `signal`, which only the test writes, and copies each new value to `seen`. A client with a cache
+ * doesn't read `value`, because invalidations are asynchronous. When its input ends, a program prints one `ClientReport` for each loop.
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -15,13 +18,20 @@ import { readAll } from '../../support/read-all.ts';
 import { eventually } from '../../support/system.ts';
 import { ServiceAddress } from '../../support/service-address.ts';
 
+const START_MS_MAX = 120_000;
+
+/** `member` is a plain client of one member. The others begin at an address like a Service. After the `+` is where reads go. */
+export type Mode = 'member' | `${'plain' | 'sentinel' | 'cluster'}${'' | '+replicas' | '+cache'}`;
+
 export interface ClientProgram {
   readonly name: string;
   readonly command: readonly [string, ...string[]];
+  readonly modes: readonly Mode[];
 }
 
 /** The JSON that a client program prints. */
 interface ClientReport {
+  readonly mode: Mode;
   readonly commands: number;
   /** The value of the last acknowledged SET. */
   readonly written: number;
@@ -43,40 +53,38 @@ export interface ClientResult extends ClientReport {
   readonly doubled: number;
 }
 
-export type Disruption = 'transfer' | 'kill';
-export type Address = 'member' | 'service';
+let measurements = 0;
 
-export interface Measurement {
-  readonly disruption: Disruption;
-  readonly address: Address;
-  readonly times: number;
-}
-
+/** @param disrupt gets the prefixes of the keys of all loops */
 export async function measure(
   cluster: LocalCluster,
   programs: readonly ClientProgram[],
-  { disruption, address, times }: Measurement,
+  disrupt: (names: readonly string[]) => Promise<void>,
 ): Promise<ClientResult[]> {
-  const [first] = cluster.members;
-  const service = await ServiceAddress.open(cluster.members.map(({ clientPort }) => clientPort));
-  const port = address === 'service' ? service.port : present(first, 'a member').clientPort;
+  const serviceOf = (port: 'clientPort' | 'sentinelPort' | 'clusterPort'): Promise<ServiceAddress> =>
+    ServiceAddress.open(cluster.members.map((member) => member[port]));
+  const [plain, sentinel, sharded] = [
+    await serviceOf('clientPort'),
+    await serviceOf('sentinelPort'),
+    await serviceOf('clusterPort'),
+  ];
+  const portOf = (mode: Mode): number => {
+    if (mode === 'member') return present(cluster.members[0], 'a member').clientPort;
+    return (mode.startsWith('sentinel') ? sentinel : mode.startsWith('cluster') ? sharded : plain).port;
+  };
   const addresses = cluster.members.map(({ clientPort }) => ({ host: '127.0.0.1', port: clientPort }));
   const readNumber = async (key: string): Promise<number> => Number((await readAll([key], { addresses, password: PASSWORD }))[0]);
   const target = {
-    run: `${disruption}:${address}`,
-    environment: { HOST: '127.0.0.1', PORT: String(port) },
+    run: String((measurements += 1)),
+    environment: { HOST: '127.0.0.1' },
+    portOf,
     readCount: (name: string) => readNumber(`${name}:count`),
     readValue: (name: string) => readNumber(`${name}:value`),
   };
   try {
-    return await runClients(programs, target, async () => {
-      for (let time = 0; time < times; time += 1) {
-        await (disruption === 'transfer' ? transfer(cluster) : killLeader(cluster));
-        await sleep(1000);
-      }
-    });
+    return await runClients(programs, target, disrupt);
   } finally {
-    service.close();
+    for (const service of [plain, sentinel, sharded]) service.close();
   }
 }
 
@@ -85,38 +93,48 @@ export interface ClientTarget {
   /** Makes the keys of this run unique. */
   readonly run: string;
   readonly environment: Readonly<Record<string, string>>;
+  portOf(mode: Mode): number;
   readCount(name: string): Promise<number>;
   readValue(name: string): Promise<number>;
 }
 
-/** Calls `disrupt` once every client has written something, and stops the clients afterwards. */
+/** Calls `disrupt` once every loop has written something, and stops the clients afterwards. */
 export async function runClients(
   programs: readonly ClientProgram[],
   target: ClientTarget,
-  disrupt: () => Promise<void>,
+  disrupt: (names: readonly string[]) => Promise<void>,
 ): Promise<ClientResult[]> {
   const clients = programs.map((program) => {
-    const name = `${program.name}:${target.run}`;
+    const prefix = `${program.name}:${target.run}`;
     const [file, ...words] = program.command;
-    const env = { ...process.env, ...target.environment, PASSWORD, NAME: name };
+    const MODES = program.modes.map((mode) => `${mode}:${target.portOf(mode)}`).join(' ');
+    const env = { ...process.env, ...target.environment, PASSWORD, NAME: prefix, MODES };
     const child = spawn(file, words, { env, stdio: ['pipe', 'pipe', 'inherit'] });
-    return { program, name, child, output: text(child.stdout) };
+    return { program, prefix, child, output: text(child.stdout) };
   });
   try {
-    for (const { name } of clients) await eventually(`${name} counts`, async () => (await target.readCount(name)) > 0);
-    await disrupt();
+    const names = clients.flatMap(({ program, prefix }) => program.modes.map((mode) => `${prefix}:${mode}`));
+    for (const name of names) await eventually(`${name} counts`, async () => (await target.readCount(name)) > 0, START_MS_MAX);
+    await disrupt(names);
     for (const { child } of clients) child.stdin.end();
     const results: ClientResult[] = [];
-    for (const { program, name, output } of clients) {
-      const report = JSON.parse(await output) as ClientReport;
-      const [value, count] = [await target.readValue(name), await target.readCount(name)];
-      results.push({
-        ...report,
-        name: program.name,
-        exceptions: Object.values(report.errors).reduce((sum, each) => sum + each, 0),
-        lost: Math.max(0, report.written - value) + Math.max(0, report.increments - count),
-        doubled: Math.max(0, count - report.increments - report.failedIncrements),
-      });
+    for (const { program, prefix, output } of clients) {
+      const reports = ((await output).match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as ClientReport);
+      for (const mode of program.modes) {
+        const name = `${prefix}:${mode}`;
+        const report = present(
+          reports.find((each) => each.mode === mode),
+          `${name} prints a report`,
+        );
+        const [value, count] = [await target.readValue(name), await target.readCount(name)];
+        results.push({
+          ...report,
+          name: program.name,
+          exceptions: Object.values(report.errors).reduce((sum, each) => sum + each, 0),
+          lost: Math.max(0, report.written - value) + Math.max(0, report.increments - count),
+          doubled: Math.max(0, count - report.increments - report.failedIncrements),
+        });
+      }
     }
     return results;
   } finally {
@@ -130,10 +148,10 @@ export async function transfer(cluster: LocalCluster, shard = 0): Promise<void> 
 }
 
 /** Kills the leader and restarts it a moment later, as a kubelet does. Resolves when all members are back. */
-export async function killLeader(cluster: LocalCluster): Promise<void> {
+export async function killLeader(cluster: LocalCluster, meanwhile = (): Promise<unknown> => sleep(500)): Promise<void> {
   const leader = await cluster.leader();
   await cluster.kill(leader);
-  await sleep(500);
+  await meanwhile();
   await cluster.start(leader);
   const isReady = async (member: LocalMember): Promise<boolean> => (await cluster.status(member))?.ready === true;
   await eventually(

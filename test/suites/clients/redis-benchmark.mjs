@@ -2,13 +2,28 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { isCluster } from './loop.mjs';
+import { modes } from './loop.mjs';
 
 const REQUESTS = 200;
-const { HOST, PORT, PASSWORD, NAME } = process.env;
-const options = ['-h', HOST, '-p', PORT, '-a', PASSWORD, '-n', String(REQUESTS), '-c', '4', '-r', '16', '--csv'];
+const [{ name: mode, address }] = modes;
+const [isCluster, name] = [mode === 'cluster', `${process.env.NAME}:${mode}`];
+const options = [
+  '-h',
+  address.host,
+  '-p',
+  String(address.port),
+  '-a',
+  process.env.PASSWORD,
+  '-n',
+  String(REQUESTS),
+  '-c',
+  '4',
+  '-r',
+  '16',
+  '--csv',
+];
 // In cluster mode, redis-benchmark replaces `{tag}` with a tag for the member that it sends to.
-const words = isCluster ? ['--cluster', 'INCR', `{tag}${NAME}:count`] : ['INCR', `${NAME}:__rand_int__:count`];
+const words = isCluster ? ['--cluster', 'INCR', `{tag}${name}:count`] : ['INCR', `${name}:__rand_int__:count`];
 const errors = {};
 const totals = { commands: 0, written: 0, increments: 0, failedIncrements: 0, stale: 0, longestMs: 0 };
 let isStopped = false;
@@ -32,4 +47,4 @@ while (!isStopped) {
   totals.failedIncrements += failed;
   totals.longestMs = Math.max(totals.longestMs, Number(/"([\d.]+)"\s*$/.exec(output)?.[1] ?? 0));
 }
-console.log(JSON.stringify({ ...totals, errors }));
+console.log(JSON.stringify({ mode, ...totals, errors }));

@@ -1,11 +1,13 @@
 /** One redis-cli process that reads commands from its input, with `-c` in cluster mode. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { isCluster, loop, SCRIPT } from './loop.mjs';
+import { loop, modes, SCRIPT } from './loop.mjs';
 
-const { HOST, PORT, PASSWORD } = process.env;
-const child = spawn('redis-cli', ['-h', HOST, '-p', PORT, '--csv', ...(isCluster ? ['-c'] : [])], {
-  env: { ...process.env, REDISCLI_AUTH: PASSWORD },
+const [mode] = modes;
+const { host, port } = mode.address;
+const isCluster = mode.topology === 'cluster';
+const child = spawn('redis-cli', ['-h', host, '-p', String(port), '--csv', ...(isCluster ? ['-c'] : [])], {
+  env: { ...process.env, REDISCLI_AUTH: process.env.PASSWORD },
   stdio: ['pipe', 'pipe', 'inherit'],
 });
 const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -26,6 +28,7 @@ async function transaction(first, second) {
 }
 
 await loop(
+  mode,
   {
     set: (key, value) => call('SET', key, value),
     get: async (key) => (await call('GET', key))[0],

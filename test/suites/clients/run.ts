@@ -1,35 +1,93 @@
-/** Runs six client libraries with their default settings while leadership is transferred and leaders are killed. */
-import { LocalCluster } from '../../support/local-cluster.ts';
+/** Runs eight client libraries in all their modes on one cluster, while leadership is transferred and leaders are killed. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { table } from '../../support/report.ts';
-import { measure } from './measure.ts';
-import type { Address, ClientResult, Disruption } from './measure.ts';
-import { prepareLibraries } from './programs.ts';
 import { chosen, countOf, PROGRAM } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
+import { ServiceAddress } from '../../support/service-address.ts';
+import { killLeader, measure, transfer } from './measure.ts';
+import type { ClientResult } from './measure.ts';
+import { prepareLibraries } from './programs.ts';
 
-const times = countOf('TIMES', 10);
+const times = countOf('TIMES', 5);
+/** How long a client may take to see a new value and to write again. */
+const RECOVERY_MS_MAX = 30_000;
+const WATCH_MS = 3000;
+const HEAD = ['client', 'mode', 'commands', 'exceptions', 'lost', 'stale', 'counted twice', 'longest wait', 'errors'];
+
+/** Changes the key that all loops read, and finds the loops that are stuck or keep its old value. */
+class Signals {
+  /** The prefixes of their keys. */
+  readonly missedBy = new Set<string>();
+  readonly #client: Redis;
+  readonly #names: readonly string[];
+  #value = 0;
+
+  constructor(client: Redis, names: readonly string[]) {
+    this.#client = client;
+    this.#names = names;
+  }
+
+  async send(): Promise<void> {
+    this.#value += 1;
+    const values = Object.fromEntries(this.#names.map((name) => [`${name}:signal`, this.#value]));
+    while (!(await this.#client.mset(values).catch(() => null))) await sleep(100);
+  }
+
+  async awaitSeen(): Promise<void> {
+    let waiting = this.#names.filter((name) => !this.missedBy.has(name));
+    for (const endMs = Date.now() + RECOVERY_MS_MAX; waiting.length > 0 && Date.now() < endMs; await sleep(200)) {
+      const seen = await this.#client.mget(waiting.map((name) => `${name}:seen`)).catch(() => []);
+      waiting = waiting.filter((_, at) => Number(seen[at]) !== this.#value);
+    }
+    for (const name of waiting) this.missedBy.add(name);
+  }
+}
+
+/** The loops with a cache that don't use it: most of their reads reach a member. */
+async function idleCaches(cluster: LocalCluster, names: readonly string[]): Promise<readonly string[]> {
+  const keys: string[] = [];
+  const monitors = cluster.members.map(({ clientPort }) =>
+    new Redis({ host: '127.0.0.1', port: clientPort, password: PASSWORD, monitor: true }).on(
+      'monitor',
+      (_time: string, words: string[]) => keys.push(words[1] ?? ''),
+    ),
+  );
+  await sleep(WATCH_MS);
+  for (const monitor of monitors) monitor.disconnect();
+  const uses = (key: string): number => keys.filter((each) => each === key).length;
+  return names.filter((name) => name.endsWith('+cache') && uses(`${name}:signal`) >= uses(`${name}:count`) / 2);
+}
 
 export async function main(run: Run): Promise<void> {
   const programs = chosen(await prepareLibraries(run), ({ name }) => name);
-  const rows: (string | number)[][] = [];
-  const cluster = await LocalCluster.create({ program: PROGRAM });
+  const cluster = await LocalCluster.create({ program: PROGRAM, sentinelMasterNames: 'mymaster' });
   run.defer(() => cluster.stop());
-  for (const disruption of ['transfer', 'kill'] as const)
-    for (const address of ['member', 'service'] as const) {
-      const results = await measure(cluster, programs, { disruption, address, times });
-      for (const result of results) {
-        rows.push(describe(disruption, address, result));
-        console.log(rows.at(-1)?.join(' | '));
-        console.log(JSON.stringify(result.errors));
-      }
-    }
-  const head = ['event', 'address', 'client', 'commands', 'exceptions', 'lost', 'counted twice', 'longest wait'];
-  run.report(table(head, rows));
+  const service = await ServiceAddress.open(cluster.members.map(({ clientPort }) => clientPort));
+  const client = new Redis({ host: '127.0.0.1', port: service.port, password: PASSWORD }).on('error', () => undefined);
+  const events: Record<string, (signals: Signals) => Promise<void>> = {
+    'transfers of leadership': (signals) => transfer(cluster).then(() => signals.send()),
+    // The clients of the killed member get no invalidation for this change.
+    'leaders killed': (signals) => killLeader(cluster, () => Promise.all([signals.send(), sleep(500)])),
+  };
+  for (const [event, disrupt] of Object.entries(events)) {
+    const results = await measure(cluster, programs, async (names) => {
+      const signals = new Signals(client, names);
+      const send = (): Promise<void> => signals.send();
+      // The change after an event shows that the caches are tracked again.
+      for (const step of [send, ...Array.from({ length: times }, () => [() => disrupt(signals), send]).flat()])
+        await step().then(() => signals.awaitSeen());
+      for (const name of signals.missedBy) run.fail(`${name} is stuck or keeps an old value (${event})`);
+      for (const name of await idleCaches(cluster, names)) run.fail(`${name} doesn't use its cache (${event})`);
+    });
+    for (const { name, mode, lost, stale } of results)
+      if (lost + stale > 0) run.fail(`${name} (${mode}) has ${lost} lost writes and ${stale} stale reads (${event})`);
+    run.report(`## ${times} ${event}\n\n${table(HEAD, results.map(rowOf))}`);
+  }
 }
 
-function describe(disruption: Disruption, address: Address, result: ClientResult): (string | number)[] {
-  const event = disruption === 'transfer' ? `${times} transfers` : `${times} leaders killed`;
-  const to = address === 'member' ? 'one member' : 'Service';
-  const wait = `${(result.longestMs / 1000).toFixed(1)} s`;
-  return [event, to, result.name, result.commands, result.exceptions, result.lost + result.stale, result.doubled, wait];
+function rowOf({ name, mode, commands, exceptions, lost, stale, doubled, longestMs, errors }: ClientResult): (string | number)[] {
+  const kinds = new Set(Object.keys(errors).map((kind) => `\`${kind.replace(/\d[\d.:]+/g, 'N').trim()}\``));
+  return [name, mode, commands, exceptions, lost, stale, doubled, `${(longestMs / 1000).toFixed(1)} s`, [...kinds].join(', ')];
 }

@@ -2,7 +2,7 @@
  * Runs eight clients in both modes while slots move and leadership is transferred.
  *
  * With TAGS set, a client program spreads its keys over that many hash tags, and also sends multi-key commands, pipelines, transactions and
- * scripts. With MODE=cluster, it is a cluster client.
+ * scripts.
  */
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -35,8 +35,8 @@ interface Change {
   readonly steps: readonly ((cluster: LocalCluster) => Promise<void>)[];
 }
 
-const [cli, benchmark] = [nodeProgram('redis-cli'), nodeProgram('redis-benchmark')];
-const refreshing: ClientProgram = { name: 'Lettuce with refresh', command: [...JAVA, 'Lettuce', 'refresh'] };
+const [cli, benchmark] = [nodeProgram('redis-cli', []), nodeProgram('redis-benchmark', [])];
+const refreshing: ClientProgram = { name: 'Lettuce with refresh', command: [...JAVA, 'Lettuce', 'refresh'], modes: [] };
 
 const setupsOf = (libraries: readonly ClientProgram[]): readonly Setup[] => [
   { mode: 'plain', host: '127.0.0.1', programs: [...libraries, cli, benchmark] },
@@ -72,23 +72,30 @@ async function measure(cluster: LocalCluster, setup: Setup, change: Change): Pro
   const port = setup.mode === 'cluster' ? clusterPort : clientPort;
   const target = {
     run: String(changes.indexOf(change)),
-    environment: { HOST: setup.host, PORT: String(port), MODE: setup.mode, TAGS: String(TAGS) },
+    environment: { HOST: setup.host, TAGS: String(TAGS) },
+    portOf: () => port,
     readCount: async (name: string) => (await readNumbers(`*${name}*:count`)).reduce((sum, count) => sum + count, 0),
     readValue: async (name: string) => Math.max(0, ...(await readNumbers(`*${name}*:value`))),
   };
   const programs = setup.programs.filter((each) => setup.mode === 'plain' || each.name !== change.without);
   const progress = (): Promise<number[]> =>
-    Promise.all(programs.filter((each) => each !== benchmark).map(({ name }) => target.readValue(`${name}:${target.run}`)));
+    Promise.all(
+      programs.filter((each) => each !== benchmark).map(({ name }) => target.readValue(`${name}:${target.run}:${setup.mode}`)),
+    );
   const useAllTags = async (): Promise<void> => {
     const [before, endMs] = [await progress(), Date.now() + ROUND_MS_MAX];
     do await sleep(POLL_MS);
     while (Date.now() < endMs && (await progress()).some((number, at) => number < (before[at] ?? 0) + TAGS));
   };
   try {
-    return await runClients(programs, target, async () => {
-      await useAllTags();
-      for (const step of change.steps) await step(cluster).then(useAllTags);
-    });
+    return await runClients(
+      programs.map((each) => ({ ...each, modes: [setup.mode] })),
+      target,
+      async () => {
+        await useAllTags();
+        for (const step of change.steps) await step(cluster).then(useAllTags);
+      },
+    );
   } finally {
     reader.disconnect();
   }
@@ -119,7 +126,8 @@ function rowOf({ title }: Change, result: ClientResult): (string | number)[] {
 const HEAD = ['event', 'client', 'calls', 'exceptions', 'lost', 'counted twice', 'longest wait', 'errors'];
 
 export async function main(run: Run): Promise<void> {
-  const libraries = await prepareLibraries(run);
+  // The programs of these two only have the commands for single keys.
+  const libraries = (await prepareLibraries(run)).filter(({ name }) => name !== 'rueidis' && name !== 'Redisson');
   const selected = chosen([...libraries, refreshing, cli, benchmark], ({ name }) => name);
   const setups = setupsOf(libraries)
     .map((setup) => ({ ...setup, programs: setup.programs.filter((each) => selected.includes(each)) }))
@@ -130,7 +138,12 @@ export async function main(run: Run): Promise<void> {
     run.defer(() => cluster.stop());
     const rows: (string | number)[][] = [];
     const act = setup.mode === 'cluster' && setup.programs.includes(benchmark) ? measureBenchmark : measure;
-    for (const change of changes) for (const result of await act(cluster, setup, change)) rows.push(rowOf(change, result));
+    for (const change of changes)
+      for (const result of await act(cluster, setup, change)) {
+        rows.push(rowOf(change, result));
+        if (result.lost + result.stale > 0)
+          run.fail(`${result.name} (${setup.mode}) has lost writes or stale reads (${change.title})`);
+      }
     await cluster.stop();
     const title = `## ${setup.mode === 'plain' ? 'Plain' : 'Cluster'} clients, members announce \`${setup.host}\``;
     run.report(`${title}\n\nLoad average: ${loadavg()[0]?.toFixed(1)}.\n\n${table(HEAD, rows)}`);
