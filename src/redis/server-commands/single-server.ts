@@ -8,7 +8,7 @@ const SCALE = 'change spec.replicas of the StorageCluster, or use `quorate serve
 export const SINGLE_SERVER_COMMANDS: readonly (readonly [names: string, advice: string])[] = [
   ['replicaof slaveof', `members replicate each other by themselves; to copy the data of another server, use \`quorate import\``],
   ['failover cluster|failover', 'to move the leader, use `kubectl quorate promote`, or SENTINEL FAILOVER on the Sentinel port'],
-  ['sentinel', 'connect to the Sentinel port, which spec.interfaces.sentinel or `quorate serve --sentinel-port` opens'],
+  ['sentinel', 'connect to the Sentinel port, which spec.interfaces.sentinel or `quorate serve --sentinel-port 26379` opens'],
   [
     'shutdown',
     'use `kubectl quorate restart`, set spec.hibernate, or send SIGTERM to `quorate serve`; all acknowledged writes are on disk',
