@@ -8,6 +8,7 @@ import { systemRandom } from '../system/random.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import type { ExitCode } from '../system/command.ts';
 import type { Endpoint } from './endpoint.ts';
+import { EvictionWatch } from './eviction-watch.ts';
 import { follow } from './follow.ts';
 import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-ttls.ts';
 import { Problems, shortKey } from './problems.ts';
@@ -109,6 +110,7 @@ class ImportRun {
   readonly #open: { close: () => void }[] = [];
   /** For everything but the imported data and the comparison. */
   readonly #target: SteadyConnection;
+  readonly #evictions: EvictionWatch;
   readonly #closing = new AbortController();
   /** Null unless the import is live. */
   #ttlPause: TtlPause | null = null;
@@ -131,6 +133,7 @@ class ImportRun {
     this.#writers = [writer(0), ...Array.from({ length: WRITERS - 1 }, (_, index) => writer(index + 1))];
     this.#open.push(...this.#writers);
     this.#target = this.#steady(plan.target);
+    this.#evictions = new EvictionWatch(this.#target, this.#problems);
   }
 
   get isCopied(): boolean {
@@ -315,9 +318,11 @@ class ImportRun {
       problems: this.#problems,
       totals: this.#copied,
     };
+    await this.#evictions.begin();
     const copied = await copySnapshot(read, parts);
     if (copied === null)
       throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
+    await this.#evictions.check();
     this.#warnAboutSelection();
     return copied;
   }
@@ -344,6 +349,7 @@ class ImportRun {
           : `The copy is incomplete: check the ${count} problems before you switch over.`;
       progress.say(`${copied} New writes follow until you press Ctrl-C.`);
       while (await pause(clock, LAG_POLL_MS, signal)) {
+        await this.#evictions.check();
         this.#showNewProblems();
         lagBytes = Math.max(0, (await offsetOf(control)) - replica.applied);
       }
@@ -353,6 +359,7 @@ class ImportRun {
     while (replica.applied < offset) {
       if (!(await pause(clock, CATCH_UP_POLL_MS, this.#closing.signal))) return;
     }
+    await this.#evictions.check();
   }
 
   /** Users must know what is missing before they stop their applications. */

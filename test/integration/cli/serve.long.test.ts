@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { LEASE_ASSUMPTION } from '../../../src/base/lease-assumption.ts';
+import { runQuorate } from '../../support/command-line.ts';
+import type { Ran } from '../../support/command-line.ts';
 import { PASSWORD } from '../../support/local-cluster.ts';
 import { freePorts } from '../../support/ports.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -97,6 +99,19 @@ test('the flags for a cache reach the member, and CONFIG SET changes them', asyn
   await eventually('only the job is left', async () => (await ask('DBSIZE')).includes('"value":1}'));
   expect(await ask('INFO', 'memory')).toMatch(/maxmemory:153600\r.*maxmemory_policy:allkeys-lfu/s);
   expect(await ask('SET', 'page:1', value)).toContain('OOM');
+});
+
+test('an import into a cache fails if keys were evicted', async () => {
+  await serve(`--port ${port} --maxmemory 8mb --maxmemory-policy allkeys-lru`).ready();
+  const importList = (name: string, length: number): Promise<Ran> => {
+    const [file, count] = [join(home, 'dump.rdb'), String.fromCharCode(0x40 | (length >> 8), length & 0xff)];
+    const list = `\x01\x05${name}${count}${`\x7f\xff${'v'.repeat(16_383)}`.repeat(length)}`;
+    writeFileSync(file, `REDIS0009\xfe\0${list}\xff${'\0'.repeat(8)}`, 'latin1');
+    return runQuorate(['import', file, '--to', `redis://127.0.0.1:${port}`, '--replace']);
+  };
+  expect(await importList('long1', 100)).toMatchObject({ code: 0 });
+  const ran = await importList('long2', 800);
+  expect(ran).toMatchObject({ code: 1, out: expect.stringContaining('has evicted keys') });
 });
 
 test('one member grows to a local cluster, which survives a crash and the loss of a folder', async () => {
