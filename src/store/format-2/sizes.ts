@@ -49,7 +49,8 @@ export function operationSizeError(operation: Operation): Reply | null {
   if (operation.type === 'blocking') return operationSizeError(operation.command);
   if (operation.type === 'command')
     return levelError(operation) ?? sizeError(operation.definition, operation.arguments) ?? resultError(operation);
-  if (operation.type !== 'transaction') return null;
+  if (operation.type !== 'transaction') return operation.type === 'eviction' ? NEEDS_FEATURE_LEVEL : null;
+  if (operation.watches.some(({ key }) => key.database >= DATABASES_MIN)) return NEEDS_FEATURE_LEVEL;
   const bytes = operation.commands.reduce((sum, command) => sum + commandBytes(command.arguments), 0);
   if (bytes > COMMAND_BYTES_MAX) return COMMAND_TOO_LONG;
   return operation.commands.reduce<Reply | null>((error, command) => error ?? operationSizeError(command), null);
