@@ -241,7 +241,9 @@ export class LeaderExecutor extends Executor {
     const { eviction } = this.keyspace;
     this.budget.dataBytesMax = eviction.limit(this.#memberBytesMax);
     if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation);
-    const reply = this.#evictor.around(() => super.run(operation));
+    // A chunk of a move that finds no room ends the attempt.
+    const neededBytes = operation.type === 'shard' && operation.step.type === 'chunk' ? operation.payload.length : 0;
+    const reply = this.#evictor.around(() => super.run(operation), neededBytes);
     this.serveWaiters();
     return reply;
   }

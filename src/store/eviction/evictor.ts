@@ -26,18 +26,32 @@ export class Evictor {
     budget.mayBorrow = (missingBytes) => keyspace.eviction.isEnabled && this.#mayBorrow(missingBytes);
   }
 
-  /** If the operation needs much room and has changed nothing, that room is made, and it runs again. */
-  around(run: () => Reply): Reply {
+  /**
+   * If the operation needs much room and has changed nothing, that room is made, and it runs again.
+   *
+   * @param neededBytes for an operation that can't run twice: room for them is made first
+   */
+  around(run: () => Reply, neededBytes = 0): Reply {
     const keyspace = this.#keyspace;
-    const [revision, announced] = [keyspace.revision, keyspace.announcements.length];
     this.begin();
+    if (neededBytes > 0 && !this.#budget.hasRoom(neededBytes)) this.#makeWantedRoom();
+    const [revision, announced] = [keyspace.revision, keyspace.announcements.length];
     let reply = run();
-    if (this.#wantedBytes > 0 && keyspace.revision === revision && keyspace.announcements.length === announced) {
-      this.#evictUntil(keyspace.dataBytes - this.#wantedBytes);
+    if (
+      this.#wantedBytes > 0 &&
+      neededBytes === 0 &&
+      keyspace.revision === revision &&
+      keyspace.announcements.length === announced
+    ) {
+      this.#makeWantedRoom();
       reply = run();
     }
     this.repay();
     return reply;
+  }
+
+  #makeWantedRoom(): void {
+    if (this.#wantedBytes > 0) this.#evictUntil(this.#keyspace.dataBytes - this.#wantedBytes);
   }
 
   begin(): void {

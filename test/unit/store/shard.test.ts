@@ -13,6 +13,7 @@ import type { Shown } from './driver.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 
 const SLOT = slotOf(Buffer.from('moving'));
+const OWN_SLOT = slotOf(Buffer.from('own'));
 const slots = [{ first: SLOT, last: SLOT }];
 const directory = { id: 'id', shards: [0, 1].map((number) => ({ number, members: [`member-${number}`] })) };
 
@@ -193,6 +194,39 @@ describe('a move', () => {
     move.seal();
     move.takeOver();
     expect(move.target.read('KEYS *')).toEqual(['{moving}kept']);
+  });
+
+  test('makes room for a long value in a full cache', () => {
+    const move = new Move();
+    move.target.apply({ type: 'eviction', text: '{"policy":"allkeys-lru","bytesMax":200000}' });
+    // Only keys of its own slots can be evicted.
+    const own = { source: 0, slots: [{ first: OWN_SLOT, last: OWN_SLOT }], epoch: 1, token: 'own' };
+    step(move.target, { type: 'begin', ...own });
+    step(move.target, { type: 'take-over', token: 'own', chunks: 0, timeMs: 0 });
+    for (let at = 0; at < 300; at += 1) expect(move.target.run('SET', `{own}${at}`, 'v'.repeat(900))).toBe('+OK');
+    move.source.run('SET', 'moving', 'v'.repeat(50_000));
+    move.begin();
+    expect(move.copy()).toEqual(['+OK']);
+    expect(move.target.state.dataBytes).toBeLessThanOrEqual(200_000);
+  });
+
+  test('copies JSON, and a large hash whose fields expire on their way', () => {
+    const move = new Move();
+    const document = JSON.stringify(Array.from({ length: 9000 }, (_, id) => ({ id })));
+    move.source.run('JSON.SET', '{moving}json', '$', document);
+    for (const [prefix, ttlMs] of Object.entries({ early: '100', late: '9000' })) {
+      const fields = Array.from({ length: 1500 }, (_, at) => [`${prefix}${at}`.padEnd(100, '.'), 'v']);
+      move.source.run('HSETEX', 'moving', 'PX', ttlMs, 'FIELDS', '1500', ...fields.flat());
+    }
+    move.target.timeMs += 100;
+    move.begin();
+    expect(new Set(move.copy())).toEqual(new Set(['+OK']));
+    move.seal();
+    move.takeOver();
+    expect([move.target.read('HLEN moving'), move.target.read('JSON.GET {moving}json')]).toEqual([':1500', document]);
+    move.target.timeMs += 9000;
+    move.target.tick();
+    expect(move.target.state.keys).toBe(1);
   });
 
   test.each(['FLUSHALL', 'full memory'])('cannot complete after %s on the target', (cause) => {
