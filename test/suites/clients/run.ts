@@ -37,7 +37,9 @@ class Signals {
 
   async awaitSeen(): Promise<void> {
     let waiting = this.#names.filter((name) => !this.missedBy.has(name));
-    for (const endMs = Date.now() + RECOVERY_MS_MAX; waiting.length > 0 && Date.now() < endMs; await sleep(200)) {
+    const endMs = Date.now() + RECOVERY_MS_MAX;
+    while (waiting.length > 0 && Date.now() < endMs) {
+      await sleep(200);
       const seen = await this.#client.mget(waiting.map((name) => `${name}:seen`)).catch(() => []);
       waiting = waiting.filter((_, at) => Number(seen[at]) !== this.#value);
     }
