@@ -1,4 +1,5 @@
 /** Runs eight client libraries in all their modes on one cluster, while leadership is transferred and leaders are killed. */
+import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
@@ -49,16 +50,14 @@ class Signals {
 
 /** The loops with a cache that don't use it: most of their reads reach a member. */
 async function idleCaches(cluster: LocalCluster, names: readonly string[]): Promise<readonly string[]> {
-  const keys: string[] = [];
-  const monitors = cluster.members.map(({ clientPort }) =>
-    new Redis({ host: '127.0.0.1', port: clientPort, password: PASSWORD, monitor: true }).on(
-      'monitor',
-      (_time: string, words: string[]) => keys.push(words[1] ?? ''),
-    ),
-  );
+  // The monitor of ioredis fails if the first command arrives together with the reply to MONITOR.
+  let seen = '';
+  const monitors = cluster.members.map(({ clientPort }) => connect(clientPort, '127.0.0.1'));
+  for (const monitor of monitors)
+    monitor.on('data', (lines) => (seen += String(lines))).write(`AUTH "${PASSWORD}"\r\nMONITOR\r\n`);
   await sleep(WATCH_MS);
-  for (const monitor of monitors) monitor.disconnect();
-  const uses = (key: string): number => keys.filter((each) => each === key).length;
+  for (const monitor of monitors) monitor.destroy();
+  const uses = (key: string): number => seen.split(`"${key}"`).length - 1;
   return names.filter((name) => name.endsWith('+cache') && uses(`${name}:signal`) >= uses(`${name}:count`) / 2);
 }
 
