@@ -218,6 +218,7 @@ export class RunningMember implements PeerHandler {
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
     this.#taker = new SnapshotTaker({ replica: this.replica, files: opened.files, log: opened.log, limits, report: parts.log });
+    this.leader.isTakingSnapshot = () => this.#taker.isRunning;
     this.saver = new SnapshotSaver({
       replica: this.replica,
       admin: this.admin,

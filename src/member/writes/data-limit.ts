@@ -18,6 +18,10 @@ const CEILING_FRACTION_MAX = 0.99;
 /** Measuring takes a system call, so it is done once per tick, and whenever the data has grown by this much. */
 const MEASURE_BYTES = 1024 * 1024;
 
+/** Above this share of its memory limit, a cache may only replace the second share in each second of a snapshot. */
+const CROWDED_FRACTION = 0.85;
+const REPLACED_FRACTION_PER_SECOND = 1 / 128;
+
 export class DataLimit {
   readonly #configuredBytes: number;
   readonly #memory: ResidentMemory | undefined;
@@ -26,11 +30,20 @@ export class DataLimit {
   #measuredDataBytes = 0;
   /** The most data since the ceiling last rose. */
   #peakDataBytes = 0;
+  #isCrowded = false;
 
   constructor(configuredBytes: number, memory: ResidentMemory | undefined) {
     this.#configuredBytes = configuredBytes;
     this.#memory = memory;
     this.#bytes = configuredBytes;
+  }
+
+  /**
+   * How fast a cache may be written during a snapshot. That holds on to evicted values until it has written them, so a lower limit for the
+   * data would evict ever more keys, and free nothing.
+   */
+  get replacedBytesPerSecondMax(): number {
+    return this.#memory && this.#isCrowded ? this.#memory.limitBytes * REPLACED_FRACTION_PER_SECOND : Number.POSITIVE_INFINITY;
   }
 
   bytesAt(dataBytes: number): number {
@@ -56,6 +69,7 @@ export class DataLimit {
     this.#measuredDataBytes = dataBytes;
     if (!this.#memory) return;
     const [{ limitBytes }, residentBytes] = [this.#memory, this.#memory.residentBytes()];
+    this.#isCrowded = residentBytes >= CROWDED_FRACTION * limitBytes;
     const mayRise = dataBytes <= Math.max(this.#peakDataBytes - this.#deletedBytesMin, this.#deletedBytesMin);
     this.#peakDataBytes = mayRise ? dataBytes : Math.max(this.#peakDataBytes, dataBytes);
     const highestBytes = mayRise ? CEILING_FRACTION_MAX * limitBytes : this.#ceilingBytes;

@@ -52,6 +52,7 @@ export class Leader implements ReplicaComponent {
   onStateChanged: () => void = () => undefined;
   /** Called in their order for operations of `execute` that the log didn't take. They have to run again before all later ones. */
   onUndone: (waiting: WaitingOperation) => void = ({ done }) => done(UNDONE);
+  isTakingSnapshot: () => boolean = () => false;
   readonly #parts: LeaderParts;
   readonly #replica: Replica;
   readonly #clock: Clock;
@@ -396,8 +397,10 @@ export class Leader implements ReplicaComponent {
 
   /** Called on every tick. */
   expire(nowMs: number): void {
-    this.#throttle.tick(this.#replica.status);
-    this.dataLimit.measure(this.#replica.state.dataBytes);
+    const { state, status } = this.#replica;
+    this.dataLimit.measure(state.dataBytes);
+    const isSlowed = state.eviction.isEnabled && this.isTakingSnapshot();
+    this.#throttle.tick(status, isSlowed ? this.dataLimit.replacedBytesPerSecondMax : undefined);
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }
 

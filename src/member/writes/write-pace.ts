@@ -1,4 +1,4 @@
-/** Slows writers down so that a member can catch up (src/consensus/common/catch-up.ts), and logs this. */
+/** Slows writers down so that a member can catch up (src/consensus/common/catch-up.ts), which it logs, or to save memory (data-limit.ts). */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus } from '../../consensus/core.ts';
 import type { MemberId } from '../../base/ids.ts';
@@ -20,10 +20,14 @@ export class WriteThrottler {
     return this.#bytesLeft <= 0;
   }
 
-  tick({ writeThrottle }: Pick<CoreStatus, 'writeThrottle'>): void {
+  tick({ writeThrottle }: Pick<CoreStatus, 'writeThrottle'>, bytesPerSecondMax = Number.POSITIVE_INFINITY): void {
     // However many clients write, a write waits for at most about HOLD_MS, because clients then start to give up.
     const waitingBytesPerTick = (this.#admission.bytes * TICK_MS) / HOLD_MS;
-    const bytesPerTick = writeThrottle ? Math.max(writeThrottle.bytesPerTick, waitingBytesPerTick) : Number.POSITIVE_INFINITY;
+    const wantedBytesPerTick = Math.min(
+      writeThrottle?.bytesPerTick ?? Number.POSITIVE_INFINITY,
+      (bytesPerSecondMax * TICK_MS) / 1000,
+    );
+    const bytesPerTick = Math.max(wantedBytesPerTick, waitingBytesPerTick);
     // A large entry must not delay the next ones for longer either.
     const debtMax = (bytesPerTick * HOLD_MS) / TICK_MS;
     this.#bytesLeft = Math.min(bytesPerTick, Math.max(this.#bytesLeft, -debtMax) + bytesPerTick);
