@@ -2,6 +2,7 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import { evictionSettings } from '../api/eviction-field.ts';
 import { DATA_MEMORY_FRACTION } from '../api/sizing.ts';
+import { DATABASES_MIN } from '../base/databases.ts';
 import { EVICTION_DATABASE_MAX, EVICTION_PREFIX_LENGTH_MAX, EVICTION_PREFIXES_MAX } from '../base/eviction-policy.ts';
 import type { EvictionChoice } from '../base/eviction-policy.ts';
 import { parseRedisSize } from '../base/redis-size.ts';
@@ -11,6 +12,7 @@ import { byteCount, wholeNumber } from './option-values.ts';
 const MIB = 1024 * 1024;
 
 export interface CacheOptions {
+  readonly databases?: number;
   readonly maxmemory?: number;
   readonly maxmemoryPolicy?: string;
   readonly evictDatabase?: readonly number[];
@@ -38,7 +40,10 @@ export function evictionOf({
   maxmemoryPolicy: policy,
   evictDatabase: databases,
   evictPrefix: prefixes,
+  databases: count = DATABASES_MIN,
 }: CacheOptions): EvictionChoice | undefined {
+  const highest = Math.max(0, ...(databases ?? []));
+  if (highest >= count) throw new UsageError(`--evict-database ${highest} needs --databases ${highest + 1} or more`);
   if (policy !== undefined) return evictionSettings.parse({ policy, databases, prefixes });
   if (databases ?? prefixes)
     throw new UsageError('--evict-database and --evict-prefix need --maxmemory-policy, such as allkeys-lru');

@@ -160,6 +160,7 @@ export class SingleMemberService implements CommandService {
       dataBytes: this.state.dataBytes,
       dataBytesMax: this.state.eviction.limit(this.#dataBytesMax),
       memberDataBytesMax: this.#dataBytesMax,
+      evictableBytes: this.state.evictableBytes,
       evictionPolicy: this.state.eviction.policy,
       ...this.state.counts,
       uptimeSeconds: 1,

@@ -58,6 +58,7 @@ export interface NodeFacts {
   readonly learners: number;
   readonly databases: readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[];
   readonly dataBytes: number;
+  readonly evictableBytes: number;
   /** `maxmemory`, which CONFIG SET can lower below the limit of the member. */
   readonly dataBytesMax: number;
   readonly memberDataBytesMax: number;

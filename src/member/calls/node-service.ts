@@ -134,6 +134,7 @@ export class NodeService implements RequestTarget, LocalNode {
       learners: members.filter((member) => member.role === 'learner').length,
       databases: state.databases,
       dataBytes: state.dataBytes,
+      evictableBytes: state.evictableBytes,
       dataBytesMax: serving.commands.dataBytesMax,
       memberDataBytesMax: config.limits.dataBytesMax,
       evictionPolicy: state.eviction.policy,

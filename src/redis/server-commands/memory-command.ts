@@ -35,7 +35,8 @@ const FULL_SHARE = 0.8;
 
 const diagnose: Handler = ({ environment }): Reply => {
   const facts = environment.service.facts();
-  const share = facts && facts.dataBytesMax > 0 ? facts.dataBytes / facts.dataBytesMax : 0;
+  // A cache is meant to be full.
+  const share = facts && facts.dataBytesMax > 0 ? (facts.dataBytes - facts.evictableBytes) / facts.dataBytesMax : 0;
   const text =
     share < FULL_SHARE
       ? 'No memory problems found on this member.'

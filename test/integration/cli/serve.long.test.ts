@@ -92,6 +92,7 @@ test('the flags for a cache reach the member, and CONFIG SET changes them', asyn
     expect(await ask('SET', `${number % 2 ? 'page' : 'é'}:${number}`, value)).toBe('OK');
   expect([await ask('GET', 'job'), await ask('GET', 'page:29')]).toEqual([value, value]);
   expect(await ask('INFO')).toMatch(/maxmemory:1048576\r.*maxmemory_policy:allkeys-lru\r.*evicted_keys:2\d\r/s);
+  expect(await ask('MEMORY', 'DOCTOR')).toContain('No memory problems');
 
   expect(await ask('CONFIG', 'SET', 'maxmemory', '2mb')).toContain('at most 1048576 bytes');
   expect(await ask('CONFIG', 'SET', 'maxmemory', '1kb', 'maxmemory-policy', 'lru')).toContain('must be one of');
@@ -199,6 +200,7 @@ test('a second store is refused in the same folder and on the same port', async 
 
 test.each([
   ['--evict-prefix page:', 'need --maxmemory-policy'],
+  ['--maxmemory-policy allkeys-lru --evict-database 16', 'needs --databases 17'],
   ['--memory 512Mi --maxmemory 1gb', 'needs --memory 2560Mi'],
   ['--bind 0.0.0.0', 'set a password with --requirepass'],
   ['--bind ::', 'set a password with --requirepass'],

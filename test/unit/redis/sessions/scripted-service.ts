@@ -160,6 +160,7 @@ export class ScriptedService implements CommandService {
       dataBytes: 1000,
       dataBytesMax: 2000,
       memberDataBytesMax: 2000,
+      evictableBytes: 0,
       evictionPolicy: 'noeviction',
       evictedKeys: 0,
       expiredKeys: 5,
