@@ -1294,11 +1294,11 @@ spec:
                       description: If set, only keys in these databases are evicted.
                       type: array
                       minItems: 1
-                      maxItems: 256
+                      maxItems: 254
                       items:
                         type: integer
                         minimum: 0
-                        maximum: 255
+                        maximum: 253
                       x-kubernetes-list-type: atomic
                     prefixes:
                       description: >-
@@ -1677,6 +1677,14 @@ spec:
                   message: 'interfaces.s3 cannot be disabled: the members would stop repairing the content of objects'
                   reason: FieldValueForbidden
                   fieldPath: .interfaces.s3
+                - rule: >-
+                    !has(self.eviction) || !has(self.eviction.databases) || self.eviction.databases.all(each, each <
+                    (has(self.databases) ? self.databases : 16))
+                  message: eviction.databases must be below spec.databases, which is 16 by default
+                  fieldPath: .eviction.databases
+                - rule: '!has(self.eviction) || !has(self.eviction.prefixes) || self.eviction.prefixes.all(each, !each.endsWith(''*''))'
+                  message: 'eviction.prefixes are not patterns: remove the * at the end'
+                  fieldPath: .eviction.prefixes
             status:
               description: The observed state. Only the operator writes it.
               type: object

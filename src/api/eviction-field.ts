@@ -1,20 +1,36 @@
 /** `spec.eviction`, and the same settings of a member. */
 import * as z from 'zod';
-import {
-  EVICTION_DATABASE_MAX,
-  EVICTION_POLICIES,
-  EVICTION_PREFIX_LENGTH_MAX,
-  EVICTION_PREFIXES_MAX,
-} from '../base/eviction-policy.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
+import { EVICTION_POLICIES, EVICTION_PREFIX_LENGTH_MAX, EVICTION_PREFIXES_MAX } from '../base/eviction-policy.ts';
 import { field } from './schema.ts';
+import type { ValidationRule } from './schema.ts';
 
 const policy = () => z.enum(EVICTION_POLICIES);
 const databases = () =>
   z
-    .array(z.int().min(0).max(EVICTION_DATABASE_MAX))
+    .array(
+      z
+        .int()
+        .min(0)
+        .max(DATABASES_MAX - 1),
+    )
     .min(1)
-    .max(EVICTION_DATABASE_MAX + 1);
+    .max(DATABASES_MAX);
 const prefixes = () => z.array(z.string().min(1).max(EVICTION_PREFIX_LENGTH_MAX)).min(1).max(EVICTION_PREFIXES_MAX);
+
+/** With either mistake, nothing would ever be evicted. */
+export const evictionRules: readonly ValidationRule[] = [
+  {
+    rule: `!has(self.eviction) || !has(self.eviction.databases) || self.eviction.databases.all(each, each < (has(self.databases) ? self.databases : ${DATABASES_MIN}))`,
+    message: `eviction.databases must be below spec.databases, which is ${DATABASES_MIN} by default`,
+    fieldPath: '.eviction.databases',
+  },
+  {
+    rule: "!has(self.eviction) || !has(self.eviction.prefixes) || self.eviction.prefixes.all(each, !each.endsWith('*'))",
+    message: 'eviction.prefixes are not patterns: remove the * at the end',
+    fieldPath: '.eviction.prefixes',
+  },
+];
 
 export const evictionField = field(
   z

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
-import { evictionField } from './eviction-field.ts';
+import { evictionField, evictionRules } from './eviction-field.ts';
 import { clusterId } from './identity.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';
 import { networkPolicyField, serviceField } from './network.ts';
@@ -170,6 +170,7 @@ const specRules: readonly ValidationRule[] = [
     fieldPath: '.storage.size',
   },
   ...interfaceRules,
+  ...evictionRules,
 ];
 
 export const storageClusterSpecSchema = field(

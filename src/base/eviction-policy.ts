@@ -16,7 +16,6 @@ export type EvictionPolicy = (typeof EVICTION_POLICIES)[number];
 
 export const EVICTION_PREFIXES_MAX = 32;
 export const EVICTION_PREFIX_LENGTH_MAX = 256;
-export const EVICTION_DATABASE_MAX = 255;
 
 /** What a StorageCluster or a member's configuration asks for. A key must match both lists; a missing list matches every key. */
 export interface EvictionChoice {

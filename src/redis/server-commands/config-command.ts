@@ -31,6 +31,8 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['cluster-enabled', service.cluster ? 'yes' : 'no'],
     ['daemonize', 'no'],
     ['databases', String(facts?.databaseCount ?? DATABASES_MIN)],
+    ['lfu-decay-time', '1'],
+    ['lfu-log-factor', '10'],
     ['maxclients', String(limits.clientsMax)],
     ['maxmemory', String(facts?.dataBytesMax ?? 0)],
     ['maxmemory-policy', facts?.evictionPolicy ?? 'noeviction'],

@@ -28,5 +28,7 @@ function limitChange(value: string, memberBytesMax: number): Result<EvictionChan
   const bytes = parseRedisSize(value);
   if (bytes === null) return refuse('argument must be a memory value');
   if (bytes <= memberBytesMax) return succeed({ bytesMax: bytes === memberBytesMax ? 0 : bytes });
-  return refuse(`the members allow at most ${memberBytesMax} bytes; raise their memory or spec.limits.dataBytesMax`);
+  return refuse(
+    `the members allow at most ${memberBytesMax} bytes; raise their memory, and spec.limits.dataBytesMax or --maxmemory`,
+  );
 }

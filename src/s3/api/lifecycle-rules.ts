@@ -23,6 +23,8 @@ export const getLifecycle: Handler = (call) =>
   readBucket(call, call.bucket, (view) => {
     const rules = rulesOf(view, call.bucket);
     if (rules.length === 0) throw new S3Error('NoSuchLifecycleConfiguration', 'the bucket has no lifecycle rules');
+    // As in release 0.2.0, every user may learn that there are none.
+    authorize(call.user, 'get', { bucket: call.bucket, key: '' });
     // The AWS provider of Terraform waits until it reads this default back.
     const headers = { 'x-amz-transition-default-minimum-object-size': 'all_storage_classes_128K' };
     return xmlAnswer('LifecycleConfiguration', { Rule: rules.map(describeRule) }, headers);

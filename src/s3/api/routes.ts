@@ -33,7 +33,7 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
     'GET bucket tagging': ['get', getBucketTags],
     'PUT bucket tagging': ['set', putBucketTags],
     'DELETE bucket tagging': ['set', deleteBucketTags],
-    'GET bucket lifecycle': ['get', getLifecycle],
+    'GET bucket lifecycle': [null, getLifecycle],
     'PUT bucket lifecycle': ['set', putLifecycle],
     'DELETE bucket lifecycle': ['set', deleteLifecycle],
     'GET bucket object-lock': [null, withoutSetting('ObjectLockConfigurationNotFoundError')],

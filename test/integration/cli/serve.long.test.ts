@@ -199,6 +199,8 @@ test('a second store is refused in the same folder and on the same port', async 
 });
 
 test.each([
+  ['--evict-prefix page:*', 'not a pattern'],
+  ['--maxmemory 100', 'at least 1mb'],
   ['--evict-prefix page:', 'need --maxmemory-policy'],
   ['--maxmemory-policy allkeys-lru --evict-database 16', 'needs --databases 17'],
   ['--memory 512Mi --maxmemory 1gb', 'needs --memory 2560Mi'],

@@ -187,6 +187,14 @@ describe("errors of the schema, in the API's own words", () => {
       { replication: { protocol: 'PrimaryReplica', minReplicasToAck: 2 } },
       'FieldValueInvalid spec.replication.minReplicasToAck Invalid value: "object": replication.minReplicasToAck only applies',
     ],
+    [
+      { eviction: { policy: 'allkeys-lru', databases: [0, 16] } },
+      'FieldValueInvalid spec.eviction.databases Invalid value: "object": eviction.databases must be below',
+    ],
+    [
+      { databases: 32, eviction: { policy: 'allkeys-lru', databases: [31], prefixes: ['a', 'cache:*'] } },
+      'FieldValueInvalid spec.eviction.prefixes Invalid value: "object": eviction.prefixes are not patterns',
+    ],
     ...[{ auth: { enabled: false } }, { tls: { clients: 'Disabled' } }].map((spec): [object, string] => [
       { ...spec, interfaces: { etcd: { enabled: true, clientCASecretName: 'etcd-ca' } } },
       'FieldValueForbidden spec.interfaces.etcd.clientCASecretName Forbidden: interfaces.etcd.clientCASecretName requires',
