@@ -249,12 +249,7 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   one('M48', stateMachine, 'nextDeadlineMs > nowMs ||', 'nextDeadlineMs > 0 ||'),
-  one(
-    'M49',
-    'src/redis/sessions/session.ts',
-    "else if (this.#window.hasWrites) service.write({ type: 'read-after-write', command }, done);",
-    '',
-  ),
+  one('M49', 'src/redis/sessions/session.ts', 'if (!isWrite && !this.#window.hasWrites) {', 'if (!isWrite) {'),
   one('M50', keyspace, '?? this.databaseAt(key.database).tombstones.modRevision(key.position);', '?? 0;'),
   one(
     'M51',
