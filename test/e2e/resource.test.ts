@@ -255,7 +255,7 @@ describe('changing a StorageCluster', () => {
 });
 
 describe('examples and documentation', () => {
-  test.each(['examples/orders.yaml', 'examples/single.yaml', 'examples/cache.yaml'])('%s is valid', (path) => {
+  test.each(['examples/orders.yaml', 'examples/single.yaml'])('%s is valid', (path) => {
     succeeded(kubectl(['create', '--dry-run=server', '-n', NAMESPACE, '-f', path]));
   });
 

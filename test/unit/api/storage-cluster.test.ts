@@ -84,7 +84,7 @@ describe('parsing a spec that the API server has not validated', () => {
     expect(spec.podTemplate.spec).toMatchObject({ affinity, topologySpreadConstraints });
   });
 
-  test.each(['orders', 'single', 'files/cluster'])('examples/%s.yaml is valid', (name) => {
+  test.each(['orders', 'single', 'cache', 'files/cluster'])('examples/%s.yaml is valid', (name) => {
     const example = load(readFileSync(new URL(`examples/${name}.yaml`, root), 'utf8')) as {
       spec: unknown;
       kind: string;
