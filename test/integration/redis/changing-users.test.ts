@@ -89,6 +89,7 @@ test('ACL lists users but does not change them', async () => {
     expect(await ask(`ACL ${line}`)).toMatch(/^-ERR.*spec.users/);
   expect(await ask('ACL LIST')).toContain(`user app on #${passwordHash('p')} ~* &* +@all`);
   expect(await ask('ACL GENPASS 9')).toMatch(/^\$3\r\n[0-9a-f]{3}$/);
+  expect(await ask('ACL CAT')).toMatch(/^\*22\r\n.*keyspace.*scripting.*json/s);
   expect(await ask('ACL CAT hyperloglog')).toMatch(/^\*3\r\n.*pfadd/s);
   expect(await ask('CLIENT INFO')).toContain(' user=app ');
   expect(await ask('CLIENT KILL USER app SKIPME no')).toBe(':1');

@@ -12,7 +12,6 @@ export const toolSteps: readonly Step[] = [
     ACL LIST
     ACL GETUSER default
     ACL GETUSER nobody
-    ACL CAT
     ACL CAT nothing
     ACL CAT a b
     ACL GENPASS 0
