@@ -462,7 +462,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one('M100', changes, 'if (afterTerm !== keyspace.link.term || afterCount !== keyspace.link.count) return;', ''),
   one('M101', stateMachine, 'keyspaceChunks(this.drafts.committedClone(),', 'keyspaceChunks(this.#keyspace.clone(),'),
-  one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ''),
+  one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ';'),
   one(
     'M103',
     'src/member/reads/read-handler.ts',

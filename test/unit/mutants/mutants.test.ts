@@ -1,6 +1,7 @@
 /** The mutants (deliberate bugs) still apply to the source, and match the list in test/mutants/README.md. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { transform } from 'esbuild';
 import { MUTANTS } from '../../mutants/mutants.ts';
 
 test('the original text of every mutant occurs exactly once', () => {
@@ -10,6 +11,17 @@ test('the original text of every mutant occurs exactly once', () => {
       .map(({ file, find }) => `${id}: ${file}: ${find}`),
   );
   expect(misfits).toEqual([]);
+});
+
+test('the code with each mutant has valid syntax', async () => {
+  const sources = MUTANTS.flatMap(({ id, edits }) =>
+    edits.map(({ file }) => {
+      const own = edits.filter((edit) => edit.file === file);
+      return { id, text: own.reduce((text, { find, replace }) => text.replace(find, () => replace), readFileSync(file, 'utf8')) };
+    }),
+  );
+  const results = await Promise.allSettled(sources.map(({ text }) => transform(text, { loader: 'ts' })));
+  expect(sources.filter((_, at) => results[at]?.status === 'rejected').map(({ id }) => id)).toEqual([]);
 });
 
 test('every trap and every rule of the store has a mutant, except for those listed as impossible', () => {
