@@ -20,7 +20,7 @@ const MORE_TESTS: Readonly<Record<string, readonly string[]>> = {
   disk: ['test/unit/hostile'],
   net: ['test/unit/hostile'],
   redis: ['test/unit/member', 'test/unit/hostile'],
-  store: ['test/unit/redis'],
+  store: ['test/unit/redis', 'test/unit/member'],
 };
 
 const PROTOCOL_OF_FOLDER: Readonly<Record<string, ProtocolName>> = {
