@@ -288,7 +288,7 @@ function differenceOf(source: Summary, target: Summary): string | null {
     const differenceMs = Math.abs((source.ttlMs ?? 0) - (target.ttlMs ?? 0));
     return differenceMs > TTL_DIFFERENCE_MS_MAX ? `expires ${Math.round(differenceMs / 1000)} s earlier or later` : null;
   }
-  // A hash may be gone on one side if all its fields expire soon.
+  // If all fields of a hash are about to expire, one server may have deleted it already.
   if ([source, target].every(({ type, digest }) => type === 'none' || (type === 'hash' && digest === NO_CONTENT))) return null;
   if (target.type === 'none') return 'missing in the target';
   // A read replica hides an expired key before its primary deletes it.

@@ -123,7 +123,7 @@ export function deleteMarker(modifiedMs: number): StoredObject {
   return { head: { headers: [], size: 0, etag: '', modifiedMs, isMarker: true }, content: '' };
 }
 
-/** Deletes a version for good. If it was the latest one, the one before it takes its place. */
+/** Deletes a version permanently. If it was the latest version, the previous one becomes the latest. */
 export function removeVersion(space: SpaceWriter, name: ObjectName, version: StoredObject): void {
   addReferences(space, blobsIn(version.content), -1);
   unsetVersion(space, name, version);
