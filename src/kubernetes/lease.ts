@@ -40,6 +40,8 @@ export interface LeaseElectorOptions {
   readonly name: string;
   /** Unique to this process. */
   readonly identity: string;
+  /** False if a call of this process may still arrive. The lease is then left to expire. */
+  readonly mayRelease?: () => boolean;
 }
 
 /** The last known state of the Lease, and when it was first seen. */
@@ -181,7 +183,7 @@ export class LeaseElector {
     await this.#renewUntilLost(tenure);
     await led;
     tenure.release();
-    if (this.isLeader) await this.#release();
+    if (this.isLeader && this.#options.mayRelease?.() !== false) await this.#release();
     this.#renewedAtMs = null;
     if (!signal.aborted) log.warn({ event: 'lease-lost', lease: name }, 'lost the lease; trying to acquire it again');
   }

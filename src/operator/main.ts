@@ -56,6 +56,7 @@ import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';
 import { shardViews } from './shards/views.ts';
 import { operatorServer } from './server.ts';
+import { WritesInFlight } from './writes-in-flight.ts';
 import { listen } from '../system/listen.ts';
 
 export interface OperatorParts {
@@ -137,13 +138,17 @@ export class Operator {
   #shards: ObjectCache<StorageShard> | null = null;
   #shardWatches: readonly Promise<void>[] = [];
   readonly #stopped = new AbortController();
+  readonly #writes: WritesInFlight;
+  #lastWrites = Promise.resolve();
 
   constructor(parts: OperatorParts) {
     this.#parts = parts;
     const { clock, random, log, settings } = parts;
     const metrics = registerOperatorMetrics(parts.registry);
+    this.#writes = new WritesInFlight(clock);
+    const nodes = this.#writes.nodes(parts.nodes);
     this.#api = new KubernetesClient({
-      transport: parts.transport,
+      transport: this.#writes.transport(parts.transport),
       clock,
       random: random.split(),
       observeCall: metrics.observeCall,
@@ -152,7 +157,7 @@ export class Operator {
     this.#claimDeletions = this.#makeQueue((key, signal) => this.#reconciler.retainVolumes(clusterKeyOf(key), signal));
     this.#gonePods = new PodDeletionNotifier({
       api: this.#api,
-      nodes: parts.nodes,
+      nodes,
       pods: () => this.#caches.pods,
       usesTls: (namespace, name) => {
         const spec = parseSpec(this.#caches.clusters.get(namespace, name)?.spec);
@@ -172,7 +177,8 @@ export class Operator {
       claims: this.#cacheOf(CLAIMS, clusterNameOf, (change) => this.#retainVolumeOf(change)),
     };
     const { namespace, leaseName: name, identity } = settings;
-    this.#elector = new LeaseElector({ api: this.#api, clock, random: random.split(), log, namespace, name, identity });
+    const lease = { namespace, name, identity, mayRelease: () => this.#writes.areOver };
+    this.#elector = new LeaseElector({ api: this.#api, clock, random: random.split(), log, ...lease });
     const events = new ApiEventRecorder({
       api: this.#api,
       clock,
@@ -181,7 +187,7 @@ export class Operator {
       controller: 'quorate.io/operator',
       instance: identity,
     });
-    const { nodes, archivers, registry } = parts;
+    const { archivers, registry } = parts;
     this.#backups = archivers ? this.#makeBackupsQueue({ archivers, events, clock, operatorName: `${namespace}/${name}` }) : null;
     this.#reconciler = (parts.createReconciler ?? createReconciler)({
       api: this.#api,
@@ -234,7 +240,12 @@ export class Operator {
   /** Resolves after `signal` is aborted and all work has finished. */
   async run(signal: AbortSignal): Promise<void> {
     const lifetime = new AbortController();
-    const stop = (): void => lifetime.abort(new Error('the operator is stopping'));
+    const stop = (): void => {
+      if (lifetime.signal.aborted) return;
+      const reason = new Error('the operator is stopping');
+      this.#lastWrites = this.#writes.stop(reason);
+      lifetime.abort(reason);
+    };
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop, { once: true });
     const tasks = [
@@ -264,7 +275,7 @@ export class Operator {
     for (const queue of queues) queue.start();
     await aborted;
     const reason = new LeaseLostError('the lease was lost, or the operator is stopping');
-    await Promise.all(queues.map((queue) => queue.stop(reason)));
+    await Promise.all([...queues.map((queue) => queue.stop(reason)), this.#lastWrites]);
   }
 
   #makeQueue(work: WorkQueueOptions['work'], metrics?: OperatorMetrics): WorkQueue {
