@@ -34,6 +34,8 @@ export const ADMIN_PATHS = {
   directory: '/admin/directory',
   moveSlots: '/admin/move-slots',
   cancelMove: '/admin/cancel-move',
+  /** Described in site-calls.ts. */
+  site: '/admin/site',
   stop: '/admin/stop',
 } as const;
 

@@ -136,7 +136,9 @@ export async function* readChunks(reader: ChecksummedReader): AsyncGenerator<Buf
   const expected = reader.checksum;
   if (new ByteReader(await reader.take(4)).uint32() !== expected)
     throw new MalformedBytesError('the checksum of the file does not match');
-  if (reader.remaining !== 0) throw new MalformedBytesError(`${reader.remaining} unexpected bytes at the end`);
+  // The length of a stream is not known.
+  if (reader.remaining !== 0 && reader.remaining !== Infinity)
+    throw new MalformedBytesError(`${reader.remaining} unexpected bytes at the end`);
 }
 
 export class UnknownSnapshotFormatError extends Error {

@@ -168,7 +168,7 @@ export class RunningMember implements PeerHandler {
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
-    opened.state.superviseBy(this.watchdog, limits.dataBytesMax, parts.config.databases);
+    this.#adopt(opened.state);
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
     this.leader = new Leader(leaderParts);
@@ -511,8 +511,14 @@ export class RunningMember implements PeerHandler {
     this.replica.network.setPeers(configuration.members.filter((member) => member.id !== id));
   }
 
+  #adopt(state: ReplicaParts['state']): void {
+    const { config, membership } = this.#parts;
+    state.superviseBy(this.watchdog, config.limits.dataBytesMax, config.databases);
+    state.belongTo(membership.clusterId);
+  }
+
   #onSnapshot(snapshot: ReceivedSnapshot): void {
-    snapshot.state.superviseBy(this.watchdog, this.#parts.config.limits.dataBytesMax, this.#parts.config.databases);
+    this.#adopt(snapshot.state);
     const installed = this.replica.offerSnapshot(snapshot);
     const { base } = snapshot;
     this.#parts.log.info(

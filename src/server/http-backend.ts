@@ -20,6 +20,7 @@ import type {
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import type { SiteRequest } from '../api/site-calls.ts';
 import type { ShardStep } from '../store/shard/steps.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
@@ -37,6 +38,7 @@ import type { MemberTls } from '../net/tls/member-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
 import { NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
+import { answerSiteCall } from './site-calls.ts';
 import { configuredInterfaces } from '../member/node-config.ts';
 import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
@@ -79,6 +81,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'feature-level-unsupported': 'a member does not support this feature level or is not connected (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
+  'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',
   unknown: 'leadership was lost before the outcome was known; check the state before you retry',
 };
 
@@ -252,6 +255,14 @@ export class NodeHttpBackend implements HttpBackend {
       ok: true,
       body: { clusterId, generation, lastIndex: tail.lastIndex, confirmed, ...objects, entries } satisfies LogPage,
     };
+  }
+
+  async site(request: SiteRequest): Promise<AdminOutcome> {
+    const { dataBytesMax } = this.#parts.node.config.limits;
+    return this.#ask(
+      (serving) => answerSiteCall(serving, request, dataBytesMax),
+      (answer) => answer,
+    );
   }
 
   async chunk(request: ChunkRequest): Promise<AdminOutcome> {

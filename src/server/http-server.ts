@@ -47,6 +47,8 @@ import type {
 import type { NodeMember, NodeStatus } from '../api/node-status.ts';
 import { cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../api/shards.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import { PAGE_BODY_BYTES_MAX, siteRequest } from '../api/site-calls.ts';
+import type { SiteRequest } from '../api/site-calls.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { createHttpServer } from '../system/http-server.ts';
@@ -95,6 +97,7 @@ export interface HttpBackend {
   folder(): Promise<AdminOutcome>;
   recover(request: RecoverRequest): Promise<AdminOutcome>;
   log(request: LogRequest): Promise<AdminOutcome>;
+  site(request: SiteRequest): Promise<AdminOutcome>;
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
@@ -200,6 +203,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     await sendSnapshot(response, outcome);
   });
   admin.use(ADMIN_PATHS.directory, express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
+  admin.use(ADMIN_PATHS.site, express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
@@ -232,6 +236,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.podGone, podDeletedRequest, (body) => backend.podDeleted(body));
   call(ADMIN_PATHS.recover, recoverRequest, (body) => backend.recover(body));
   call(ADMIN_PATHS.log, logRequest, (body) => backend.log(body));
+  call(ADMIN_PATHS.site, siteRequest, (body) => backend.site(body));
   call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
   call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));

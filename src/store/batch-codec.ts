@@ -34,6 +34,7 @@ const NOTIFY_EVENTS = 7;
 const SHARD = 8;
 const SPACE = 9;
 const FORGET_HISTORY = 10;
+const PRIMARY_SITE = 13;
 const EVICTION = 14;
 /** Followed by the number of a database that doesn't fit into an opcode, and by the command. Only from feature level 2 on. */
 const IN_DATABASE = 15;
@@ -151,6 +152,8 @@ function operationBytes(operation: Operation): number {
       return OPCODE_BYTES + 4 + operation.flags.length;
     case 'eviction':
       return OPCODE_BYTES + 4 + Buffer.byteLength(operation.text);
+    case 'primary-site':
+      return OPCODE_BYTES + 4 + Buffer.byteLength(operation.text) + 4 + operation.payload.length;
     case 'shard':
       return OPCODE_BYTES + 4 + Buffer.byteLength(JSON.stringify(operation.step)) + 4 + operation.payload.length;
     case 'space':
@@ -233,6 +236,10 @@ function writeOperation(buffer: Buffer, operation: Operation, offset: number, ga
       return writeBytes(buffer, Buffer.from(operation.flags, 'latin1'), buffer.writeUInt16LE(NOTIFY_EVENTS, offset));
     case 'eviction':
       return writeBytes(buffer, Buffer.from(operation.text), buffer.writeUInt16LE(EVICTION, offset));
+    case 'primary-site': {
+      const next = writeBytes(buffer, Buffer.from(operation.text), buffer.writeUInt16LE(PRIMARY_SITE, offset));
+      return writeBytes(buffer, operation.payload, next);
+    }
     case 'shard': {
       const next = writeBytes(buffer, Buffer.from(JSON.stringify(operation.step)), buffer.writeUInt16LE(SHARD, offset));
       return writeBytes(buffer, operation.payload, next, gaps);
@@ -300,6 +307,8 @@ function readOperation(cursor: Cursor, catalog: Catalog): Operation {
       return { type: 'notify-events', flags: cursor.bytes().toString('latin1') };
     case EVICTION:
       return { type: 'eviction', text: cursor.bytes().toString() };
+    case PRIMARY_SITE:
+      return { type: 'primary-site', text: cursor.bytes().toString(), payload: cursor.bytes() };
     case SHARD:
       return { type: 'shard', step: parseJson(cursor.bytes()) as ShardStep, payload: cursor.bytes() };
     case SPACE: {

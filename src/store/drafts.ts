@@ -3,10 +3,12 @@
  * and knows what the state was without them.
  */
 import { assert, present } from '../base/assert.ts';
+import type { PrimarySite } from '../base/primary-site.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
 import type { ChangedKeys } from './changed-keys.ts';
 import { sealEntry } from './changes/entry.ts';
+import type { ChainLink } from './changes/entry.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
 import type { Command } from './command.ts';
@@ -29,7 +31,9 @@ export interface EntryFacts {
   readonly index: number;
   readonly nowMs: number;
   readonly hash: StateHash;
+  readonly link: ChainLink;
   readonly featureLevel: number;
+  readonly primarySite: PrimarySite | null;
   readonly shard: ShardState | null;
   readonly notifiedEvents: NotifiedEvents;
   readonly eviction: EvictionSettings;
@@ -210,16 +214,8 @@ export class Drafts {
   }
 }
 
-function factsOf({
-  index,
-  nowMs,
-  hash,
-  featureLevel,
-  shard,
-  notifiedEvents,
-  eviction,
-  announcements,
-  changedKeys,
-}: Keyspace): EntryFacts {
-  return { index, nowMs, hash: hash.clone(), featureLevel, shard, notifiedEvents, eviction, announcements, changedKeys };
+function factsOf(keyspace: Keyspace): EntryFacts {
+  const { index, nowMs, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys } = keyspace;
+  const hash = keyspace.hash.clone();
+  return { index, nowMs, hash, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys };
 }

@@ -29,6 +29,9 @@ export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the s
 export const NEEDS_FEATURE_LEVEL = errorReply(
   'ERR this command or option needs feature level 2; finish the upgrade of all members, and raise the feature level',
 );
+export const READ_ONLY = errorReply("READONLY You can't write against a read only replica. This site is not the primary.");
+export const COPYING = errorReply('LOADING this standby is copying the data of the primary site');
+export const ROLE_CHANGED = errorReply('UNBLOCKED force unblock from blocking operation, the role of this site changed');
 export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
 export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);

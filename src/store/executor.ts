@@ -1,5 +1,6 @@
 /** Runs operations against a keyspace: commands, transactions, scripts, blocked commands, and the steps of shards and spaces. */
 import type { PausableRun } from '../lua/engine.ts';
+import { primarySiteFrom } from '../base/primary-site.ts';
 import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import type { WaiterId } from './announcement.ts';
@@ -12,6 +13,7 @@ import {
   NO_ROOM_FOR_ARGUMENT,
   OUT_OF_MEMORY,
   REPLY_TOO_LONG,
+  ROLE_CHANGED,
   TOO_MANY_WAIT,
   TRANSACTION_OUT_OF_MEMORY,
   UNBLOCKED,
@@ -23,7 +25,7 @@ import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
 import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
-import type { Operation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
+import type { Operation, PrimarySiteOperation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
 import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
@@ -121,11 +123,22 @@ export abstract class Executor {
       case 'eviction':
         keyspace.eviction = keyspace.eviction.with(operation.text) ?? keyspace.eviction;
         return OK;
+      case 'primary-site':
+        return this.#changeRole(operation);
       case 'shard':
         return this.#runShardStep(operation);
       case 'space':
         return keyspace.spacesForChange().apply(operation, keyspace, this.isAnswered);
     }
+  }
+
+  /** No element may go to a blocked client of the other site. */
+  #changeRole({ text, payload }: PrimarySiteOperation): Reply {
+    const { keyspace } = this;
+    const wasPrimary = !keyspace.isStandby;
+    keyspace.primarySite = primarySiteFrom(text);
+    if (!wasPrimary || keyspace.isStandby) for (const waiter of [...keyspace.waiters.all()]) this.#serve(waiter, ROLE_CHANGED);
+    return payload.length === 0 ? OK : this.#runEntered({ type: 'space', space: 'etcd', payload });
   }
 
   #runShardStep({ step, payload }: ShardOperation): Reply {

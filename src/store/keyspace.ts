@@ -4,12 +4,14 @@
  */
 import { assert, present } from '../base/assert.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
+import type { PrimarySite } from '../base/primary-site.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
 import { MemoryBudget } from './budget.ts';
 import type { Budget } from './budget.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { NO_LINK } from './changes/entry.ts';
+import type { ChainLink } from './changes/entry.ts';
 import { CHANGE } from './changes/kinds.ts';
 import type { ChangeRecorder } from './changes/recorder.ts';
 import type { EarlierValue, UndoLog } from './changes/undo-log.ts';
@@ -71,6 +73,7 @@ export class Keyspace implements KeyspaceWriter {
   #shard: ShardState | null = null;
   slotWrites = SlotWrites.unused;
   #featureLevel = 1;
+  #primarySite: PrimarySite | null = null;
   hash = new StateHash();
   link = NO_LINK;
   /** The payloads so far of a long entry, which takes effect with its last one. */
@@ -83,6 +86,8 @@ export class Keyspace implements KeyspaceWriter {
 
   /** This member's setting, which is not part of the state. It never limits which databases are stored. */
   configuredDatabases = DATABASES_MIN;
+  /** The same: the cluster of this member. */
+  clusterId = '';
   readonly pace = new Pace();
   /** The executor of the current entry sets these two. */
   budget: Budget = new MemoryBudget(this, false);
@@ -168,6 +173,21 @@ export class Keyspace implements KeyspaceWriter {
     this.#featureLevel = level;
   }
 
+  /** Null unless the cluster is one of two sites. */
+  get primarySite(): PrimarySite | null {
+    return this.#primarySite;
+  }
+
+  set primarySite(record: PrimarySite | null) {
+    this.#changes?.text(CHANGE.primarySite, JSON.stringify(record));
+    this.#primarySite = record;
+  }
+
+  /** Only entries of the other site may change the data (rule S28). */
+  get isStandby(): boolean {
+    return this.#primarySite !== null && this.#primarySite.cluster?.id !== this.clusterId;
+  }
+
   get notifiedEvents(): NotifiedEvents {
     return this.#notifiedEvents;
   }
@@ -245,6 +265,7 @@ export class Keyspace implements KeyspaceWriter {
     copy.#scripts = this.#scripts.clone();
     copy.spaces = this.spaces.clone();
     copy.configuredDatabases = this.configuredDatabases;
+    copy.clusterId = this.clusterId;
     copy.parts = [...this.parts];
     copy.#dataBytes = this.#dataBytes;
     copy.#usage = this.#usage;
@@ -257,7 +278,7 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Returns a function that gives a keyspace the single values that this one has now. */
   #settings(): (keyspace: Keyspace) => void {
-    const { index, link, nowMs, revision, featureLevel, notifiedEvents, eviction, shard } = this;
+    const { index, link, nowMs, revision, featureLevel, notifiedEvents, eviction, shard, primarySite } = this;
     const [hash, mayContainExpired] = [this.hash.clone(), this.#mayContainExpired];
     return (keyspace) => {
       [keyspace.index, keyspace.link, keyspace.hash, keyspace.#timeMs] = [index, link, hash.clone(), nowMs];
@@ -267,7 +288,7 @@ export class Keyspace implements KeyspaceWriter {
         mayContainExpired,
         null,
       ];
-      keyspace.#eviction = eviction;
+      [keyspace.#eviction, keyspace.#primarySite] = [eviction, primarySite];
       keyspace.#waiters.forgetChanges();
     };
   }
@@ -331,6 +352,17 @@ export class Keyspace implements KeyspaceWriter {
 
     if (this.#shard) this.slotWrites.advanceTo(this.#timeMs);
     this.usage?.resize(this.size, this.#dataBytes);
+  }
+
+  /** Runs a read for which keys have expired by a later time. A standby can't remove them itself. */
+  readAt<Result>(laterMs: number, read: () => Result): Result {
+    const timeMs = this.#timeMs;
+    this.#timeMs = laterMs;
+    try {
+      return read();
+    } finally {
+      this.#timeMs = timeMs;
+    }
   }
 
   beginOperation(isServingWaiter = false): void {
@@ -801,6 +833,18 @@ export class Keyspace implements KeyspaceWriter {
     this.removeExpired(Infinity);
     this.databaseAt(0).tombstones.raiseFloor(0);
     [this.#revision, this.hash] = [0, new StateHash()];
+  }
+
+  /** Begins a copy of another site's state. It is never undone. */
+  clear(): void {
+    for (const { number } of this.databases) this.removeAll(number);
+    [this.spaces, this.#scripts, this.#waiters, this.#shard] = [new Spaces(), new Scripts(), new Waiters(), null];
+  }
+
+  /** Ends such a copy. The next entry of the other site continues from here. */
+  resume(timeMs: number, link: ChainLink, hash: StateHash): void {
+    [this.#timeMs, this.link, this.hash] = [timeMs, link, hash];
+    [this.#nextDeadlineMs, this.#mayContainExpired] = [null, true];
   }
 
   /** Creates an empty keyspace; `restoreEntry` then adds the keys. */

@@ -39,6 +39,15 @@ export interface SpaceOperation {
   readonly payload: Buffer;
 }
 
+/** Changes the role of this site (rule S28). Since feature level 2. */
+export interface PrimarySiteOperation {
+  readonly type: 'primary-site';
+  /** The record, as JSON. */
+  readonly text: string;
+  /** An operation of the etcd API that must take effect together with it; empty for none. */
+  readonly payload: Buffer;
+}
+
 /** Each operation gets its own revision. */
 export type Operation =
   /** Was checked before it was proposed (rule S15). */
@@ -55,6 +64,7 @@ export type Operation =
   | { readonly type: 'eviction'; readonly text: string }
   | ShardOperation
   | SpaceOperation
+  | PrimarySiteOperation
   /** Only in entries that were migrated from data format 1 (src/backup/recovery/format-1). */
   | { readonly type: 'forget-history' }
   /** Only advances log time, so that keys expire (rule S13). */

@@ -4,7 +4,7 @@ import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { MemoryBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
-import { WRONG_TYPE } from './errors.ts';
+import { COPYING, WRONG_TYPE } from './errors.ts';
 import type { PausedScript } from './executor.ts';
 import type { Keyspace } from './keyspace.ts';
 import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
@@ -43,7 +43,8 @@ export class Reader {
     this.budget.reset(Math.min(replyBytesMax, REPLY_BYTES_MAX));
     this.view.mayStream = replyBytesMax === STREAMED && !command.definition.isScript;
     this.view.begin(command.database, Math.max(nowMs, this.#keyspace.nowMs));
-    return this.#run(command);
+    if (!this.#keyspace.isStandby) return this.#run(command);
+    return this.#keyspace.primarySite?.isCopying ? COPYING : this.#keyspace.readAt(this.view.nowMs, () => this.#run(command));
   }
 
   /** Like `read`, for a script that takes long. The keyspace must not change until it has ended. */

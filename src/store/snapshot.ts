@@ -5,6 +5,7 @@
  */
 import { present } from '../base/assert.ts';
 import { BufferView, ByteReader, ByteWriter, MalformedBytesError } from '../base/bytes.ts';
+import { primarySiteFrom } from '../base/primary-site.ts';
 import { Chunks, LENGTH_BYTES } from './chunks.ts';
 import type { Collection, CollectionType } from './collection.ts';
 import { collectionOf } from './collections.ts';
@@ -437,14 +438,16 @@ function encodeSettings(keyspace: Keyspace): Buffer {
     scripts,
     waiters,
     shard,
+    primarySite,
   } = keyspace;
   const waiting = [...waiters.all()];
   const blocked = waiting.map(({ id, command }) => ({ type: 'blocking', waiter: id, command }) as const);
   const eviction = text === EvictionSettings.none.text ? [] : [{ type: 'eviction', text } as const];
-  const writer = new ByteWriter();
-  writer.bytes(
-    encodeBatch({ timeMs: 0, operations: [{ type: 'notify-events', flags: notifiedEvents.text }, ...eviction, ...blocked] }),
-  );
+  const site = primarySite
+    ? [{ type: 'primary-site', text: JSON.stringify(primarySite), payload: Buffer.alloc(0) } as const]
+    : [];
+  const operations = [{ type: 'notify-events', flags: notifiedEvents.text } as const, ...eviction, ...site, ...blocked];
+  const writer = new ByteWriter().bytes(encodeBatch({ timeMs: 0, operations }));
   for (const { deadlineMs } of waiting) writer.uint53(deadlineMs === null ? 0 : deadlineMs + 1);
   const stored = scripts.stored();
   writer.uint32(stored.length);
@@ -462,6 +465,8 @@ function decodeSettings(bytes: Buffer, keyspace: Keyspace): void {
       const settings = keyspace.eviction.with(operation.text);
       if (!settings) throw new MalformedBytesError('a state has unsupported settings for eviction');
       keyspace.eviction = settings;
+    } else if (operation.type === 'primary-site') {
+      keyspace.primarySite = primarySiteFrom(operation.text);
     } else if (operation.type === 'blocking') {
       const deadline = reader.uint53();
       const waiter = {

@@ -4,6 +4,8 @@
  */
 import { assert } from '../base/assert.ts';
 import { asBuffer } from '../base/bytes.ts';
+import type { PrimarySite } from '../base/primary-site.ts';
+import { arrayReply, NULL_ARRAY } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import type { SlotRange } from '../base/slots.ts';
 import type { Announcement, WaiterId } from './announcement.ts';
@@ -12,6 +14,7 @@ import { ChangedKeys } from './changed-keys.ts';
 import { applyEntry, holdsChanges, isPart, joinParts, withPart } from './changes/entry.ts';
 import type { Command } from './command.ts';
 import { Drafts } from './drafts.ts';
+import { READ_ONLY } from './errors.ts';
 import type { KeyUsage } from './eviction/key-usage.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import type { PausedScript } from './executor.ts';
@@ -19,7 +22,7 @@ import { Format2Executor } from './format-2/executor.ts';
 import type { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import type { NotifiedEvents } from './notifications.ts';
-import type { Batch, ForwardedOutcome } from './operation.ts';
+import type { Batch, ForwardedOutcome, Operation } from './operation.ts';
 import type { Supervisor } from './pace.ts';
 import { Reader } from './reader.ts';
 import { ScriptCalls } from './script-calls.ts';
@@ -75,6 +78,11 @@ export class StateMachine {
     this.#reader.budget.dataBytesMax = dataBytesMax;
   }
 
+  /** Tells the state whose it is, which decides whether it is a standby's. */
+  belongTo(clusterId: string): void {
+    this.#keyspace.clusterId = clusterId;
+  }
+
   /**
    * Applies a committed entry of kind `command`. If it ends the oldest draft, its changes are already here.
    *
@@ -117,6 +125,13 @@ export class StateMachine {
   /** See `Reader.read`. */
   read(command: Command, nowMs: number, replyBytesMax?: number): Reply {
     return this.#reader.read(command, nowMs, replyBytesMax);
+  }
+
+  /** What a standby answers instead of running an operation. Some clients send every cached read in a transaction. */
+  standbyReply(operation: Operation, nowMs: number): Reply {
+    if (operation.type !== 'transaction' || operation.commands.some(({ action }) => action.type === 'write')) return READ_ONLY;
+    if (operation.watches.some(({ key, modRevision }) => this.modRevision(key) !== modRevision)) return NULL_ARRAY;
+    return arrayReply(operation.commands.map((command) => this.read(command, nowMs)));
   }
 
   /** Starts a script that only reads on the state as it is now. Later changes don't affect it. */
@@ -166,6 +181,21 @@ export class StateMachine {
   /** Committed (rule S16). */
   get featureLevel(): number {
     return this.drafts.committed.featureLevel;
+  }
+
+  /** Committed. Null unless the cluster is one of two sites. */
+  get primarySite(): PrimarySite | null {
+    return this.drafts.committed.primarySite;
+  }
+
+  /** The same with the leader's drafts. */
+  get latestPrimarySite(): PrimarySite | null {
+    return this.#keyspace.primarySite;
+  }
+
+  /** Whether the cluster takes no writes (rule S28). On the leader, this includes the drafts. */
+  get isStandby(): boolean {
+    return this.#keyspace.isStandby;
   }
 
   /** Committed log time in milliseconds since the Unix epoch; 0 before the first entry. */
@@ -317,7 +347,7 @@ export class StateMachine {
 
   /** Whether the read involves a key that has expired by now. If so, log time must advance before the read is answered (rule S13). */
   mustTickFirst({ action, keys, definition, arguments: words }: Command, nowMs: number): boolean {
-    if (this.#keyspace.nextDeadlineMs > nowMs || action.type !== 'read') return false;
+    if (this.#keyspace.nextDeadlineMs > nowMs || action.type !== 'read' || this.isStandby) return false;
     // A script, or SORT with a pattern, can read keys that it doesn't name.
     if (action.wholeKeyspace || definition.isScript || definition.patternOptionOf?.(words)) return true;
     return keys.some((key) => this.#keyspace.expiresBefore(key, nowMs));
@@ -328,7 +358,7 @@ export class StateMachine {
    * revisions. Otherwise its later removal would count as a change.
    */
   mustTickBeforeWatch(keys: readonly Key[], nowMs: number): boolean {
-    return keys.some((key) => this.#keyspace.containsExpired(key, nowMs));
+    return !this.isStandby && keys.some((key) => this.#keyspace.containsExpired(key, nowMs));
   }
 
   /** Whether EVALSHA can run this script like EVALSHA_RO. */

@@ -59,6 +59,8 @@ export interface NewMemberParts {
   readonly state: StateMachine;
   /** Applied to the state first. */
   readonly changes?: readonly SpaceOperation[];
+  /** The same cluster continues, so a standby stays one (rule S28). Restored data belongs to no site. */
+  readonly keepsRole?: boolean;
 }
 
 /**
@@ -66,8 +68,11 @@ export interface NewMemberParts {
  * this throws, nothing has changed. @throws DiskError
  */
 export async function writeNewMember(parts: NewMemberParts): Promise<string | null> {
-  const { disk, clock, random, identity, base, state, changes = [] } = parts;
-  applyOffline(state, base.index, [...changes, ...revisionJumpOperations(state, clock.wallMs())]);
+  const { disk, clock, random, identity, base, state, changes = [], keepsRole = false } = parts;
+  if (!keepsRole && state.primarySite?.isCopying)
+    throw new Error('the data is from a standby that was copying, and is incomplete');
+  const role = keepsRole || !state.primarySite ? [] : [{ type: 'primary-site', text: 'null', payload: Buffer.alloc(0) } as const];
+  applyOffline(state, base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async ({ wal, snapshots }) => {
     const files = await openSnapshotFiles({ disk, folder: snapshots });
     await files.write({ base, featureLevel: state.featureLevel }, state.chunks());

@@ -87,7 +87,7 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
     // Everything that is kept is in the snapshot, and any protocol can continue from it.
     protocol: null,
   };
-  const asideFolder = await writeNewMember({ disk, clock, random, identity, base, state: state.value });
+  const asideFolder = await writeNewMember({ disk, clock, random, identity, base, state: state.value, keepsRole: true });
   return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, s3: s3.value, asideFolder });
 }
 

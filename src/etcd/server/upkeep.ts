@@ -52,7 +52,7 @@ export class Upkeep {
     // Clients have had no time to renew their leases, so extend them as after an election.
     if (offsetMs - this.#clockOffsetMs > CLOCK_STEP_MS) this.#leadership = { term: -1, number: 0 };
     this.#clockOffsetMs = offsetMs;
-    if (this.#isProposing || serving.replica.status.role !== 'leader') return;
+    if (this.#isProposing || serving.replica.status.role !== 'leader' || serving.replica.state.isStandby) return;
     const operation = this.#expiry(serving, store) ?? this.#compaction(serving, store);
     if (!operation) return;
     this.#isProposing = true;

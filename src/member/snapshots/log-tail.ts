@@ -50,6 +50,11 @@ export class LogTail implements ReplicaComponent {
     return Math.min(this.#replica.appliedIndex, this.#replica.status.commitIndex);
   }
 
+  /** The oldest index after which all entries are here. */
+  get baseIndex(): number {
+    return this.#baseIndex;
+  }
+
   installed(): void {
     this.#entries.clear();
     this.#bytes = this.#partsBytes = this.#extraBytes = 0;

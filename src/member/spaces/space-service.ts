@@ -63,13 +63,14 @@ export class SpaceService {
     if (outcome.type !== 'replied') return refusal(outcome.message);
     const view = this.local(space);
     // A member that reopens its data starts from its last snapshot.
-    if (!view || (serving && serving !== this.node.serving)) return refusal('this member is reopening its data');
+    if (!view || (serving && serving !== this.node.serving)) return refusal('this member is loading its data');
     return { type: 'replied', value: read(view) };
   }
 
   /** What this member has applied, which may be outdated; null while it has no open data. Don't keep it across an `await`. */
   local(space: SpaceName): SpaceView | null {
-    return this.node.serving?.replica.state.spaces.view(space) ?? null;
+    const state = this.node.serving?.replica.state;
+    return state && !state.primarySite?.isCopying ? state.spaces.view(space) : null;
   }
 
   /**

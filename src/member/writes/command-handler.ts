@@ -308,7 +308,7 @@ export class CommandHandler implements ReplicaComponent {
   /** Removes expired keys even if nobody reads them, keys above the limit, and the parts of an entry that was never finished, to free their memory. */
   #expireKeys(): void {
     const { status, state } = this.#replica;
-    if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped) return;
+    if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped || state.isStandby) return;
     const deadlineMs = state.nextDeadlineMs();
     const hasLeftovers = (state.hasParts && state.drafts.isEmpty) || this.#leader.mustEvict;
     if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;

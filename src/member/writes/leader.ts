@@ -62,8 +62,8 @@ export class Leader implements ReplicaComponent {
   #term: number | null = null;
   #appliedTerm = 0;
   #isAccepting = false;
-  /** An entry raises the feature level, and the next one depends on that. */
-  #isRaising = false;
+  /** Uncommitted entries that no operation may overtake: one that raises the feature level, and those of the other site. */
+  #barriers = 0;
   /** Ends the script that has paused in the open entry; null if there is none. */
   #cancelScript: (() => void) | null = null;
   #current: Round | null = null;
@@ -92,7 +92,7 @@ export class Leader implements ReplicaComponent {
 
   /** Whether an operation may run now. */
   get isReady(): boolean {
-    return this.#isAccepting && !this.#isRaising && !this.#cancelScript && this.#roomBytes > 0 && !this.#throttle.isSpent;
+    return this.#isAccepting && this.#barriers === 0 && !this.#cancelScript && this.#roomBytes > 0 && !this.#throttle.isSpent;
   }
 
   /** Whether a tick has to apply this member's settings for eviction, or evict keys because the limit was lowered. */
@@ -171,22 +171,41 @@ export class Leader implements ReplicaComponent {
   }
 
   #write(operation: Operation, origin?: Origin): Reply {
-    const { drafts } = this.#replica.state;
-    const { type } = operation;
+    const { state } = this.#replica;
+    const [{ drafts }, { type }] = [state, operation];
+    if (state.isStandby && type !== 'primary-site') return state.standbyReply(operation, this.#replica.timeMs());
     const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
     const beginsEntry = isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level';
     if (beginsEntry || drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
     if (!drafts.isOpen) this.#begin(type === 'tick', isLong ? operation : null);
     if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
-    if (type === 'raise-feature-level') {
-      this.#isRaising = true;
-      this.round.waiters.push(() => (this.#isRaising = false));
-    }
+    if (type === 'raise-feature-level') this.#holdUntil(this.round);
     try {
       return drafts.run(operation, origin);
     } catch (error) {
       return this.#failed(error);
     }
+  }
+
+  #holdUntil(round: Round): void {
+    this.#barriers += 1;
+    round.waiters.push(() => (this.#barriers -= 1));
+  }
+
+  /**
+   * Logs entries of the other site as they are (rule S28). Only on a standby, while `isReady` and without drafts. `done` is called when
+   * the last one has been applied or this member has stopped leading; the state then shows how far they got.
+   */
+  follow(payloads: readonly Buffer[], done: () => void): void {
+    const { hash } = this.#replica.state.drafts.committed;
+    for (const [position, payload] of payloads.entries()) {
+      const round = new Round(this.#term ?? 0);
+      round.entry = { payloads: [payload], index: null, hash };
+      this.#holdUntil(round);
+      if (position === payloads.length - 1) round.waiters.push(done);
+      this.#closed.push(round);
+    }
+    this.#replica.wake();
   }
 
   #begin(hasTick: boolean, long: Operation | null = null): void {
@@ -220,6 +239,11 @@ export class Leader implements ReplicaComponent {
   #runSlowly(script: Command, done: OutcomeCallback, origin?: Origin): void {
     const { state } = this.#replica;
     const { watchdog } = this.#parts;
+    if (script.action.type === 'write' && state.isStandby) {
+      const reply = this.#write(script);
+      this.round.waiters.push((failure) => done(failure ?? { type: 'replied', reply }));
+      return;
+    }
     if (script.action.type !== 'write') {
       const paused = state.startRead(script, this.#timeForRead(script));
       this.round.waiters.push((failure) => {

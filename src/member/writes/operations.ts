@@ -38,6 +38,7 @@ export function operationBytes(operation: OrderedOperation): number {
     case 'forget-waiters':
     case 'notify-events':
     case 'eviction':
+    case 'primary-site':
       return 32;
     case 'shard':
       return 256 + operation.payload.length;

@@ -111,7 +111,8 @@ export class Feed implements EntryListener {
       // The member's own state is not affected, so it must keep serving.
       return `failed to translate entry ${index}: ${errorMessage(error)}`;
     }
-    const { shard } = translator.keyspace;
+    const { shard, primarySite } = translator.keyspace;
+    if (primarySite?.isCopying) return 'this standby is copying the data of the primary site';
     const hasSameSlots =
       shard === before || (before?.isSharded ? slotsOf(before) : '') === (shard?.isSharded ? slotsOf(shard) : '');
     if (!hasSameSlots) return 'the shards or their slots have changed';

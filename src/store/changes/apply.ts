@@ -1,5 +1,6 @@
 /** Applies the changes that a leader has recorded (kinds.ts). Nothing here decides anything: no limit, no time, no command. */
 import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import { primarySiteFrom } from '../../base/primary-site.ts';
 import { readReply } from '../../base/reply-codec.ts';
 import { SPACE_NAMES } from '../../base/space.ts';
 import type { Announcement, WaiterId } from '../announcement.ts';
@@ -16,6 +17,7 @@ import type { ForwardedOutcome } from '../operation.ts';
 import { SORT_KEYS } from '../page.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
 import { ShardState } from '../shard/shard-state.ts';
+import { StateHash } from '../state-hash.ts';
 import { EMPTY_VALUE, writeIntoValue } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { ChangeReader } from './bytes.ts';
@@ -162,6 +164,19 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
     }
     case CHANGE.featureLevel:
       keyspace.featureLevel = reader.number();
+      return;
+    case CHANGE.primarySite:
+      keyspace.primarySite = primarySiteFrom(reader.text());
+      return;
+    case CHANGE.clear:
+      keyspace.clear();
+      return;
+    case CHANGE.resume:
+      keyspace.resume(
+        reader.number(),
+        { term: reader.number(), count: reader.number() },
+        new StateHash(reader.number(), reader.number()),
+      );
       return;
     case CHANGE.announce:
       keyspace.announce(readAnnouncement(reader));

@@ -79,13 +79,15 @@ export function applyEntry(keyspace: Keyspace, index: number, entry: Buffer, out
   const reader = new ChangeReader(entry);
   if (reader.byte() !== WHOLE) throw new MalformedBytesError('the parts of an entry contain no changes');
   const [timeMs, term, afterTerm, afterCount] = [reader.number(), reader.number(), reader.number(), reader.number()];
-  if (afterTerm !== keyspace.link.term || afterCount !== keyspace.link.count) return;
+  const { link } = keyspace;
+  if (afterTerm !== link.term || afterCount !== link.count) return;
   keyspace.pace.count(Math.floor(entry.length / BYTES_PER_ELEMENT));
   keyspace.index = index;
   keyspace.advanceTime(timeMs);
   applyChanges(keyspace, reader, outcomes);
   keyspace.waiters.forgetChanges();
-  endEntry(keyspace, term, crc32(entry));
+  // The last entry of a copy sets the link and the hash itself.
+  if (keyspace.link === link) endEntry(keyspace, term, crc32(entry));
 }
 
 /** The state hash covers the changes, and the number of keys that they leave (rule S15). */

@@ -61,6 +61,12 @@ export const CHANGE = {
   evict: 33,
   /** The settings for eviction, as text. */
   eviction: 34,
+  /** The record, as JSON. */
+  primarySite: 40,
+  /** Removes all keys, rows, scripts and waiters. */
+  clear: 41,
+  /** Time, the two numbers of a link, and the two of a hash: what the state has after this entry (copy.ts). */
+  resume: 42,
 } as const;
 
 /** The edits of one tree, which end with `end`. */

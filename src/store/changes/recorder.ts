@@ -8,7 +8,9 @@ import type { SpaceName } from '../../base/space.ts';
 import type { Announcement, WaiterId } from '../announcement.ts';
 import { encodeBatch } from '../batch-codec.ts';
 import { Collection } from '../collection.ts';
+import type { CollectionType } from '../collection.ts';
 import { TYPES } from '../collections.ts';
+import type { Element } from '../element-tree.ts';
 import type { Entry } from '../entry.ts';
 import type { Key } from '../key.ts';
 import type { Origin } from '../operation.ts';
@@ -64,13 +66,40 @@ export class ChangeRecorder {
     for (const tree of trees) {
       if (isEdit && tree.edits) out.append(tree.edits);
       let rank = 0;
-      for (const { order, key: name, value } of isEdit ? [] : tree.from()) {
-        if (type === 'list') out.byte(EDIT.insertAt).number(rank++).bytes(value);
-        else out.byte(EDIT.set).number(order).bytes(name).bytes(value);
-      }
+      for (const element of isEdit ? [] : tree.from()) this.#element(type, rank++, element);
       out.byte(EDIT.end);
     }
     collection.trackEdits(null);
+  }
+
+  /** Records a new collection with trees in several changes, and pauses after each. The caller may then begin another entry. */
+  *putInSlices(
+    key: Key,
+    collection: Collection,
+    deadlineMs: number | null,
+    sliceBytes: number,
+  ): Generator<void, void, undefined> {
+    const { out } = this;
+    const { type, header, trees } = collection;
+    const endTrees = (count: number): void => Array.from({ length: count }).forEach(() => out.byte(EDIT.end));
+    this.#begin(CHANGE.putTrees, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(header).number(trees.length);
+    for (const [position, tree] of trees.entries()) {
+      let rank = 0;
+      for (const element of tree.from()) {
+        this.#element(type, rank++, element);
+        if (out.length < sliceBytes) continue;
+        endTrees(trees.length - position);
+        yield;
+        this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
+        endTrees(position);
+      }
+      out.byte(EDIT.end);
+    }
+  }
+
+  #element(type: CollectionType, rank: number, { order, key, value }: Element): void {
+    if (type === 'list') this.out.byte(EDIT.insertAt).number(rank).bytes(value);
+    else this.out.byte(EDIT.set).number(order).bytes(key).bytes(value);
   }
 
   keys(kind: number, first: Key, second?: Key): void {

@@ -208,6 +208,7 @@ describe('docs/reference/configuration.md, admin calls', () => {
         storeDirectory: took,
         moveSlots: took,
         cancelMove: took,
+        site: took,
       },
       status: () => Promise.reject(new Error('nobody asks for it')),
       readiness: () => ({ ready: true, reason: 'leads' }),

@@ -40,6 +40,7 @@ async function listen(requestMs?: number): Promise<void> {
       storeDirectory: took,
       moveSlots: took,
       cancelMove: took,
+      site: took,
     },
     ...{ chunk: took, keepGarbage: took, restoreChunk: took },
     ...{ recover: took, log: took, restoreData: took, restore: took, folder: took },

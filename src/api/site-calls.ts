@@ -1,0 +1,131 @@
+/**
+ * The calls for two sites (docs/how-it-works/sites.md). Each cluster has a link pod, which calls its own leader, and the link of the other
+ * site. The operator gives it its orders, in a call that is signed like that to an archiver.
+ */
+import * as z from 'zod';
+import type { PrimarySite } from '../base/primary-site.ts';
+import type { DeepReadonly } from './schema.ts';
+import { printableText } from './untrusted.ts';
+
+/** Of the payloads in one call, in base64, unless there is only one. */
+export const PAGE_BYTES = 4 * 1024 * 1024;
+export const PAGE_BODY_BYTES_MAX = 4 * PAGE_BYTES;
+
+const count = z.int().min(0);
+const name = z.string().regex(/^[-.\w]{0,128}$/);
+
+const primarySite: z.ZodType<PrimarySite> = z.object({
+  history: name,
+  epoch: count,
+  site: name.nullable(),
+  cluster: z.object({ id: name, generation: name }).nullable(),
+  lostAfterMs: count.optional(),
+  isCopying: z.boolean().optional(),
+});
+
+/** The committed state of a cluster. */
+export const siteState = z.object({
+  cluster: z.object({ id: name, generation: name }),
+  record: primarySite.nullable(),
+  /** Two sites that have applied the same entries have the same hash, link and time. */
+  stateHash: name,
+  link: z.object({ term: count, count }),
+  timeMs: count,
+  isEmpty: z.boolean(),
+  dataBytes: count,
+  featureLevel: count,
+  /** Why it can't be one of two sites; null if it can. */
+  obstacle: printableText.nullable(),
+});
+export type SiteState = DeepReadonly<z.output<typeof siteState>>;
+
+/** Sent to the leader. */
+export const siteRequest = z.discriminatedUnion('type', [
+  /** Also returns the entries after this index, or from the oldest one that it has. With null, none. */
+  z.object({ type: z.literal('read'), after: count.nullable() }),
+  /** Logs entries of the other site. Rejected unless the cluster is a standby whose state has this hash. */
+  z.object({ type: z.literal('follow'), stateHash: name, payloads: z.array(z.string().min(1)).min(1) }),
+  /** Replaces the record, if it still is the expected one. */
+  z.object({ type: z.literal('record'), expected: primarySite.nullable(), record: primarySite }),
+]);
+export type SiteRequest = DeepReadonly<z.output<typeof siteRequest>>;
+
+/** The payload is in base64, and empty unless the entry is a command. The hash is that of the state after it. */
+const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string() });
+export type LoggedEntry = DeepReadonly<z.output<typeof loggedEntry>>;
+
+export const siteAnswer = z.object({
+  state: siteState,
+  dataBytesMax: count,
+  featureLevelMax: count,
+  /** No write that was acknowledged by this log time has a higher index. */
+  confirmed: z.object({ index: count, timeMs: count }),
+  log: z.object({ after: count, stateHash: name, entries: z.array(loggedEntry), lastIndex: count }).optional(),
+});
+export type SiteAnswer = DeepReadonly<z.output<typeof siteAnswer>>;
+
+/** A point in the log of the other site. The index is only a hint: it differs between sites, and is unknown after a start. */
+const position = z.object({ stateHash: name, index: count.optional() });
+export type Position = DeepReadonly<z.output<typeof position>>;
+
+/** What a link tells the other one about its site, in every call and every answer. */
+const greeting = z.object({
+  site: name,
+  state: siteState,
+  /** `switchover`: its spec names it as the primary. `promotion`: a person has also confirmed that writes may be lost. */
+  wants: z.enum(['nothing', 'switchover', 'promotion']),
+  /** Null unless it is a standby that follows. */
+  lagMs: count.nullable(),
+});
+export type Greeting = DeepReadonly<z.output<typeof greeting>>;
+
+export const LINK_PATHS = { read: '/read', snapshot: '/snapshot', report: '/report' } as const;
+
+export const linkRequest = z.object({ greeting, after: position.nullable() });
+export type LinkRequest = DeepReadonly<z.output<typeof linkRequest>>;
+
+const page = z.object({
+  payloads: z.array(z.string()),
+  end: position,
+  /** With these entries, the standby has every write that was acknowledged by this time. */
+  throughMs: count,
+  /** How long ago that was, and the size of the later entries. */
+  behindMs: count,
+  behindBytes: count,
+});
+export type Page = DeepReadonly<z.output<typeof page>>;
+
+/** Without a page, the link doesn't know the position. */
+export const linkAnswer = z.object({ greeting, page: page.nullable() });
+export type LinkAnswer = DeepReadonly<z.output<typeof linkAnswer>>;
+
+/** `spec.sites.primary`, and the values of the annotations that confirm a loss. */
+export const linkOrders = z.object({ primary: name, promote: z.string().optional(), discard: z.string().optional() });
+export type LinkOrders = DeepReadonly<z.output<typeof linkOrders>>;
+
+export const SITE_ROLES = ['Primary', 'Standby', 'Fenced'] as const;
+export const SITE_STATES = [
+  'Starting',
+  'Connected',
+  'ArchiveOnly',
+  'Copying',
+  'SwitchingOver',
+  'Disconnected',
+  'Diverged',
+  'TwoPrimaries',
+  'Failing',
+] as const;
+
+export const linkReport = z.object({
+  /** Absent until the link has read the state of its cluster. */
+  role: z.enum(SITE_ROLES).optional(),
+  state: z.enum(SITE_STATES),
+  message: printableText.optional(),
+  /** The value with which an annotation confirms a loss. It changes with every change of a role. */
+  confirmation: name.optional(),
+  lagMs: count.optional(),
+  lagBytes: count.optional(),
+  throughMs: count.optional(),
+  lostAfterMs: count.optional(),
+});
+export type LinkReport = DeepReadonly<z.output<typeof linkReport>>;

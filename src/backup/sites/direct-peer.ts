@@ -1,0 +1,104 @@
+/**
+ * The connection between two links: HTTPS with a pre-shared key (TLS 1.3). The key authenticates both sides, so neither needs a certificate
+ * that the other site would have to trust.
+ */
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { Agent, createServer, request } from 'node:https';
+import type { AgentOptions, Server } from 'node:https';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import express from 'express';
+import { LINK_PATHS, linkAnswer, linkRequest, PAGE_BODY_BYTES_MAX } from '../../api/site-calls.ts';
+import type { LinkAnswer, LinkRequest } from '../../api/site-calls.ts';
+import { printable } from '../../api/untrusted.ts';
+import type { Address } from '../../base/address-book.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import type { Link } from './link.ts';
+import type { OwnSite } from './own-site.ts';
+import { copyFrom } from './peer.ts';
+import type { Peer, SiteCopy } from './peer.ts';
+
+export const SITE_KEY_CHARACTERS_MIN = 32;
+/** How long the other site may be silent. Before a snapshot, its leader may have to write one. */
+const READ_CALL_MS = 5000;
+const SNAPSHOT_CALL_MS = 120_000;
+const CONNECTIONS_MAX = 256;
+const IDENTITY = 'quorate-site';
+/** OpenSSL only accepts such keys with SHA-256. */
+const TLS = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+
+/** Called for each connection, so that the key can be changed. */
+export type SiteKey = () => string;
+
+function secretOf(key: SiteKey): Buffer {
+  return createHash('sha256').update(`${IDENTITY} ${key()}`).digest();
+}
+
+export class DirectPeer implements Peer {
+  readonly isDirect = true;
+  readonly pollMs = 100;
+  readonly #address: () => Address;
+  readonly #agent: Agent;
+
+  constructor(address: () => Address, key: SiteKey) {
+    this.#address = address;
+    this.#agent = new Agent({
+      ...TLS,
+      keepAlive: true,
+      maxCachedSessions: 0,
+      pskCallback: () => ({ identity: IDENTITY, psk: secretOf(key) }),
+      // A server that ignores the key presents a certificate instead, and none is trusted.
+      checkServerIdentity: (_host, certificate) =>
+        'raw' in certificate ? new Error('the server has a certificate, so it is not the link of a site') : undefined,
+    } satisfies AgentOptions);
+  }
+
+  async read(body: LinkRequest): Promise<LinkAnswer> {
+    const answer = await this.#call(LINK_PATHS.read, JSON.stringify(body), READ_CALL_MS);
+    return linkAnswer.parse(JSON.parse(await text(answer)));
+  }
+
+  async copy(): Promise<SiteCopy> {
+    return copyFrom(await this.#call(LINK_PATHS.snapshot, '{}', SNAPSHOT_CALL_MS));
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  async #call(path: string, body: string, timeout: number): Promise<IncomingMessage> {
+    const call = request({ ...this.#address(), method: 'POST', path, agent: this.#agent, timeout });
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      call.on('timeout', () => call.destroy(new Error(`no answer for ${timeout / 1000} s`)));
+      call.on('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
+        const isRejected = cause.code === 'EPROTO' || cause.code?.startsWith('ERR_SSL') === true;
+        reject(isRejected ? new Error('TLS failed; both sites need the same key in spec.sites.keySecret', { cause }) : cause);
+      });
+      call.end(body);
+    });
+    if (answer.statusCode !== 200) throw new Error(printable(await text(answer)));
+    if (Number(answer.headers['content-length'] ?? 0) <= PAGE_BODY_BYTES_MAX) return answer;
+    answer.destroy();
+    throw new Error(`the answer exceeds ${PAGE_BODY_BYTES_MAX} bytes`);
+  }
+}
+
+/** Without the key, a client doesn't get past the handshake. */
+export async function serveOtherSite(link: Link, own: OwnSite, key: SiteKey, { host, port }: Address): Promise<Server> {
+  const app = express().disable('x-powered-by').disable('etag');
+  app.post(LINK_PATHS.read, express.json({ type: () => true }), ({ body }, response) => {
+    response.json(link.answer(linkRequest.parse(body)));
+  });
+  app.post(LINK_PATHS.snapshot, async (_request, response) => pipeline(await own.snapshot(), response));
+  app.use((error: unknown, _request: express.Request, response: express.Response, _next: express.NextFunction) => {
+    if (response.headersSent) response.destroy();
+    else response.status(503).type('text/plain').send(errorMessage(error));
+  });
+  const server = createServer({ ...TLS, handshakeTimeout: READ_CALL_MS, pskCallback: () => secretOf(key) }, app);
+  server.maxConnections = CONNECTIONS_MAX;
+  server.setTimeout(SNAPSHOT_CALL_MS);
+  await once(server.listen(port, host), 'listening');
+  return server;
+}

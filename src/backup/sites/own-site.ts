@@ -1,0 +1,117 @@
+/** The cluster of a link: calls its leader, and keeps its newest entries for the other site. */
+import { siteAnswer } from '../../api/site-calls.ts';
+import type { Page, Position, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
+import { ADMIN_PATHS } from '../../api/admin-calls.ts';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import type { MemberClient } from '../archive/member-client.ts';
+import { isHandedOver, isPrimary } from './decide.ts';
+import { LogBuffer } from './log-buffer.ts';
+
+const READ_CALL_MS = 3000;
+const WRITE_CALL_MS = 30_000;
+/** The leader may be slowed down for a member that catches up. */
+const BUSY_RETRY = { pauseMs: 20, countMax: 500 } as const;
+/** The entries that are kept, as a part of the limit for data. */
+export const BUFFER_PER_DATA_BYTE = 0.5;
+
+export type SiteMember = Pick<MemberClient, 'post' | 'snapshot'>;
+
+export class OwnSite {
+  readonly #members: readonly SiteMember[];
+  readonly #clock: Clock;
+  #leader: SiteMember | null = null;
+  #buffer: LogBuffer | null = null;
+  /** The last answer, for which the buffer has all entries. */
+  #seen: { readonly answer: SiteAnswer; readonly atMs: number } | null = null;
+
+  constructor(members: readonly SiteMember[], clock: Clock) {
+    this.#members = members;
+    this.#clock = clock;
+  }
+
+  /** What the other site is told. Null until a leader has answered. */
+  get state(): SiteAnswer['state'] | null {
+    return this.#seen?.answer.state ?? null;
+  }
+
+  get isBuffering(): boolean {
+    return this.#buffer !== null;
+  }
+
+  /** Finds the leader if necessary. */
+  async read(after: number | null = null): Promise<SiteAnswer> {
+    const ask = async (member: SiteMember): Promise<SiteAnswer> => {
+      const answer = await this.#call(member, { type: 'read', after }, READ_CALL_MS);
+      this.#leader = member;
+      return answer;
+    };
+    const askAll = (): Promise<SiteAnswer> =>
+      Promise.any(this.#members.map(ask)).catch((cause: unknown) => {
+        const reasons = cause instanceof AggregateError ? cause.errors.map(errorMessage) : [];
+        throw new Error(`no leader found: ${reasons.join('; ')}`, { cause });
+      });
+    return this.#leader ? ask(this.#leader).catch(askAll) : askAll();
+  }
+
+  /** Calls the member that has answered the last `read`. */
+  async change(request: SiteRequest): Promise<SiteAnswer> {
+    for (let count = 1; ; count += 1) {
+      try {
+        return await this.#call(this.#knownLeader(), request, WRITE_CALL_MS);
+      } catch (error) {
+        if (!isBusy(error) || count === BUSY_RETRY.countMax) throw error;
+        await new Promise<void>((resolve) => this.#clock.schedule(BUSY_RETRY.pauseMs, resolve));
+      }
+    }
+  }
+
+  async snapshot(): Promise<AsyncIterable<Buffer>> {
+    return (await this.#knownLeader().snapshot()).file;
+  }
+
+  /** Reads the state, and the new entries if the other site may need them. */
+  async update(keepsEntries: boolean): Promise<void> {
+    for (let after = this.#buffer?.end.index ?? null; ; after = this.#buffer?.end.index ?? 0) {
+      const atMs = this.#clock.monotonicMs();
+      const answer = await this.read(after);
+      const isSource = keepsEntries && (isPrimary(answer.state) || isHandedOver(answer.state));
+      if (!isSource) this.#buffer = null;
+      if (isSource && !this.#keep(answer)) continue;
+      this.#seen = { answer, atMs };
+      return;
+    }
+  }
+
+  /** Null if this site isn't the source, or no longer has the entries. */
+  pageAfter(position: Position): Page | null {
+    const { log, confirmed } = this.#seen?.answer ?? {};
+    if (!this.#seen || !log || !confirmed) return null;
+    const nowMs = confirmed.timeMs + this.#clock.monotonicMs() - this.#seen.atMs;
+    const throughMs = log.lastIndex >= confirmed.index ? confirmed.timeMs : null;
+    return this.#buffer?.pageAfter(position, { index: log.lastIndex, throughMs, nowMs }) ?? null;
+  }
+
+  /** True if the buffer now has all entries of the answer's state. */
+  #keep({ log, dataBytesMax }: SiteAnswer): boolean {
+    if (!log) return false;
+    const { index, stateHash } = this.#buffer?.end ?? {};
+    if (!this.#buffer || log.after !== index || log.stateHash !== stateHash)
+      this.#buffer = new LogBuffer({ index: log.after, stateHash: log.stateHash }, BUFFER_PER_DATA_BYTE * dataBytesMax);
+    this.#buffer.add(log.entries.map((entry) => ({ ...entry, payload: Buffer.from(entry.payload, 'base64') })));
+    return this.#buffer.end.index >= log.lastIndex;
+  }
+
+  #knownLeader(): SiteMember {
+    if (!this.#leader) throw new Error('no leader found');
+    return this.#leader;
+  }
+
+  async #call(member: SiteMember, request: SiteRequest, timeoutMs: number): Promise<SiteAnswer> {
+    return siteAnswer.parse(await member.post(ADMIN_PATHS.site, request, timeoutMs));
+  }
+}
+
+function isBusy(error: unknown): boolean {
+  return error instanceof Error && error.cause instanceof Error && 'code' in error.cause && error.cause.code === 'busy';
+}

@@ -1,0 +1,48 @@
+/** The other site, as a link sees it: directly (direct-peer.ts), or through its archive (archive-peer.ts). */
+import type { LinkAnswer, LinkRequest, SiteState } from '../../api/site-calls.ts';
+import { CATALOG } from '../../catalog.ts';
+import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
+import { StateMachineRestorer } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import { describeSite } from './site-state.ts';
+
+export interface SiteCopy {
+  readonly state: StateMachine;
+  readonly described: SiteState;
+}
+
+export interface Peer {
+  readonly isDirect: boolean;
+  /** How often a standby that has caught up asks again. */
+  readonly pollMs: number;
+  read(request: LinkRequest): Promise<LinkAnswer>;
+  /** All of its data, in memory. It doesn't change until the next `read`. */
+  copy(): Promise<SiteCopy>;
+}
+
+/** @throws MalformedBytesError if the file of the snapshot is damaged or incomplete */
+export async function copyFrom(file: AsyncIterable<Uint8Array>): Promise<SiteCopy> {
+  const pieces = file[Symbol.asyncIterator]();
+  let unread = Buffer.alloc(0);
+  const read = async (_offset: number, length: number): Promise<Buffer> => {
+    const all: Uint8Array[] = [unread];
+    for (let bytes = unread.length; bytes < length;) {
+      const piece = await pieces.next();
+      if (piece.done === true) break;
+      all.push(Buffer.from(piece.value));
+      bytes += piece.value.length;
+    }
+    const joined = all.length === 1 ? unread : Buffer.concat(all);
+    unread = joined.subarray(length);
+    return joined.subarray(0, length);
+  };
+  try {
+    const { origin, chunks } = await readSavedSnapshot({ size: async () => Infinity, read });
+    const restorer = new StateMachineRestorer(CATALOG);
+    for await (const chunk of chunks) restorer.push(chunk);
+    const state = restorer.finish();
+    return { state, described: describeSite(state, origin) };
+  } finally {
+    await pieces.return?.();
+  }
+}

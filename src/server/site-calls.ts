@@ -1,0 +1,65 @@
+/** What the leader does for the link of its site (rule S28). */
+import { isDeepStrictEqual } from 'node:util';
+import type { SiteAnswer, SiteRequest } from '../api/site-calls.ts';
+import { revisionJumpOperations } from '../backup/offline-spaces.ts';
+import { describeSite } from '../backup/sites/site-state.ts';
+import { FEATURE_LEVEL_MAX } from '../base/build.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import type { RunningMember } from '../member/running-member.ts';
+import { holdsChanges } from '../store/changes/entry.ts';
+
+type Refusal = 'not-leader' | 'busy' | 'site-changed' | 'unknown';
+type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
+
+/** Answers with the state after the request has taken effect. */
+export async function answerSiteCall(
+  member: RunningMember,
+  request: SiteRequest,
+  dataBytesMax: number,
+): Promise<Result<SiteAnswer, Refusal>> {
+  const { replica, admin } = member;
+  if (replica.status.role !== 'leader') return refuse('not-leader');
+  const refusal = request.type === 'read' ? null : await change(member, request);
+  if (refusal !== null) return refuse(refusal);
+  // More writes may follow in this millisecond. PrimaryReplica acknowledges a write once it is applied.
+  const [timeMs, appliedIndex] = [replica.timeMs() - 1, replica.appliedIndex];
+  const index = await admin.confirmIndex();
+  if (index === null || replica.isStopped) return refuse(request.type === 'read' ? 'not-leader' : 'unknown');
+  // A new leader may not have applied the writes of the previous one.
+  if (replica.termAt(replica.appliedIndex) !== replica.status.term) return refuse('busy');
+  return succeed({
+    state: describeSite(replica.state, member.identity()),
+    dataBytesMax,
+    featureLevelMax: FEATURE_LEVEL_MAX,
+    confirmed: { index: Math.max(index, appliedIndex), timeMs },
+    log: request.type === 'read' && request.after !== null ? logAfter(member, request.after) : undefined,
+  });
+}
+
+function logAfter({ tail }: RunningMember, wanted: number): SiteAnswer['log'] {
+  const after = wanted >= tail.baseIndex && wanted <= tail.lastIndex ? wanted : tail.baseIndex;
+  return { after, stateHash: tail.stateHashAt(after) ?? '', entries: tail.entriesAfter(after) ?? [], lastIndex: tail.lastIndex };
+}
+
+/** The checks and the change happen in one step, so that nothing comes between them. */
+async function change(member: RunningMember, request: RequestOf<'follow' | 'record'>): Promise<Refusal | null> {
+  const { leader, replica } = member;
+  const { state } = replica;
+  if (!leader.isReady || (state.isStandby && !state.drafts.isEmpty)) return 'busy';
+  if (request.type === 'follow') {
+    const payloads = request.payloads.map((payload) => Buffer.from(payload, 'base64'));
+    if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
+    return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));
+  }
+  const { record, expected } = request;
+  const isCurrent = isDeepStrictEqual(state.latestPrimarySite, expected);
+  if (!isCurrent || state.featureLevel < 2) return 'site-changed';
+  // Clients of the etcd API may have seen later revisions on the previous primary.
+  const isPromotion = state.isStandby && record.cluster !== null && record.history !== expected?.history;
+  const [jump] = isPromotion ? revisionJumpOperations(state, replica.timeMs()) : [];
+  const operation = { type: 'primary-site', text: JSON.stringify(record), payload: jump?.payload ?? Buffer.alloc(0) } as const;
+  return new Promise((resolve) =>
+    leader.execute({ operation, done: ({ type }) => resolve(type === 'replied' ? null : 'unknown') }),
+  );
+}

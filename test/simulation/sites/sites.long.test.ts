@@ -1,0 +1,205 @@
+/** A primary and its standby under load, with partitions and crashes (rule S28). `SEEDS=100` runs more; `TRACE=yes` shows one. */
+import { describe, expect, test } from '@jest/globals';
+import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../../src/base/protocol-name.ts';
+import { contentsOf } from '../../support/state-contents.ts';
+import { ask, Load, textOf } from './load.ts';
+import { TwoSites } from './world.ts';
+import type { Site } from './world.ts';
+
+const FIRST = Number(process.env['FIRST'] ?? 1);
+const SEEDS = Array.from({ length: Number(process.env['SEEDS'] ?? 4) }, (_, at) => FIRST + at);
+
+function simulate(script: (world: TwoSites, load: Load) => Promise<void>, protocol: ProtocolName = 'Raft', seed = 1) {
+  const world = new TwoSites(protocol, seed);
+  return world.run(async () => {
+    await Promise.all(world.sites.map((site) => site.create()));
+    await connected(world, world.east);
+    await script(world, new Load(world));
+  });
+}
+
+function connected(world: TwoSites, primary: Site): Promise<void> {
+  const is = ({ report }: Site, role: string): boolean => report.role === role && report.state === 'Connected';
+  return world.until(`${primary.name} is the primary`, () => is(primary, 'Primary') && is(primary.other, 'Standby'));
+}
+
+function order(world: TwoSites, primary: Site): void {
+  for (const site of world.sites) site.orders = { primary: primary.name };
+}
+
+/** Returns the IDs of the writes, once all six members have the same data. */
+async function converged(world: TwoSites, load: Load): Promise<readonly string[]> {
+  await load.stop();
+  const states = () => world.sites.flatMap(({ machines }) => machines.map(({ node }) => node?.serving?.replica.state));
+  await world.until('all members have the same hash', () => new Set(states().map((state) => state?.stateHash)).size === 1);
+  const [first, ...others] = states().map((state) => contentsOf(state!));
+  for (const other of others) expect(other).toEqual(first);
+  const ids = await load.idsIn(world.east);
+  expect(new Set(ids).size).toBe(ids.length);
+  expect(ids.filter((id) => load.refused.has(id))).toEqual([]);
+  return ids;
+}
+
+function expectNothingLost(ids: readonly string[], writes: Load['acknowledged']): void {
+  expect(writes.length).toBeGreaterThan(20);
+  expect(writes.filter(({ id, length }) => ids[length - 1] !== id).map(({ id }) => id)).toEqual([]);
+}
+
+test('with 50 ms between the sites, the standby is less than a second behind, and reports no less than that', () =>
+  simulate(async (world, load) => {
+    for (let round = 0; round < 50; round += 1) {
+      await world.scheduler.sleep(97);
+      const [{ lagMs = Infinity, throughMs = 0 }, nowMs] = [world.west.report, world.west.clock.wallMs()];
+      const { length } = await load.idsIn(world.west);
+      expect(lagMs).toBeLessThan(1000);
+      const missing = load.acknowledged.filter((write) => write.length > length);
+      expect(missing.filter(({ atMs }) => atMs <= Math.max(throughMs, nowMs - lagMs))).toEqual([]);
+    }
+    expect(load.acknowledged.filter(({ site }) => site === world.west)).toEqual([]);
+    expect(load.standbyReads).toBeGreaterThan(10);
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test('a switchover waits for both specs, pauses writes for less than two seconds, and needs no copy', () =>
+  simulate(async (world, load) => {
+    world.east.orders = { primary: 'west' };
+    await world.scheduler.sleep(3000);
+    expect(world.east.report).toMatchObject({ role: 'Primary', state: 'SwitchingOver' });
+    const blocked = ask(world, world.east, ['BLPOP', 'empty', '0']);
+    for (const primary of [world.west, world.east]) {
+      order(world, primary);
+      await connected(world, primary);
+      await world.scheduler.sleep(1000);
+    }
+    expect(textOf(await blocked)).toMatch(/^UNBLOCKED /);
+    const { acknowledged } = load;
+    expect(acknowledged.filter(({ site }, at) => site !== acknowledged[at - 1]?.site).length).toBe(3);
+    expect(Math.max(...acknowledged.slice(1).map(({ atMs }, at) => atMs - acknowledged[at]!.atMs))).toBeLessThan(2000);
+    expect(world.counts['site-copied']).toBe(1);
+    expectNothingLost(await converged(world, load), acknowledged);
+  }));
+
+test('during a partition, the primary keeps writing, the standby reports it, and then it copies what it has missed', () =>
+  simulate(async (world, load) => {
+    await world.scheduler.sleep(1000);
+    world.partition(true);
+    const before = load.acknowledged.length;
+    await world.scheduler.sleep(15_000);
+    expect(load.acknowledged.length).toBeGreaterThan(before + 200);
+    expect(world.west.report).toMatchObject({ role: 'Standby', state: 'Disconnected' });
+    expect(world.west.report.lagMs).toBeGreaterThanOrEqual(15_000);
+    // The primary can't remove them here, and they must not be read any more.
+    expect(textOf(await ask(world, world.west, ['KEYS', 'short-lived-*']))).toBe('');
+    expect(world.west.state?.keysWithDeadline).toBeGreaterThan(0);
+    world.partition(false);
+    await connected(world, world.east);
+    expect(world.counts['site-copied']).toBe(2);
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test.each(['partition', 'disaster'])('after a %s, a promotion says what may be lost, and the old primary returns', (kind) =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await world.scheduler.sleep(2000);
+    if (kind === 'partition') world.partition(true);
+    else east.lose();
+    west.orders = { primary: 'west', promote: 'another-value' };
+    await world.scheduler.sleep(8000);
+    expect(west.report.role).toBe('Standby');
+    west.orders = { primary: 'west', promote: west.report.confirmation };
+    await world.until('west takes writes', () => load.acknowledged.at(-1)?.site === west);
+    const { lostAfterMs = 0 } = west.report;
+    world.partition(false);
+    east.revive();
+    await world.until('east is fenced', () => east.report.role === 'Fenced' && east.report.state === 'Diverged');
+    expect(east.report.message).toContain(new Date(lostAfterMs).toISOString());
+    const ofEast = load.acknowledged.filter(({ site }) => site === east);
+    expectNothingLost(await load.idsIn(east), ofEast);
+    expect(textOf(await ask(world, east, ['SET', 'a', '1']))).toMatch(/^READONLY /);
+    east.orders = { primary: 'west', discard: east.report.confirmation };
+    await connected(world, west);
+    const kept = load.acknowledged.filter(({ site, atMs }) => site === west || atMs <= lostAfterMs);
+    expectNothingLost(await converged(world, load), kept);
+    expect(ofEast.filter(({ atMs }) => atMs > lostAfterMs).length).toBeGreaterThan(0);
+  }),
+);
+
+test('a promotion loses nothing if the primary still answers', () =>
+  simulate(async (world, load) => {
+    await world.scheduler.sleep(1000);
+    world.west.orders = { primary: 'west', promote: world.west.report.confirmation };
+    await world.until('west takes writes', () => load.acknowledged.at(-1)?.site === world.west);
+    expect(world.west.report.lostAfterMs).toBeUndefined();
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test('a primary that was created again without its data takes no writes, and the standby keeps its own', () =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await world.scheduler.sleep(2000);
+    await converged(world, load);
+    east.lose();
+    await east.create();
+    await world.scheduler.sleep(10_000);
+    expect(east.report.role).toBe('Standby');
+    expectNothingLost(await load.idsIn(west), load.acknowledged);
+    west.orders = { primary: 'west', promote: west.report.confirmation };
+    east.orders = { primary: 'west' };
+    await connected(world, west);
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test('two primaries both report it, and neither loses its data until a person discards it', async () => {
+  const world = new TwoSites('Raft', 1);
+  const { east, west } = world;
+  await world.run(async () => {
+    west.orders = { primary: 'west' };
+    await Promise.all(world.sites.map((site) => site.create()));
+    await world.until('both report it', () => world.sites.every(({ report }) => report.state === 'TwoPrimaries'));
+    expect(east.report.message).toContain('spec.sites.primary');
+    for (const site of world.sites) expect(textOf(await ask(world, site, ['SET', 'from', site.name]))).toBe('OK');
+    order(world, east);
+    await world.until('west waits', () => west.report.state === 'Diverged');
+    expect(textOf(await ask(world, west, ['GET', 'from']))).toBe('west');
+    west.orders = { primary: 'east', discard: west.report.confirmation };
+    await connected(world, east);
+    expect(textOf(await ask(world, west, ['GET', 'from']))).toBe('east');
+  });
+});
+
+describe.each(SEEDS)('seed %i', (seed) => {
+  const protocol = PROTOCOL_NAMES[seed % PROTOCOL_NAMES.length]!;
+
+  test(`with ${protocol}, switchovers during partitions and crashes lose nothing, and never leave two primaries`, () =>
+    simulate(
+      async (world, load) => {
+        const { random, scheduler } = world;
+        let primary = world.east;
+        for (let round = 0; round < 24; round += 1) {
+          const site = world.sites[random.below(2)]!;
+          const faults = [
+            () => order(world, (primary = primary.other)),
+            () => (site.orders = { primary: site.orders.primary === 'east' ? 'west' : 'east' }),
+            () => (site.isCutOff = !site.isCutOff),
+            () => site.leader?.die(random.below(2) === 0 ? 'killed' : 'power-lost'),
+            () => site.restartLink(),
+            () => (random.below(3) === 0 ? site.lose() : order(world, (primary = site))),
+            () => world.partition(false),
+          ];
+          faults[random.below(faults.length)]!();
+          await scheduler.sleep(random.below(2) === 0 ? random.below(300) : random.below(4000));
+          for (const each of world.sites) if (random.below(3) > 0) each.revive();
+        }
+        world.partition(false);
+        for (const site of world.sites) site.revive();
+        order(world, primary);
+        await scheduler.sleep(2000);
+        await connected(world, primary);
+        await scheduler.sleep(1000);
+        expectNothingLost(await converged(world, load), load.acknowledged);
+      },
+      protocol,
+      seed,
+    ));
+});

@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import { LogBuffer } from '../../../../src/backup/sites/log-buffer.ts';
+
+const MIB = 1024 * 1024;
+const entry = (stateHash: string, timeMs: number, bytes = 1) => ({ stateHash, timeMs, payload: Buffer.alloc(bytes) });
+
+test('a page says how complete the standby is with it, and how much is left', () => {
+  const buffer = new LogBuffer({ index: 10, stateHash: 'a' }, 64 * MIB);
+  buffer.add([entry('b', 100, 3 * MIB), entry('b', 100, 0), entry('c', 200, 5), entry('d', 300, 7)]);
+  const end = { index: 13, throughMs: 250, nowMs: 280 };
+  expect(buffer.pageAfter({ stateHash: 'a' }, end)).toMatchObject({
+    end: { index: 11, stateHash: 'b' },
+    throughMs: 99,
+    behindMs: 181,
+    behindBytes: 5,
+  });
+  expect(buffer.pageAfter({ stateHash: 'b' }, end)).toEqual({
+    payloads: ['AAAAAAA='],
+    end: { index: 13, stateHash: 'c' },
+    throughMs: 250,
+    behindMs: 30,
+    behindBytes: 0,
+  });
+  expect(buffer.pageAfter({ stateHash: 'd' }, end)).toBeNull();
+});
+
+test('the parts of an entry that exceeds a page continue by index, and start over without one', () => {
+  const buffer = new LogBuffer({ index: 0, stateHash: 'a' }, 64 * MIB);
+  buffer.add([...Array.from({ length: 4 }, () => entry('a', 1, MIB)), entry('b', 2, MIB)]);
+  const end = { index: 5, throughMs: 2, nowMs: 2 };
+  const first = buffer.pageAfter({ stateHash: 'a' }, end)!;
+  expect(first.end).toEqual({ index: 3, stateHash: 'a' });
+  expect(buffer.pageAfter(first.end, end)?.end).toEqual({ index: 5, stateHash: 'b' });
+  expect(buffer.pageAfter({ stateHash: 'a', index: 99 }, end)?.end).toEqual(first.end);
+});
+
+test('the oldest entries make room', () => {
+  const buffer = new LogBuffer({ index: 0, stateHash: 'a' }, 2.5 * MIB);
+  buffer.add(['b', 'c', 'd'].map((hash, at) => entry(hash, at, MIB)));
+  const end = { index: 3, throughMs: null, nowMs: 9 };
+  expect(['a', 'b', 'd'].map((stateHash) => buffer.pageAfter({ stateHash }, end)?.payloads.length)).toEqual([undefined, 2, 0]);
+});
