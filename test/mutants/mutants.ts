@@ -460,7 +460,7 @@ export const MUTANTS: readonly Mutant[] = [
     'this.#proposedAtMs = this.#clock.monotonicMs();',
     'this.#proposedAtMs = this.#clock.monotonicMs();\n      for (const waiter of round.waiters.splice(0)) queueMicrotask(() => waiter(null));',
   ),
-  one('M100', changes, 'if (afterTerm !== keyspace.link.term || afterCount !== keyspace.link.count) return;', ''),
+  one('M100', changes, 'if (afterTerm !== link.term || afterCount !== link.count) return;', ''),
   one('M101', stateMachine, 'keyspaceChunks(this.drafts.committedClone(),', 'keyspaceChunks(this.#keyspace.clone(),'),
   one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ';'),
   one(
