@@ -1024,12 +1024,39 @@ spec:
                             credentialsSecret:
                               description: >-
                                 Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
-                                AWS_SESSION_TOKEN.
+                                AWS_SESSION_TOKEN. Without it, the archiver uses webIdentity, or the IAM role of its service
+                                account.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            webIdentity:
+                              description: >-
+                                Exchanges a token of the archiver's service account for temporary credentials. Not needed with
+                                IRSA or EKS Pod Identity.
+                              type: object
+                              properties:
+                                roleArn:
+                                  description: Role to assume, such as arn:aws:iam::123456789012:role/backups.
+                                  type: string
+                                  maxLength: 2048
+                                  pattern: ^arn:[^ $]+$
+                                audience:
+                                  description: Audience of the token.
+                                  type: string
+                                  default: sts.amazonaws.com
+                                  minLength: 1
+                                  maxLength: 253
+                              required:
+                                - roleArn
+                            stsEndpoint:
+                              description: URL of the server that exchanges the token; by default, AWS STS in the bucket's region.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# ]+\/?$
                             caSecret:
-                              description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
+                              description: >-
+                                Secret with the key ca.crt, if a private CA has issued the certificate of the S3 or STS server.
+                                The archiver reads it when it starts.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -1042,7 +1069,9 @@ spec:
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
-                            - credentialsSecret
+                          x-kubernetes-validations:
+                            - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
+                              message: set either s3.credentialsSecret or s3.webIdentity, but not both
                         volume:
                           description: A volume in the namespace of this StorageCluster.
                           type: object
@@ -1061,6 +1090,13 @@ spec:
                           type: string
                           maxLength: 256
                           pattern: ^[a-zA-Z0-9][-a-zA-Z0-9_.]*(\/[a-zA-Z0-9][-a-zA-Z0-9_.]*)*$
+                        serviceAccountName:
+                          description: >-
+                            Service account of the archiver, such as one with an IAM role for the bucket; by default, that of the
+                            members.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         encryptionSecret:
                           description: >-
                             Secret whose entry "key", at least 32 random characters, encrypts the archive. Its other entries are
@@ -1120,12 +1156,39 @@ spec:
                             credentialsSecret:
                               description: >-
                                 Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
-                                AWS_SESSION_TOKEN.
+                                AWS_SESSION_TOKEN. Without it, the archiver uses webIdentity, or the IAM role of its service
+                                account.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            webIdentity:
+                              description: >-
+                                Exchanges a token of the archiver's service account for temporary credentials. Not needed with
+                                IRSA or EKS Pod Identity.
+                              type: object
+                              properties:
+                                roleArn:
+                                  description: Role to assume, such as arn:aws:iam::123456789012:role/backups.
+                                  type: string
+                                  maxLength: 2048
+                                  pattern: ^arn:[^ $]+$
+                                audience:
+                                  description: Audience of the token.
+                                  type: string
+                                  default: sts.amazonaws.com
+                                  minLength: 1
+                                  maxLength: 253
+                              required:
+                                - roleArn
+                            stsEndpoint:
+                              description: URL of the server that exchanges the token; by default, AWS STS in the bucket's region.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# ]+\/?$
                             caSecret:
-                              description: Secret with the key ca.crt, if a private CA has issued the server's certificate.
+                              description: >-
+                                Secret with the key ca.crt, if a private CA has issued the certificate of the S3 or STS server.
+                                The archiver reads it when it starts.
                               type: string
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -1138,7 +1201,9 @@ spec:
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           required:
                             - bucket
-                            - credentialsSecret
+                          x-kubernetes-validations:
+                            - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
+                              message: set either s3.credentialsSecret or s3.webIdentity, but not both
                         volume:
                           description: A volume in the namespace of this StorageCluster.
                           type: object
@@ -1157,6 +1222,13 @@ spec:
                           type: string
                           maxLength: 256
                           pattern: ^[a-zA-Z0-9][-a-zA-Z0-9_.]*(\/[a-zA-Z0-9][-a-zA-Z0-9_.]*)*$
+                        serviceAccountName:
+                          description: >-
+                            Service account of the archiver, such as one with an IAM role for the bucket; by default, that of the
+                            members.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         encryptionSecret:
                           description: >-
                             Secret whose entry "key", at least 32 random characters, encrypts the archive. Its other entries are

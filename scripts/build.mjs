@@ -17,6 +17,12 @@ if (!/^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/.test(version))
   throw new Error(`VERSION must be a release such as 0.2.0 (got ${version})`);
 if (!/^\d*$/.test(featureLevel)) throw new Error(`FEATURE_LEVEL must be a whole number (got ${featureLevel})`);
 
+const AWS_PACKAGES = [
+  '@aws-sdk/credential-provider-http',
+  '@aws-sdk/credential-provider-web-identity',
+  '@smithy/node-http-handler',
+];
+
 const BANNER = [
   // Both files are executable, and may be linked under another name.
   '#!/usr/bin/env node',
@@ -70,6 +76,9 @@ const { outputs } = (
       // CommonJS has no import.meta.url, which some packages use.
       'import.meta.url': '__importMetaUrl',
     },
+    // The ES modules of the AWS SDK let esbuild drop what is unused. We bring our own call to STS (s3-credentials.ts).
+    alias: Object.fromEntries(AWS_PACKAGES.map((name) => [name, `${name}/dist-es/index.js`])),
+    external: ['@aws-sdk/nested-clients/sts'],
     // No `keepNames`: it defines a property on each closure that is created, and every command creates several.
     banner: { js: BANNER },
   })

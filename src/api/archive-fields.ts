@@ -11,16 +11,27 @@ export const RECOVERY_WINDOW = /^[1-9][0-9]{0,3}[hd]$/;
 export const timeField = (description: string) =>
   field(z.iso.datetime({ offset: true }).optional(), description, { format: 'date-time' });
 
-const s3Schema = z.object({
-  bucket: field(objectName(), 'Name of the bucket, which must exist.'),
-  endpoint: field(
+const endpoint = () =>
+  z
+    .string()
+    .max(512)
+    .regex(/^https?:\/\/[^/@?# ]+\/?$/)
+    .optional();
+
+const webIdentitySchema = z.object({
+  roleArn: field(
     z
       .string()
-      .max(512)
-      .regex(/^https?:\/\/[^/@?# ]+\/?$/)
-      .optional(),
-    'URL of the server, such as https://s3.example.com; Amazon S3 by default.',
+      .max(2048)
+      .regex(/^arn:[^ $]+$/),
+    'Role to assume, such as arn:aws:iam::123456789012:role/backups.',
   ),
+  audience: field(z.string().min(1).max(253).default('sts.amazonaws.com'), 'Audience of the token.'),
+});
+
+const s3Schema = z.object({
+  bucket: field(objectName(), 'Name of the bucket, which must exist.'),
+  endpoint: field(endpoint(), 'URL of the server, such as https://s3.example.com; Amazon S3 by default.'),
   region: field(
     z
       .string()
@@ -30,10 +41,18 @@ const s3Schema = z.object({
     'Region of the bucket; us-east-1 by default.',
   ),
   credentialsSecret: field(
-    objectName(),
-    'Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN.',
+    objectName().optional(),
+    'Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN. Without it, the archiver uses webIdentity, or the IAM role of its service account.',
   ),
-  caSecret: field(objectName().optional(), "Secret with the key ca.crt, if a private CA has issued the server's certificate."),
+  webIdentity: field(
+    webIdentitySchema.optional(),
+    "Exchanges a token of the archiver's service account for temporary credentials. Not needed with IRSA or EKS Pod Identity.",
+  ),
+  stsEndpoint: field(endpoint(), "URL of the server that exchanges the token; by default, AWS STS in the bucket's region."),
+  caSecret: field(
+    objectName().optional(),
+    'Secret with the key ca.crt, if a private CA has issued the certificate of the S3 or STS server. The archiver reads it when it starts.',
+  ),
   proxySecret: field(
     objectName().optional(),
     'Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only be reached through a proxy. The archiver reads it when it starts.',
@@ -43,7 +62,14 @@ const s3Schema = z.object({
 const storageSchema = field(
   z
     .object({
-      s3: field(s3Schema.optional(), 'A bucket in S3-compatible storage.'),
+      s3: field(s3Schema.optional(), 'A bucket in S3-compatible storage.', {
+        rules: [
+          {
+            rule: '!has(self.credentialsSecret) || !has(self.webIdentity)',
+            message: 'set either s3.credentialsSecret or s3.webIdentity, but not both',
+          },
+        ],
+      }),
       volume: field(
         z
           .object({ claimName: field(objectName(), 'Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.') })
@@ -57,6 +83,10 @@ const storageSchema = field(
           .regex(/^[a-zA-Z0-9][-a-zA-Z0-9_.]*(\/[a-zA-Z0-9][-a-zA-Z0-9_.]*)*$/)
           .optional(),
         'Folder in the bucket or on the volume, such as backups/production. Clusters can share it: each has a subfolder <namespace>/<name>.',
+      ),
+      serviceAccountName: field(
+        objectName().optional(),
+        'Service account of the archiver, such as one with an IAM role for the bucket; by default, that of the members.',
       ),
       encryptionSecret: field(
         objectName().optional(),

@@ -23,6 +23,23 @@ interface Failure {
   readonly mayPass: boolean;
 }
 
+/** By the code of the error. */
+const ADVICE: Readonly<Record<string, string>> = {
+  NoSuchBucket: 'check storage.s3.bucket',
+  InvalidBucketName: 'check storage.s3.bucket',
+  PermanentRedirect: 'check storage.s3.region (--region)',
+  AuthorizationHeaderMalformed: 'check storage.s3.region (--region)',
+  InvalidAccessKeyId: 'check storage.s3.credentialsSecret and storage.s3.endpoint',
+  SignatureDoesNotMatch: 'check storage.s3.credentialsSecret',
+  AccessDenied: 'check storage.s3.bucket, storage.prefix, and the permissions of the credentials or the role',
+};
+
+export interface S3Credentials {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+}
+
 export interface S3Options {
   readonly bucket: string;
   /** Without a slash at either end; empty for the whole bucket. */
@@ -30,7 +47,7 @@ export interface S3Options {
   readonly endpoint: string | undefined;
   readonly region: string;
   /** Called for each request, so that credentials can be rotated. */
-  readonly credentials: () => { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string };
+  readonly credentials: () => S3Credentials | Promise<S3Credentials>;
   readonly clock: Clock;
   /** For HTTPS_PROXY, HTTP_PROXY and NO_PROXY. */
   readonly env?: Environment;
@@ -109,15 +126,20 @@ export class S3Store implements ObjectStore {
         signal: AbortSignal.timeout(CALL_MS),
       });
       const bytes = Buffer.from(await answer.body.arrayBuffer());
-      const details = answer.statusCode < 300 ? [] : ['Code', 'Message'].flatMap((tag) => textsOf(bytes.toString(), tag));
+      const [code] = answer.statusCode < 300 ? [] : textsOf(bytes.toString(), 'Code');
       // The error page of a proxy has no code, and doesn't show that the endpoint is right.
-      this.#hasAnswered ||= answer.statusCode < 300 || details.length > 0;
+      this.#hasAnswered ||= answer.statusCode < 300 || code !== undefined;
       if (answer.statusCode < 300) return succeed(bytes);
-      if (details[0] === 'NoSuchKey' && method !== 'PUT') return succeed(null);
-      const mayPass = answer.statusCode >= 500 || answer.statusCode === 429 || details[0] === 'RequestTimeout';
-      return refuse({ text: [`HTTP ${answer.statusCode}`, ...details].join(': '), mayPass });
+      if (code === 'NoSuchKey' && method !== 'PUT') return succeed(null);
+      const mayPass = answer.statusCode >= 500 || answer.statusCode === 429 || code === 'RequestTimeout';
+      const advice = code !== undefined && Object.hasOwn(ADVICE, code) ? `; ${ADVICE[code] ?? ''}` : '';
+      return refuse({ text: failureText(answer.statusCode, bytes.toString()) + advice, mayPass });
     } catch (error) {
-      return refuse({ text: errorMessage(error), mayPass: true });
+      const reason = errorMessage(error);
+      const advice = reason.includes('certificate')
+        ? 'storage.s3.caSecret (NODE_EXTRA_CA_CERTS)'
+        : 'storage.s3.endpoint (--endpoint)';
+      return refuse({ text: `${reason}; check ${advice}`, mayPass: true });
     }
   }
 
@@ -131,11 +153,16 @@ export class S3Store implements ObjectStore {
       ...(body && { 'content-md5': createHash('md5').update(body).digest('base64') }),
     };
     const url = `${endpoint.replace(/\/$/, '')}/${bucket}${path}`;
-    return new AwsV4Signer({ ...credentials(), service: 's3', region, method, url, headers }).sign();
+    return new AwsV4Signer({ ...(await credentials()), service: 's3', region, method, url, headers }).sign();
   }
 }
 
+/** @param xml an error of S3 or STS */
+export function failureText(status: number, xml: string): string {
+  return [`HTTP ${status}`, ...['Code', 'Message'].flatMap((tag) => textsOf(xml, tag))].join(': ');
+}
+
 /** Our names contain no characters that XML escapes. */
-function textsOf(xml: string, tag: string): readonly string[] {
+export function textsOf(xml: string, tag: string): readonly string[] {
   return [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, 'g'))].map(([, text = '']) => text.replaceAll('&amp;', '&'));
 }

@@ -5,7 +5,6 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import * as z from 'zod';
 import { Archive } from '../../backup/archive/archive.ts';
-import type { S3Options } from '../../backup/archive/s3-store.ts';
 import { KEY_CHARACTERS_MIN, sealedStore } from '../../backup/archive/sealed-store.ts';
 import { folderStore } from '../../backup/archive/store.ts';
 import { systemClock } from '../../system/clock.ts';
@@ -30,7 +29,7 @@ export function storageCommand(parent: CommandUnknownOpts, name: string, [argume
     .option('--region <REGION>', 'region of the bucket', 'us-east-1')
     .option(
       '--credentials <FOLDER>',
-      'folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: these environment variables)',
+      'folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: these environment variables, or those of a workload identity)',
     )
     .option('--keys <FOLDER>', 'folder with the encryption key in the file "key", and earlier keys in other files');
 }
@@ -57,24 +56,13 @@ export async function openArchive(location: string, options: StorageOptions, { e
     );
   const { S3Store } = await import('../../backup/archive/s3-store.ts');
   const { endpoint, region } = options;
-  const credentials = credentialsFrom(options.credentials, env);
+  const { s3Credentials } = await import('../../backup/archive/s3-credentials.ts');
+  const folder = options.credentials;
+  const secret = folder === undefined ? undefined : (name: string): string => contentOf(join(folder, name));
+  const credentials = await s3Credentials({ secret, env, region });
   return new Archive(
     sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock, env }), keys),
   );
-}
-
-function credentialsFrom(folder: string | undefined, env: CommandContext['env']): S3Options['credentials'] {
-  const read = (name: string): string => (folder === undefined ? (env[name] ?? '') : contentOf(join(folder, name)));
-  return () => {
-    const [accessKeyId, secretAccessKey, sessionToken] = [
-      read('AWS_ACCESS_KEY_ID'),
-      read('AWS_SECRET_ACCESS_KEY'),
-      read('AWS_SESSION_TOKEN'),
-    ];
-    if (accessKeyId === '' || secretAccessKey === '')
-      throw new Error('the S3 credentials lack AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY');
-    return { accessKeyId, secretAccessKey, ...(sessionToken === '' ? {} : { sessionToken }) };
-  };
 }
 
 function keysIn(folder: string): readonly Buffer[] {

@@ -9,6 +9,8 @@ import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { present } from '../../base/assert.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
+import { identityEnvironment, identityMounts } from './archiver-identity.ts';
+import type { Mount } from './archiver-identity.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { archiverLabels, memberName, SECRET_KEYS, secretName } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
@@ -130,7 +132,8 @@ function argumentsOf({ spec }: StorageCluster, { command, storage, source, flags
     port: PORTS.http,
     cacert: spec.tls.http === 'Disabled' ? undefined : `${SECRETS_PATH}/ca/ca.crt`,
     'token-file': `${SECRETS_PATH}/admin/${SECRET_KEYS.admin}`,
-    ...(s3 && { endpoint: s3.endpoint, region: s3.region, credentials: `${SECRETS_PATH}/s3` }),
+    ...(s3 && { endpoint: s3.endpoint, region: s3.region }),
+    credentials: s3?.credentialsSecret === undefined ? undefined : `${SECRETS_PATH}/s3`,
     keys: encryptionSecret === undefined ? undefined : `${SECRETS_PATH}/keys`,
   };
   const options = Object.entries(all).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
@@ -148,8 +151,10 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, task: Task): J
   const environment = {
     ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(task.storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
+    ...identityEnvironment(task.storage),
   };
   return {
+    serviceAccountName: task.storage.serviceAccountName ?? pod.serviceAccountName,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext,
@@ -184,13 +189,6 @@ function proxyEnvironment({ storage }: Task): readonly JsonObject[] {
   return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
 }
 
-interface Mount {
-  readonly name: string;
-  readonly mountPath: string;
-  readonly readOnly: true | undefined;
-  readonly source: JsonObject;
-}
-
 function mountsOf({ metadata, spec }: StorageCluster, { storage, command }: Task): readonly Mount[] {
   const { s3, volume, encryptionSecret } = storage;
   const secrets = {
@@ -210,7 +208,7 @@ function mountsOf({ metadata, spec }: StorageCluster, { storage, command }: Task
     }));
   const readOnly = command === 'seed' ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  return mounts;
+  return [...mounts, ...identityMounts(storage)];
 }
 
 /** If the archiver of the source still runs, its volume may only be available on its node. */

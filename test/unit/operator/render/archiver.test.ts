@@ -46,3 +46,33 @@ test('the egress policies in the docs select the members and the archiver', () =
   expect(members.metadata?.labels).not.toMatchObject(own!);
   expect(field(archiver, 'template.metadata.labels')).toMatchObject({ ...all, ...own });
 });
+
+/** The examples of the guide, with their defaults. */
+const [withRole, withToken] = [
+  ...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/```yaml(\nstorage:\n  serviceAccountName.*?)```/gs),
+].map(([, yaml = '']) => rendered(field(loadAll(yaml)[0], 'storage') as ArchiveStorage));
+
+test('with IRSA or Pod Identity, only the archiver gets the service account, and no keys', () => {
+  const pod = field(withRole?.archiver, 'template.spec');
+  expect(pod).toMatchObject({ serviceAccountName: 'orders-archiver', automountServiceAccountToken: false });
+  expect(JSON.stringify(pod)).not.toMatch(/--credentials|AWS_/);
+  expect(JSON.stringify(withRole?.members)).not.toContain('orders-archiver');
+});
+
+test('with webIdentity, the archiver gets a token for STS, and the variables that name it', () => {
+  const pod = field(withToken?.archiver, 'template.spec');
+  const env = field(pod, 'containers.0.env') as { name: string; value: string }[];
+  expect(Object.fromEntries(env.map(({ name, value }) => [name, value]))).toMatchObject({
+    AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/backups',
+    AWS_WEB_IDENTITY_TOKEN_FILE: '/etc/quorate/identity/token',
+    AWS_ENDPOINT_URL_STS: 'https://sts.example.com',
+    NODE_EXTRA_CA_CERTS: '/etc/quorate/s3-ca/ca.crt',
+  });
+  expect(field(pod, 'containers.0.volumeMounts')).toContainEqual({
+    name: 'identity',
+    mountPath: '/etc/quorate/identity',
+    readOnly: true,
+  });
+  const serviceAccountToken = { audience: 'sts.amazonaws.com', expirationSeconds: 3600, path: 'token' };
+  expect(field(pod, 'volumes')).toContainEqual({ name: 'identity', projected: { sources: [{ serviceAccountToken }] } });
+});
