@@ -125,6 +125,11 @@ podLabels: {}
 # -- PriorityClass of the operator's pods.
 priorityClassName: ''
 
+# -- Labels of all objects of the chart. For those of a cluster, see `spec.inheritedMetadata`.
+commonLabels: {}
+# -- Annotations of all objects of the chart.
+commonAnnotations: {}
+
 # -- Name of the application in labels and object names, instead of `quorate`.
 nameOverride: ''
 # -- Name for the chart's objects, instead of the release name.

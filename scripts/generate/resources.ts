@@ -25,8 +25,9 @@ function toYaml(value: unknown): string {
  * it would delete all StorageClusters.
  */
 function chartTemplate(definition: JsonObject): string {
-  const metadata = { ...(definition['metadata'] as JsonObject), annotations: { 'helm.sh/resource-policy': 'keep' } };
-  return `{{- if .Values.crds.install }}\n${yamlHeader}${toYaml({ ...definition, metadata })}{{- end }}\n`;
+  const metadata = '  {{- include "quorate.metadata" (list $ dict (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}';
+  const text = toYaml(definition).replace(/^spec:$/m, (line) => `${metadata}\n${line}`);
+  return `{{- if .Values.crds.install }}\n${yamlHeader}${text}{{- end }}\n`;
 }
 
 interface SchemaNode {

@@ -71,13 +71,35 @@ export const serviceField = field(
         "DNS names and IP addresses at which clients outside of Kubernetes reach either Service. They are added to the members' certificates.",
         { listType: 'set' },
       ),
-      leader: field(exposureSchema.optional(), 'The Service <name>-leader. It inherits nothing from the main Service.', {
+      ipFamilyPolicy: field(
+        z.enum(['SingleStack', 'PreferDualStack', 'RequireDualStack']).optional(),
+        'Whether all Services of the cluster have addresses of both IP families. To go back to one, set SingleStack.',
+      ),
+      ipFamilies: field(
+        z
+          .array(z.enum(['IPv4', 'IPv6']))
+          .min(1)
+          .max(2)
+          .optional(),
+        'The IP families of all Services of the cluster. Kubernetes allows no change of the first one.',
+        { listType: 'atomic' },
+      ),
+      leader: field(exposureSchema.optional(), 'The Service <name>-leader. It inherits only the IP families.', {
         rules: exposureRules,
       }),
     })
     .optional(),
   'The Service <name>, to which applications connect. A change restarts no member.',
-  { rules: exposureRules },
+  {
+    rules: [
+      ...exposureRules,
+      {
+        rule: "!has(self.ipFamilies) || size(self.ipFamilies) == 1 || self.ipFamilies[0] != self.ipFamilies[1] && has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack'",
+        message: 'two ipFamilies must differ, and need the ipFamilyPolicy PreferDualStack or RequireDualStack',
+        fieldPath: '.ipFamilies',
+      },
+    ],
+  },
 );
 
 const selectorSchema = z.object({

@@ -112,6 +112,13 @@ export const nodeSettings = z.strictObject({
   tlsFolder: file()
     .optional()
     .describe('folder with tls.crt, tls.key, ca.crt and optionally modes.yaml; omit it to run without TLS'),
+  clientCaFile: file().optional().describe('file with the CAs of the certificates of Redis clients; requires tlsFolder'),
+  clientCertificates: z
+    .enum(['Optional', 'Required', 'RequiredExceptLocal'])
+    .optional()
+    .describe(
+      'with clientCaFile: Optional (the default), Required, or RequiredExceptLocal, which exempts clients that connect from the address that they connect to',
+    ),
   usersFile: file().optional().describe('file with further users, in the format of a Redis ACL file; requires a client password'),
   logLevel,
   protocol: z

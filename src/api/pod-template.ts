@@ -1,8 +1,9 @@
 /**
- * The part of the pods that users can change. Settings that could violate our safety rules do not exist here: containers,
- * volumes, the root user, and our own labels and annotations.
+ * The part of the pods that users can change. Settings that could violate our safety rules do not exist here: our own
+ * containers and volumes, the root user, and our own labels and annotations.
  */
 import * as z from 'zod';
+import { podExtensionFields, podExtensionRules } from './pod-extensions.ts';
 import { bytes, cpu } from './quantity-field.ts';
 import { field } from './schema.ts';
 import type { ValidationRule } from './schema.ts';
@@ -140,9 +141,10 @@ export const podSpecSchema = z.object({
     'Seconds that a pod has to transfer leadership and finish open calls before it is killed.',
     { format: 'int64' },
   ),
+  ...podExtensionFields,
 });
 
 export const podTemplateSchema = z.object({
   metadata: field(metadataSchema.prefault({}), 'Labels and annotations that are added to the pods.'),
-  spec: field(podSpecSchema.prefault({}), "The part of the pod's spec that you can change."),
+  spec: field(podSpecSchema.prefault({}), "The part of the pod's spec that you can change.", { rules: podExtensionRules }),
 });

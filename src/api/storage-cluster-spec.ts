@@ -9,6 +9,7 @@ import { PROTOCOL_CHOICE, PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import { READ_MODES, REPLICAS_TO_ACK_MAX, SCRIPT_SECONDS_MAX } from './constants.ts';
 import { evictionField, evictionRules } from './eviction-field.ts';
 import { clusterId } from './identity.ts';
+import { inheritedMetadataField } from './inherited-metadata.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';
 import { networkPolicyField, serviceField } from './network.ts';
 import { podTemplateSchema } from './pod-template.ts';
@@ -18,7 +19,7 @@ import type { DeepReadonly, ValidationRule } from './schema.ts';
 import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTES_PER_DATA_BYTE } from './sizing.ts';
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
 import { tlsSpec } from './tls.ts';
-import { previousPasswordSecondsField, usersField } from './user-fields.ts';
+import { passwordSecretRefField, previousPasswordSecondsField, usersField } from './user-fields.ts';
 import { autoscaleField } from './autoscale.ts';
 import { disruptionsMaxField, shardsField } from './sharding-fields.ts';
 
@@ -141,6 +142,11 @@ const specRules: readonly ValidationRule[] = [
     message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard',
     reason: 'FieldValueForbidden',
     fieldPath: '.autoscale.shardsMax',
+  },
+  {
+    rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled',
+    message: 'auth.passwordSecretRef requires auth.enabled',
+    fieldPath: '.auth.passwordSecretRef',
   },
   {
     rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled',
@@ -272,6 +278,9 @@ export const storageClusterSpecSchema = field(
                 ],
               },
             ),
+            passwordSecretRef: passwordSecretRefField(
+              'Where the password of the default user is. The operator copies it into the Secret <name>-client; by default, it generates one there. Changes restart no pods.',
+            ),
             previousPasswordSeconds: previousPasswordSecondsField,
           })
           .prefault({}),
@@ -339,6 +348,7 @@ export const storageClusterSpecSchema = field(
         { format: 'int32' },
       ),
       eviction: evictionField,
+      inheritedMetadata: inheritedMetadataField,
       podTemplate: field(podTemplateSchema.prefault({}), "Changes to the operator's template for the members' pods."),
     })
     .refine((spec) => spec.version !== undefined || spec.image !== undefined, {

@@ -7,6 +7,8 @@ import { printableText } from './untrusted.ts';
 export const TLS_MODES = ['Disabled', 'AcceptBoth', 'Require'] as const;
 export type TlsMode = (typeof TLS_MODES)[number];
 
+export const CLIENT_CERTIFICATE_MODES = ['Optional', 'Required'] as const;
+
 export const tlsModes = z.object({
   clients: field(
     z.enum(TLS_MODES).default('AcceptBoth'),
@@ -41,6 +43,14 @@ export const tlsSpec = field(
         'Secret with your own certificate, with the keys tls.crt, tls.key and ca.crt. The certificate must be valid for *.<name>-members.<namespace>.svc, both as a server and as a client.',
       ),
       issuerRef: field(issuerRef.optional(), 'The cert-manager issuer from which the operator requests the certificate.'),
+      clientCASecretName: field(
+        objectName().optional(),
+        'Secret whose key ca.crt has the certificate authorities for Redis clients. A client whose certificate has the name of a user as its common name needs no password. Setting it restarts the members; changing the content of the Secret does not.',
+      ),
+      clientCertificates: field(
+        z.enum(CLIENT_CERTIFICATE_MODES).optional(),
+        'With clientCASecretName: whether Redis clients need a certificate; Optional by default. Connections from inside the pod, such as those of kubectl quorate, never do. A change restarts the members.',
+      ),
       caOverlapSeconds: field(
         z.int().min(0).max(2_592_000).default(3600),
         'Seconds that applications have to load a new certificate authority from the Secret <name>-ca before the members use it.',
@@ -48,12 +58,22 @@ export const tlsSpec = field(
       ),
     })
     .prefault({}),
-  'Encryption of connections. Without secretName and issuerRef, the operator runs a certificate authority for this cluster. Changes need no restart.',
+  'Encryption of connections. Without secretName and issuerRef, the operator runs a certificate authority for this cluster. Only the settings for client certificates need a restart.',
   {
     rules: [
       {
         rule: '!has(self.secretName) || !has(self.issuerRef)',
         message: 'set either tls.secretName or tls.issuerRef, but not both',
+      },
+      {
+        rule: "!has(self.clientCASecretName) || self.clients != 'Disabled'",
+        message: 'tls.clientCASecretName requires tls.clients to be AcceptBoth or Require',
+        fieldPath: '.clientCASecretName',
+      },
+      {
+        rule: "!has(self.clientCertificates) || has(self.clientCASecretName) && (self.clientCertificates == 'Optional' || self.clients == 'Require')",
+        message: 'tls.clientCertificates requires tls.clientCASecretName, and Required also needs tls.clients: Require',
+        fieldPath: '.clientCertificates',
       },
     ],
   },
@@ -65,6 +85,10 @@ export const tlsStatus = field(
       clients: field(z.enum(TLS_MODES), 'Mode for Redis clients.'),
       members: field(z.enum(TLS_MODES), 'Mode between members.'),
       http: field(z.enum(TLS_MODES), 'Mode for HTTP.'),
+      clientCertificates: field(
+        z.enum(CLIENT_CERTIFICATE_MODES).optional(),
+        'Whether Redis clients may or must have a certificate.',
+      ),
       source: field(z.enum(['Operator', 'Secret', 'Issuer']), 'Where the certificate came from.'),
       expiresAt: field(z.string().max(64), 'When the certificate expires.', { format: 'date-time' }),
     })
@@ -82,5 +106,7 @@ export const nodeTls = z.object({
   problem: printableText.nullable(),
   /** Open connections of Redis clients without TLS. */
   plainTextClients: z.number(),
+  /** Absent if Redis clients aren't asked for a certificate. */
+  clientCertificates: z.enum(CLIENT_CERTIFICATE_MODES).optional(),
 });
 export type NodeTls = Readonly<z.output<typeof nodeTls>>;

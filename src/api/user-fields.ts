@@ -8,6 +8,23 @@ export const USERS_MAX = 64;
 export const USER_STATUSES_MAX = 256;
 export const PREVIOUS_PASSWORD_SECONDS = 3600;
 
+export const passwordSecretRefField = (description: string) =>
+  field(
+    z
+      .object({
+        name: field(
+          z
+            .string()
+            .max(253)
+            .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/),
+          'Name of a Secret in the same namespace.',
+        ),
+        key: field(z.string().min(1).max(253).default('password'), 'Key of the password in that Secret.'),
+      })
+      .optional(),
+    description,
+  );
+
 const userSchema = z.object({
   name: field(
     z
@@ -26,19 +43,7 @@ const userSchema = z.object({
     z.string().max(4096),
     'Permissions as Redis ACL rules, such as "~cart:* +@all -@dangerous". Everything else is denied. Passwords are not allowed here.',
   ),
-  passwordSecretRef: field(
-    z
-      .object({
-        name: field(
-          z
-            .string()
-            .max(253)
-            .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/),
-          'Name of a Secret in the same namespace.',
-        ),
-        key: field(z.string().min(1).max(253).default('password'), 'Key of the password in that Secret.'),
-      })
-      .optional(),
+  passwordSecretRef: passwordSecretRefField(
     'Where the password is. By default, the operator generates one in the Secret <name>-password-<user>.',
   ),
 });

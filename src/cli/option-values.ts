@@ -41,14 +41,22 @@ export function byteCount(text: string): number {
 
 /** The text of a file with certificates. */
 export function certificateFile(path: string): string {
+  return pemFile(path, '-----BEGIN CERTIFICATE-----', 'certificates');
+}
+
+export function keyFile(path: string): string {
+  return pemFile(path, 'PRIVATE KEY-----', 'a private key');
+}
+
+function pemFile(path: string, marker: string, content: string): string {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     throw new InvalidArgumentError(`${errorMessage(error)}.`);
   }
-  if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
-  throw new InvalidArgumentError('Expected a file with certificates in PEM format.');
+  if (text.includes(marker)) return text;
+  throw new InvalidArgumentError(`Expected a file with ${content} in PEM format.`);
 }
 
 export const portNumber = wholeNumber(0, 65_535);

@@ -17,6 +17,8 @@ import { EVICTION_POLICIES } from '../base/eviction-policy.ts';
 import { anotherDatabase, anotherPrefix, dataLimitOf, evictionOf, memorySize } from './cache-options.ts';
 import type { CacheOptions } from './cache-options.ts';
 import { byteCount, wholeNumber } from './option-values.ts';
+import { tlsSettingsOf } from './serve-tls.ts';
+import type { TlsOptions } from './serve-tls.ts';
 import { LocalStore } from '../standalone/local-store.ts';
 import type { ReadyStore, StoreSettings } from '../standalone/local-store.ts';
 import { isLoopback } from '../standalone/ports.ts';
@@ -42,7 +44,7 @@ Examples:
   quorate serve --members 3      a local cluster on the ports 6379 to 6381
   quorate serve --bind 0.0.0.0 --requirepass PASSWORD --join db-1:6379 --secret-file cluster-secret`;
 
-interface ServeOptions extends CacheOptions {
+interface ServeOptions extends CacheOptions, TlsOptions {
   readonly port: number;
   readonly bind: string;
   readonly dir: string;
@@ -72,6 +74,14 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .addOption(DIR)
     .option('--requirepass <PASSWORD>', 'password of the clients')
     .option('--protected-mode <yes|no>', 'with no, other hosts may connect without a password', oneOf('yes', 'no'), 'yes')
+    .option('--tls-cert-file <FILE>', 'certificate of the server; clients must then use TLS')
+    .option('--tls-key-file <FILE>', 'private key of that certificate')
+    .option('--tls-ca-cert-file <FILE>', "authorities of that certificate and of the clients'")
+    .option(
+      '--tls-auth-clients <yes|no|optional>',
+      'whether Redis clients need a certificate (default: yes)',
+      oneOf('yes', 'no', 'optional'),
+    )
     .option('--members <COUNT>', 'members on this machine (default: those in the folder, or 1)', wholeNumber(1, MEMBERS_MAX))
     .option('--join <HOST[:PORT]>', 'join the cluster of the member with this Redis address', redisAddress)
     .option('--secret-file <FILE>', 'copy of the file cluster-secret in the folder of that member')
@@ -172,6 +182,7 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     memberCount,
     secret: folder.keepSecret(secret),
     passwordFile: options.requirepass ? folder.write('client-password', options.requirepass) : null,
+    tls: tlsSettingsOf(options, folder),
     bind: options.bind,
     ports: {
       client: options.port,

@@ -64,9 +64,10 @@ export async function openTunnel(server: ApiServer, namespace: string, pod: Pod,
   throw await refusalOf(server, path, query, namespace, name, port);
 }
 
+/** Like port forwarding, it connects from the address of the pod. */
 function openDirect(host: string, port: number, name: string): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, noDelay: true });
+    const socket = connect({ host, port, localAddress: host, noDelay: true });
     const fail = (error: Error): void => reject(unreachable(name, port, error.message));
     socket.once('error', fail);
     socket.once('connect', () => {

@@ -37,7 +37,14 @@ export function parseNodeConfig(text: string): Result<NodeConfig, string> {
 }
 
 /** An empty variable is a mistake here: without `clientPasswordFile`, clients need no password (rule S19). */
-const SECRET_FILES: readonly NodeSettingKey[] = ['peerSecretFile', 'adminTokenFile', 'clientPasswordFile', 'tlsFolder'];
+const SECRET_FILES: readonly NodeSettingKey[] = [
+  'peerSecretFile',
+  'adminTokenFile',
+  'clientPasswordFile',
+  'tlsFolder',
+  'clientCaFile',
+  'clientCertificates',
+];
 
 /** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
 export function nodeConfigFromEnvironment(environment: Environment): Result<NodeConfig, string> {
@@ -82,6 +89,8 @@ export function configuredInterfaces(config: NodeConfig): readonly InterfaceName
 
 /** Why this member can't serve its interfaces; null if it can. */
 export function interfaceProblem(config: NodeConfig): string | null {
+  if (config.clientCaFile && !config.tlsFolder) return 'clientCaFile requires tlsFolder';
+  if (config.clientCertificates && !config.clientCaFile) return 'clientCertificates requires clientCaFile';
   const [name] = configuredInterfaces(config);
   if (name === undefined) return null;
   if (config.shard !== 0) return `${name}Port requires shard 0, which has the data of this API (got ${config.shard})`;

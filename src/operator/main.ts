@@ -15,9 +15,8 @@ import type { Random } from '../base/random.ts';
 import { giveVolumesBack } from './execute/volumes.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
-import type { KubernetesApi, KubernetesTransport, Resource } from '../kubernetes/api.ts';
+import type { KubernetesApi, KubernetesObject, KubernetesTransport, Resource } from '../kubernetes/api.ts';
 import type { ObjectCache, StoredObject, ObjectChange } from '../kubernetes/object-store.ts';
-import { KubernetesClient } from '../kubernetes/client.ts';
 import { kubeConfigCredentials } from '../kubernetes/credentials.ts';
 import { loadKubeConfig } from '../kubernetes/load-kube-config.ts';
 import { ApiEventRecorder } from '../kubernetes/events.ts';
@@ -56,6 +55,7 @@ import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';
 import { shardViews } from './shards/views.ts';
 import { operatorServer } from './server.ts';
+import { InheritanceReconciler, InheritingClient } from './inherited-metadata.ts';
 import { WritesInFlight } from './writes-in-flight.ts';
 import { listen } from '../system/listen.ts';
 
@@ -131,6 +131,9 @@ export class Operator {
   /** Clusters are managed even if these never complete, for example because the CRDs of backups are missing. */
   readonly #optionalReflectors: RunningReflector[] = [];
   readonly #backups: WorkQueue | null;
+  readonly #inheritance: WorkQueue;
+  /** The caches of all objects that the operator generates and can patch. */
+  readonly #children = new Map<Resource<KubernetesObject>, ObjectCache<StoredObject>>();
   readonly #elector: LeaseElector;
   readonly #caches: OperatorCaches;
   readonly #gonePods: PodDeletionNotifier;
@@ -147,12 +150,15 @@ export class Operator {
     const metrics = registerOperatorMetrics(parts.registry);
     this.#writes = new WritesInFlight(clock);
     const nodes = this.#writes.nodes(parts.nodes);
-    this.#api = new KubernetesClient({
-      transport: this.#writes.transport(parts.transport),
-      clock,
-      random: random.split(),
-      observeCall: metrics.observeCall,
-    });
+    this.#api = new InheritingClient(
+      {
+        transport: this.#writes.transport(parts.transport),
+        clock,
+        random: random.split(),
+        observeCall: metrics.observeCall,
+      },
+      (namespace, name) => this.#caches.clusters.get(namespace, name)?.spec,
+    );
     this.#queue = this.#makeQueue((key, signal) => this.#work(key, signal), metrics);
     this.#claimDeletions = this.#makeQueue((key, signal) => this.#reconciler.retainVolumes(clusterKeyOf(key), signal));
     this.#gonePods = new PodDeletionNotifier({
@@ -209,6 +215,15 @@ export class Operator {
       metrics: new ReconcileCounters(registry),
       operatorName: `${namespace}/${name}`,
     });
+    const inheritance = new InheritanceReconciler({
+      api: this.#api,
+      caches: this.#caches,
+      watched: this.#children,
+      clock,
+      events,
+      operatorName: `${namespace}/${name}`,
+    });
+    this.#inheritance = this.#makeQueue((key, signal) => inheritance.reconcile(clusterKeyOf(key), signal));
     registerPartMetrics(registry, {
       clock,
       elector: this.#elector,
@@ -271,7 +286,7 @@ export class Operator {
     const synced = Promise.all(this.#reflectors.map((reflector) => reflector.untilSynced()));
     if ((await Promise.race([synced, aborted])) === 'aborted') return;
     for (const { metadata } of this.#caches.clusters.all()) this.#wake(metadata.namespace ?? '', metadata.name);
-    const queues = [this.#claimDeletions, this.#queue, this.#backups].filter((queue) => queue !== null);
+    const queues = [this.#claimDeletions, this.#queue, this.#backups, this.#inheritance].filter((queue) => queue !== null);
     for (const queue of queues) queue.start();
     await aborted;
     const reason = new LeaseLostError('the lease was lost, or the operator is stopping');
@@ -336,6 +351,7 @@ export class Operator {
   #wake(namespace: string, clusterName: string | null): void {
     if (clusterName === null) return;
     this.#backups?.add(`${namespace}/${clusterName}`);
+    this.#inheritance.add(`${namespace}/${clusterName}`);
     if (!this.#queue.add(`${namespace}/${clusterName}`)) {
       this.#parts.log.error(
         { event: 'queue-full', namespace, name: clusterName },
@@ -370,7 +386,9 @@ export class Operator {
       });
     });
     reflectors.push(...parts);
-    return joinedCache(parts);
+    const cache = joinedCache(parts);
+    if (resource.group !== GROUP || resource.kind === STORAGE_SHARDS.kind) this.#children.set(resource, cache);
+    return cache;
   }
 }
 

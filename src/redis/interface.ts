@@ -68,6 +68,7 @@ export class RedisInterface implements Interface {
       limits: config.limits,
       copies: this.#copies,
       tlsGate: tls?.gates.clients,
+      clientCertificates: config.clientCertificates,
       expectWork: (ms) => node.serving?.watchdog.expect(ms),
       passwords: this.#passwords,
       clock,

@@ -130,6 +130,8 @@ function openTls({ config, log }: RunNodeParts): Result<MemberTls | undefined, s
   const configuredAddressOf = resolverOf(config, sameAddress);
   return MemberTls.open({
     folder: config.tlsFolder,
+    clientCaFile: config.clientCaFile,
+    requiresCertificates: (config.clientCertificates ?? 'Optional') !== 'Optional',
     clock: systemClock,
     hostOf: (member) => configuredAddressOf(member)?.host ?? null,
     onLoaded: ({ revision, modes, expiresAtMs }) =>

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { NodeSettings } from '../api/node-settings.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
@@ -27,6 +28,7 @@ export interface StoreSettings {
   readonly folder: StoreFolder;
   readonly secret: string;
   readonly passwordFile: string | null;
+  readonly tls?: Pick<NodeSettings, 'tlsFolder' | 'clientCaFile' | 'clientCertificates'> | undefined;
   readonly bind: string;
   /** Of the first member; each further one uses the next. */
   readonly ports: ChosenPorts;
@@ -98,6 +100,8 @@ export class LocalStore {
     this.#membership = new Membership(settings.secret);
     const flags = [
       ...(settings.passwordFile === null ? [] : ['--requirepass']),
+      ...(settings.tls ? ['--tls-cert-file'] : []),
+      ...(settings.tls?.clientCertificates === 'Required' ? ['--tls-auth-clients'] : []),
       ...(settings.ports.s3 === undefined ? [] : ['--s3-port']),
       ...(settings.ports.cluster === undefined ? [] : ['--cluster-port']),
       ...(settings.ports.sentinel === undefined ? [] : ['--sentinel-port']),
@@ -240,6 +244,7 @@ export class LocalStore {
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
         ...{ sentinelPort: ports.sentinel, replicaPort: ports.replica, sentinelMasterNames: this.#settings.sentinelMasterNames },
         ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
+        ...this.#settings.tls,
         ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };
       folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);

@@ -1,7 +1,7 @@
 /** The folder of `quorate serve`: one data folder and one configuration file for each local member, the secrets, and addresses. */
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { renameSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
+import { readlinkSync, renameSync, rmdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { readSecret } from '../member/secrets.ts';
@@ -75,6 +75,19 @@ export class StoreFolder {
 
   saveAddresses(addresses: readonly SavedAddress[]): void {
     replaceFile(this.#addressFile, `${JSON.stringify(addresses, null, 2)}\n`);
+  }
+
+  /** Makes a folder with links to files, by their new names. Returns its path. */
+  link(name: string, targets: Readonly<Record<string, string>>): string {
+    const folder = join(this.path, name);
+    mkdirSync(folder, { recursive: true });
+    for (const [file, target] of Object.entries(targets)) {
+      const path = join(folder, file);
+      if (existsSync(path) && readlinkSync(path) === target) continue;
+      rmSync(path, { force: true });
+      symlinkSync(target, path);
+    }
+    return folder;
   }
 
   /** Returns the path of the file. */

@@ -70,6 +70,23 @@ export const SESSIONS: readonly Session[] = [
     headings: ['Change the password'],
     test: CLUSTER_PAGES,
   },
+  {
+    name: 'platform rules',
+    page: 'docs/guides/platform.md',
+    headings: [
+      'Label every object',
+      'Use your own password Secret',
+      'Add variables, volumes and containers',
+      'Serve IPv4 and IPv6',
+    ],
+    test: 'test/pages/platform.test.ts',
+  },
+  {
+    name: 'client certificates',
+    page: 'docs/guides/tls.md',
+    headings: ['Client certificates'],
+    test: 'test/pages/platform.test.ts',
+  },
   { name: 'monitoring', page: 'docs/guides/monitor.md', headings: ['Look at a cluster'], test: CLUSTER_PAGES },
   { name: 'what blocks', page: 'docs/reference/gates.md', headings: ['Gates'], test: CLUSTER_PAGES },
   {

@@ -28,6 +28,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
+{{/* The labels and annotations of an object. Takes the root context, and optionally further labels and further annotations. */}}
+{{- define "quorate.metadata" -}}
+{{- $root := first . -}}
+{{- $further := concat (rest .) (list dict dict) -}}
+labels:
+  {{- merge dict (index $further 0 | default dict) (include "quorate.labels" $root | fromYaml) ($root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
+{{- with merge dict (index $further 1 | default dict) ($root.Values.commonAnnotations | default dict) }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
 {{- define "quorate.serviceAccountName" -}}
 {{- if .Values.serviceAccount.name -}}
 {{- .Values.serviceAccount.name -}}

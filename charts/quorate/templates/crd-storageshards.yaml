@@ -4,8 +4,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: storageshards.quorate.io
-  annotations:
-    helm.sh/resource-policy: keep
+  {{- include "quorate.metadata" (list $ dict (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 spec:
   group: quorate.io
   names:

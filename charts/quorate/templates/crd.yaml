@@ -4,8 +4,7 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: storageclusters.quorate.io
-  annotations:
-    helm.sh/resource-policy: keep
+  {{- include "quorate.metadata" (list $ dict (dict "helm.sh/resource-policy" "keep")) | nindent 2 }}
 spec:
   group: quorate.io
   names:
@@ -372,6 +371,25 @@ spec:
                             auth.enabled cannot be changed: during the rollout, some members would require a password and others
                             would not
                           reason: FieldValueForbidden
+                    passwordSecretRef:
+                      description: >-
+                        Where the password of the default user is. The operator copies it into the Secret <name>-client; by
+                        default, it generates one there. Changes restart no pods.
+                      type: object
+                      properties:
+                        name:
+                          description: Name of a Secret in the same namespace.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$
+                        key:
+                          description: Key of the password in that Secret.
+                          type: string
+                          default: password
+                          minLength: 1
+                          maxLength: 253
+                      required:
+                        - name
                     previousPasswordSeconds:
                       description: >-
                         Seconds for which the previous password of a user stays valid after its binding got a new one; 3600 by
@@ -551,8 +569,28 @@ spec:
                         maxLength: 253
                         pattern: ^(([*][.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*|([0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4})$
                       x-kubernetes-list-type: set
+                    ipFamilyPolicy:
+                      description: >-
+                        Whether all Services of the cluster have addresses of both IP families. To go back to one, set
+                        SingleStack.
+                      type: string
+                      enum:
+                        - SingleStack
+                        - PreferDualStack
+                        - RequireDualStack
+                    ipFamilies:
+                      description: The IP families of all Services of the cluster. Kubernetes allows no change of the first one.
+                      type: array
+                      minItems: 1
+                      maxItems: 2
+                      items:
+                        type: string
+                        enum:
+                          - IPv4
+                          - IPv6
+                      x-kubernetes-list-type: atomic
                     leader:
-                      description: The Service <name>-leader. It inherits nothing from the main Service.
+                      description: The Service <name>-leader. It inherits only the IP families.
                       type: object
                       properties:
                         type:
@@ -643,6 +681,11 @@ spec:
                     - rule: '!has(self.loadBalancerSourceRanges) || has(self.type) && self.type in [''LoadBalancer'']'
                       message: loadBalancerSourceRanges needs the type LoadBalancer
                       fieldPath: .loadBalancerSourceRanges
+                    - rule: >-
+                        !has(self.ipFamilies) || size(self.ipFamilies) == 1 || self.ipFamilies[0] != self.ipFamilies[1] &&
+                        has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack'
+                      message: two ipFamilies must differ, and need the ipFamilyPolicy PreferDualStack or RequireDualStack
+                      fieldPath: .ipFamilies
                 networkPolicy:
                   description: Who can connect to the members.
                   type: object
@@ -900,7 +943,7 @@ spec:
                 tls:
                   description: >-
                     Encryption of connections. Without secretName and issuerRef, the operator runs a certificate authority for
-                    this cluster. Changes need no restart.
+                    this cluster. Only the settings for client certificates need a restart.
                   type: object
                   default:
                     clients: AcceptBoth
@@ -969,6 +1012,22 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       required:
                         - name
+                    clientCASecretName:
+                      description: >-
+                        Secret whose key ca.crt has the certificate authorities for Redis clients. A client whose certificate has
+                        the name of a user as its common name needs no password. Setting it restarts the members; changing the
+                        content of the Secret does not.
+                      type: string
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    clientCertificates:
+                      description: >-
+                        With clientCASecretName: whether Redis clients need a certificate; Optional by default. Connections from
+                        inside the pod, such as those of kubectl quorate, never do. A change restarts the members.
+                      type: string
+                      enum:
+                        - Optional
+                        - Required
                     caOverlapSeconds:
                       description: >-
                         Seconds that applications have to load a new certificate authority from the Secret <name>-ca before the
@@ -981,6 +1040,14 @@ spec:
                   x-kubernetes-validations:
                     - rule: '!has(self.secretName) || !has(self.issuerRef)'
                       message: set either tls.secretName or tls.issuerRef, but not both
+                    - rule: '!has(self.clientCASecretName) || self.clients != ''Disabled'''
+                      message: tls.clientCASecretName requires tls.clients to be AcceptBoth or Require
+                      fieldPath: .clientCASecretName
+                    - rule: >-
+                        !has(self.clientCertificates) || has(self.clientCASecretName) && (self.clientCertificates == 'Optional' ||
+                        self.clients == 'Require')
+                      message: 'tls.clientCertificates requires tls.clientCASecretName, and Required also needs tls.clients: Require'
+                      fieldPath: .clientCertificates
                 adoptClusterId:
                   description: >-
                     ID of a deleted cluster whose volumes this StorageCluster reuses. It is in status.clusterId of the deleted
@@ -1389,6 +1456,55 @@ spec:
                       x-kubernetes-list-type: atomic
                   required:
                     - policy
+                inheritedMetadata:
+                  description: >-
+                    Labels and annotations for every object that the operator generates, including pods, claims and Secrets. A
+                    change restarts no member. Those in spec.podTemplate and spec.service take precedence.
+                  type: object
+                  properties:
+                    labels:
+                      description: Labels of all objects.
+                      type: object
+                      maxProperties: 64
+                      additionalProperties:
+                        type: string
+                        maxLength: 63
+                        pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: >-
+                            each key must be a name of at most 63 letters, digits and "-_.", with an optional prefix such as
+                            example.com/
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                          message: >-
+                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
+                            pod-template-hash are reserved for the operator and for Kubernetes
+                          reason: FieldValueForbidden
+                    annotations:
+                      description: Annotations of all objects.
+                      type: object
+                      maxProperties: 64
+                      additionalProperties:
+                        type: string
+                        maxLength: 2048
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: >-
+                            each key must be a name of at most 63 letters, digits and "-_.", with an optional prefix such as
+                            example.com/
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                          message: >-
+                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
+                            pod-template-hash are reserved for the operator and for Kubernetes
+                          reason: FieldValueForbidden
                 podTemplate:
                   description: Changes to the operator's template for the members' pods.
                   type: object
@@ -1676,6 +1792,546 @@ spec:
                           minimum: 5
                           maximum: 3600
                           format: int64
+                        env:
+                          description: Additional environment variables of the members and the archiver.
+                          type: array
+                          maxItems: 64
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: Name of the variable.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                x-kubernetes-validations:
+                                  - rule: self == 'QUORATE_LOG_LEVEL' || !self.matches('^(QUORATE_.*|NODE_OPTIONS|MALLOC_.*)$')
+                                    message: >-
+                                      NODE_OPTIONS, MALLOC_* and QUORATE_* are reserved for the operator, except for
+                                      QUORATE_LOG_LEVEL
+                                    reason: FieldValueForbidden
+                              value:
+                                description: Value of the variable.
+                                type: string
+                              valueFrom:
+                                description: Source of its value, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                        volumes:
+                          description: Additional volumes of the pods.
+                          type: array
+                          maxItems: 16
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: Name of the volume.
+                                type: string
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                x-kubernetes-validations:
+                                  - rule: >-
+                                      !(self in ['data', 'tls', 'client', 'admin', 'peer', 'acl', 'client-ca', 'etcd-client-ca',
+                                      'archive', 'ca', 'keys', 's3', 's3-ca'])
+                                    message: >-
+                                      the names data, tls, client, admin, peer, acl, client-ca, etcd-client-ca, archive, ca, keys,
+                                      s3, s3-ca are reserved for the operator
+                                    reason: FieldValueForbidden
+                              configMap:
+                                description: A ConfigMap, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              secret:
+                                description: A Secret, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              emptyDir:
+                                description: An empty folder, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              projected:
+                                description: Several sources in one folder, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              downwardAPI:
+                                description: Fields of the pod, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              csi:
+                                description: A volume of a CSI driver, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              persistentVolumeClaim:
+                                description: A claim that all pods share, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                            required:
+                              - name
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                        volumeMounts:
+                          description: Where the members and the archiver mount these volumes.
+                          type: array
+                          maxItems: 16
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: Name of a volume in podTemplate.spec.volumes. Sidecars can also read the volume data.
+                                type: string
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              mountPath:
+                                description: Absolute path in the container.
+                                type: string
+                                maxLength: 255
+                                pattern: ^[/]
+                                x-kubernetes-validations:
+                                  - rule: >-
+                                      !self.matches('^/+((data|archive|app|etc/+quorate|usr/+local/+bin)(/.*)?|(etc|usr|usr/+local)?/*)$')
+                                      && !self.matches('/[.][.]?(/|$)')
+                                    message: >-
+                                      the path must not be in or above /data, /archive, /app, /etc/quorate or /usr/local/bin, and
+                                      must not have . or .. as a part
+                                    reason: FieldValueForbidden
+                              subPath:
+                                description: Path in the volume; its root by default.
+                                type: string
+                                maxLength: 255
+                              readOnly:
+                                description: Whether the container can only read.
+                                type: boolean
+                            required:
+                              - name
+                              - mountPath
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - mountPath
+                        initContainers:
+                          description: Containers that run before each member and before the archiver.
+                          type: array
+                          maxItems: 8
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: Name of the container.
+                                type: string
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                x-kubernetes-validations:
+                                  - rule: '!(self in [''node'', ''archiver''])'
+                                    message: the names node and archiver are reserved for the operator
+                                    reason: FieldValueForbidden
+                              image:
+                                description: Image of the container.
+                                type: string
+                                minLength: 1
+                                maxLength: 512
+                              imagePullPolicy:
+                                description: Pull policy of the image.
+                                type: string
+                                enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                              command:
+                                description: Replaces the entrypoint of the image.
+                                type: array
+                                maxItems: 256
+                                items:
+                                  type: string
+                                x-kubernetes-list-type: atomic
+                              args:
+                                description: Arguments of the command.
+                                type: array
+                                maxItems: 256
+                                items:
+                                  type: string
+                                x-kubernetes-list-type: atomic
+                              workingDir:
+                                description: Working directory.
+                                type: string
+                                maxLength: 255
+                              env:
+                                description: Environment variables.
+                                type: array
+                                maxItems: 64
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: Name of the variable.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                    value:
+                                      description: Value of the variable.
+                                      type: string
+                                    valueFrom:
+                                      description: Source of its value, as in a pod.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - name
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                              envFrom:
+                                description: Sources of variables, as in a pod.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                              ports:
+                                description: Ports of the container.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  properties:
+                                    containerPort:
+                                      description: Number of the port.
+                                      type: integer
+                                      minimum: 1
+                                      maximum: 65535
+                                      format: int32
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381])'
+                                          message: >-
+                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381 are reserved for the
+                                            member
+                                          reason: FieldValueForbidden
+                                    name:
+                                      description: Name of the port.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 15
+                                      x-kubernetes-validations:
+                                        - rule: >-
+                                            !(self in ['client', 'cluster', 'peer', 'http', 's3', 'chunk', 'etcd', 'sentinel',
+                                            'replica'])
+                                          message: >-
+                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica are
+                                            reserved for the member
+                                          reason: FieldValueForbidden
+                                    protocol:
+                                      description: TCP by default.
+                                      type: string
+                                      enum:
+                                        - TCP
+                                        - UDP
+                                        - SCTP
+                                  required:
+                                    - containerPort
+                                x-kubernetes-list-type: atomic
+                              volumeMounts:
+                                description: Volumes of the container.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: Name of a volume in podTemplate.spec.volumes. Sidecars can also read the volume data.
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                    mountPath:
+                                      description: Absolute path in the container.
+                                      type: string
+                                      maxLength: 255
+                                      pattern: ^[/]
+                                    subPath:
+                                      description: Path in the volume; its root by default.
+                                      type: string
+                                      maxLength: 255
+                                    readOnly:
+                                      description: Whether the container can only read.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - mountPath
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - mountPath
+                              resources:
+                                description: Requests and limits, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              startupProbe:
+                                description: Startup probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              livenessProbe:
+                                description: Liveness probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              readinessProbe:
+                                description: Readiness probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              lifecycle:
+                                description: Hooks, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              securityContext:
+                                description: All other settings are those of the member, which pass the restricted Pod Security Standard.
+                                type: object
+                                properties:
+                                  runAsUser:
+                                    description: User ID; that of the member by default.
+                                    type: integer
+                                    minimum: 1
+                                    maximum: 2147483647
+                                    format: int64
+                                  runAsGroup:
+                                    description: Group ID; that of the member by default.
+                                    type: integer
+                                    minimum: 1
+                                    maximum: 2147483647
+                                    format: int64
+                                  readOnlyRootFilesystem:
+                                    description: True by default.
+                                    type: boolean
+                              restartPolicy:
+                                description: With Always, it starts before the member and keeps running.
+                                type: string
+                                enum:
+                                  - Always
+                            required:
+                              - name
+                              - image
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                        sidecars:
+                          description: >-
+                            Containers that run next to each member, but not next to the archiver. While one isn't ready, Services
+                            leave out its member.
+                          type: array
+                          maxItems: 8
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: Name of the container.
+                                type: string
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                x-kubernetes-validations:
+                                  - rule: '!(self in [''node'', ''archiver''])'
+                                    message: the names node and archiver are reserved for the operator
+                                    reason: FieldValueForbidden
+                              image:
+                                description: Image of the container.
+                                type: string
+                                minLength: 1
+                                maxLength: 512
+                              imagePullPolicy:
+                                description: Pull policy of the image.
+                                type: string
+                                enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                              command:
+                                description: Replaces the entrypoint of the image.
+                                type: array
+                                maxItems: 256
+                                items:
+                                  type: string
+                                x-kubernetes-list-type: atomic
+                              args:
+                                description: Arguments of the command.
+                                type: array
+                                maxItems: 256
+                                items:
+                                  type: string
+                                x-kubernetes-list-type: atomic
+                              workingDir:
+                                description: Working directory.
+                                type: string
+                                maxLength: 255
+                              env:
+                                description: Environment variables.
+                                type: array
+                                maxItems: 64
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: Name of the variable.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                    value:
+                                      description: Value of the variable.
+                                      type: string
+                                    valueFrom:
+                                      description: Source of its value, as in a pod.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                  required:
+                                    - name
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                              envFrom:
+                                description: Sources of variables, as in a pod.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                              ports:
+                                description: Ports of the container.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  properties:
+                                    containerPort:
+                                      description: Number of the port.
+                                      type: integer
+                                      minimum: 1
+                                      maximum: 65535
+                                      format: int32
+                                      x-kubernetes-validations:
+                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381])'
+                                          message: >-
+                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381 are reserved for the
+                                            member
+                                          reason: FieldValueForbidden
+                                    name:
+                                      description: Name of the port.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 15
+                                      x-kubernetes-validations:
+                                        - rule: >-
+                                            !(self in ['client', 'cluster', 'peer', 'http', 's3', 'chunk', 'etcd', 'sentinel',
+                                            'replica'])
+                                          message: >-
+                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica are
+                                            reserved for the member
+                                          reason: FieldValueForbidden
+                                    protocol:
+                                      description: TCP by default.
+                                      type: string
+                                      enum:
+                                        - TCP
+                                        - UDP
+                                        - SCTP
+                                  required:
+                                    - containerPort
+                                x-kubernetes-list-type: atomic
+                              volumeMounts:
+                                description: Volumes of the container.
+                                type: array
+                                maxItems: 16
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: Name of a volume in podTemplate.spec.volumes. Sidecars can also read the volume data.
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                    mountPath:
+                                      description: Absolute path in the container.
+                                      type: string
+                                      maxLength: 255
+                                      pattern: ^[/]
+                                    subPath:
+                                      description: Path in the volume; its root by default.
+                                      type: string
+                                      maxLength: 255
+                                    readOnly:
+                                      description: Whether the container can only read.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - mountPath
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - mountPath
+                              resources:
+                                description: Requests and limits, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              startupProbe:
+                                description: Startup probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              livenessProbe:
+                                description: Liveness probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              readinessProbe:
+                                description: Readiness probe, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              lifecycle:
+                                description: Hooks, as in a pod.
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              securityContext:
+                                description: All other settings are those of the member, which pass the restricted Pod Security Standard.
+                                type: object
+                                properties:
+                                  runAsUser:
+                                    description: User ID; that of the member by default.
+                                    type: integer
+                                    minimum: 1
+                                    maximum: 2147483647
+                                    format: int64
+                                  runAsGroup:
+                                    description: Group ID; that of the member by default.
+                                    type: integer
+                                    minimum: 1
+                                    maximum: 2147483647
+                                    format: int64
+                                  readOnlyRootFilesystem:
+                                    description: True by default.
+                                    type: boolean
+                            required:
+                              - name
+                              - image
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                      x-kubernetes-validations:
+                        - rule: >-
+                            !has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && self.volumes.exists(v, v.name
+                            == m.name))
+                          message: each mount must name a volume in podTemplate.spec.volumes
+                          fieldPath: .volumeMounts
+                        - rule: >-
+                            !has(self.initContainers) || self.initContainers.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m,
+                            has(self.volumes) && self.volumes.exists(v, v.name == m.name)))
+                          message: each mount must name a volume in podTemplate.spec.volumes
+                          fieldPath: .initContainers
+                        - rule: >-
+                            !has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, m.name ==
+                            'data' && has(m.readOnly) && m.readOnly || has(self.volumes) && self.volumes.exists(v, v.name ==
+                            m.name)))
+                          message: each mount must name a volume in podTemplate.spec.volumes, or data with readOnly
+                          fieldPath: .sidecars
+                        - rule: >-
+                            !has(self.sidecars) || !has(self.initContainers) || self.sidecars.all(c, self.initContainers.all(i,
+                            i.name != c.name))
+                          message: a sidecar must not have the name of an init container
+                          fieldPath: .sidecars
               x-kubernetes-validations:
                 - rule: self.shards == 1 || !has(self.backup) && !has(self.restoreFrom)
                   message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
@@ -1687,6 +2343,9 @@ spec:
                   message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
                   reason: FieldValueForbidden
                   fieldPath: .autoscale.shardsMax
+                - rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled'
+                  message: auth.passwordSecretRef requires auth.enabled
+                  fieldPath: .auth.passwordSecretRef
                 - rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled'
                   message: 'users require auth.enabled: without it, every client has all permissions'
                   fieldPath: .users
@@ -2080,6 +2739,12 @@ spec:
                         - Disabled
                         - AcceptBoth
                         - Require
+                    clientCertificates:
+                      description: Whether Redis clients may or must have a certificate.
+                      type: string
+                      enum:
+                        - Optional
+                        - Required
                     source:
                       description: Where the certificate came from.
                       type: string

@@ -5,8 +5,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -47,8 +46,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: {{ $name }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
   policyName: {{ $name }}
   validationActions: [Deny]

@@ -3,8 +3,7 @@ kind: Deployment
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
   replicas: {{ include "quorate.replicaCount" . }}
   selector:
@@ -12,15 +11,7 @@ spec:
       {{- include "quorate.selectorLabels" . | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- include "quorate.labels" . | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "quorate.metadata" (list $ (merge (include "quorate.labels" . | fromYaml) (.Values.podLabels | default dict)) .Values.podAnnotations) | nindent 6 }}
     spec:
       serviceAccountName: {{ include "quorate.serviceAccountName" . }}
       automountServiceAccountToken: true

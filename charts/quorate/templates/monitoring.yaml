@@ -1,16 +1,11 @@
 {{- $fullname := include "quorate.fullname" . }}
-{{- $labels := include "quorate.labels" . }}
 {{- if .Values.metrics.monitors.create }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $fullname }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
-    {{- with .Values.metrics.monitors.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (list $ .Values.metrics.monitors.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -28,11 +23,7 @@ kind: PodMonitor
 metadata:
   name: {{ $fullname }}-members
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
-    {{- with .Values.metrics.monitors.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (list $ .Values.metrics.monitors.labels) | nindent 2 }}
 spec:
   namespaceSelector:
     {{- if .Values.watchNamespaces }}
@@ -62,11 +53,7 @@ kind: PrometheusRule
 metadata:
   name: {{ $fullname }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
-    {{- with .Values.metrics.alerts.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (list $ .Values.metrics.alerts.labels) | nindent 2 }}
 spec:
   {{- include "quorate.alerts" . | nindent 2 }}
 ---
@@ -77,11 +64,7 @@ kind: ConfigMap
 metadata:
   name: {{ $fullname }}-dashboard
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
-    {{- with .Values.metrics.dashboard.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (list $ .Values.metrics.dashboard.labels) | nindent 2 }}
 data:
   quorate.json: |-
     {{- .Files.Get "files/dashboard.json" | nindent 4 }}

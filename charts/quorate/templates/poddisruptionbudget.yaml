@@ -4,8 +4,7 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
   minAvailable: 1
   selector:

@@ -4,15 +4,13 @@
 {{- if .Values.rbac.create }}
 {{- $fullname := include "quorate.fullname" . }}
 {{- $clusterName := printf "%s-%s" .Release.Namespace $fullname }}
-{{- $labels := include "quorate.labels" . }}
 {{- $subjects := printf "- kind: ServiceAccount\n  name: %s\n  namespace: %s" (include "quorate.serviceAccountName" .) .Release.Namespace }}
 {{- if .Values.rbac.clusterWide }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $clusterName }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 rules:
   {{- include "quorate.clusterRules" . | nindent 2 }}
   {{- if not .Values.watchNamespaces }}
@@ -23,8 +21,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $clusterName }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -39,8 +36,7 @@ kind: Role
 metadata:
   name: {{ $clusterName }}
   namespace: {{ . }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 rules:
   {{- include "quorate.namespacedRules" $ | nindent 2 }}
 ---
@@ -49,8 +45,7 @@ kind: RoleBinding
 metadata:
   name: {{ $clusterName }}
   namespace: {{ . }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -65,8 +60,7 @@ kind: Role
 metadata:
   name: {{ $fullname }}-lease
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -81,8 +75,7 @@ kind: RoleBinding
 metadata:
   name: {{ $fullname }}-lease
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

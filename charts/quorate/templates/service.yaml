@@ -3,8 +3,7 @@ kind: Service
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
   selector:
     {{- include "quorate.selectorLabels" . | nindent 4 }}

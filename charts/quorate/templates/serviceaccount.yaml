@@ -4,11 +4,6 @@ kind: ServiceAccount
 metadata:
   name: {{ include "quorate.serviceAccountName" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "quorate.metadata" (list $ dict .Values.serviceAccount.annotations) | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}

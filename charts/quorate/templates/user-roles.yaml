@@ -1,16 +1,11 @@
 {{- if and .Values.rbac.create .Values.rbac.aggregate .Values.rbac.clusterWide }}
 {{- $name := printf "%s-%s" .Release.Namespace (include "quorate.fullname" .) }}
-{{- $labels := include "quorate.labels" . }}
 # Kubernetes adds these rules to the roles `view`, `edit` and `admin`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $name }}-view
-  labels:
-    {{- $labels | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-view: 'true'
-    rbac.authorization.k8s.io/aggregate-to-edit: 'true'
-    rbac.authorization.k8s.io/aggregate-to-admin: 'true'
+  {{- include "quorate.metadata" (list $ (dict "rbac.authorization.k8s.io/aggregate-to-view" "true" "rbac.authorization.k8s.io/aggregate-to-edit" "true" "rbac.authorization.k8s.io/aggregate-to-admin" "true")) | nindent 2 }}
 rules:
   - apiGroups: [quorate.io]
     resources: [storageclusters, storageshards, backups, scheduledbackups]
@@ -20,10 +15,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $name }}-edit
-  labels:
-    {{- $labels | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-edit: 'true'
-    rbac.authorization.k8s.io/aggregate-to-admin: 'true'
+  {{- include "quorate.metadata" (list $ (dict "rbac.authorization.k8s.io/aggregate-to-edit" "true" "rbac.authorization.k8s.io/aggregate-to-admin" "true")) | nindent 2 }}
 rules:
   - apiGroups: [quorate.io]
     resources: [storageclusters, backups, scheduledbackups]

@@ -3,7 +3,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { PORTS } from '../../api/constants.ts';
 import { CommandError, EXIT_DONE, UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { certificateFile, portNumber } from '../option-values.ts';
+import { certificateFile, keyFile, portNumber } from '../option-values.ts';
 import { tcpServer } from '../../redis/client/server.ts';
 import { interactive, oneShot } from './session.ts';
 import type { SessionOptions } from './session.ts';
@@ -25,6 +25,8 @@ export function addCliCommand(program: CommandUnknownOpts, context: CommandConte
     .option('-p, --port <PORT>', 'port of the server', portNumber, PORTS.client)
     .option('--tls', 'connect with TLS')
     .option('--cacert <FILE>', 'certificate authorities to trust; implies --tls', certificateFile)
+    .option('--cert <FILE>', 'client certificate; implies --tls', certificateFile)
+    .option('--key <FILE>', 'private key of that certificate', keyFile)
     .addOption(USER)
     .addOption(PASSWORD)
     .addOption(RESP3)
@@ -44,8 +46,9 @@ Examples:
   echo "INCR counter" | quorate cli -p 6379`,
     )
     .action((words, options) => {
-      const { host, port, tls, cacert: ca } = options;
-      const server = tcpServer(host, port, tls || ca ? { ca } : null);
+      const { host, port, tls, cacert: ca, cert, key } = options;
+      if ((cert === undefined) !== (key === undefined)) throw new UsageError('--cert and --key must be used together');
+      const server = tcpServer(host, port, tls || ca || cert ? { ca, cert, key } : null);
       return runSession({ server, ...sessionOptionsOf(options, context) }, words, context);
     });
 }

@@ -14,7 +14,7 @@ interface Props {
 
 export function Overview({ place, cluster }: Props) {
   const plan = useQuery('plan', place, REFRESH_MS.slow);
-  const { ready, quorum, leader, term, protocol, observedAt, sharding } = cluster;
+  const { ready, quorum, leader, term, protocol, observedAt, sharding, tls } = cluster;
   return (
     <>
       <Facts
@@ -23,6 +23,7 @@ export function Overview({ place, cluster }: Props) {
           Quorum: quorum,
           ...(sharding ? { Shards: sharding.shards } : { Leader: leader, Term: term }),
           Protocol: protocol,
+          ...(tls?.clientCertificates && { 'Client certificates': tls.clientCertificates }),
           Observed: <Time at={observedAt} />,
         }}
       />

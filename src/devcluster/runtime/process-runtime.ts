@@ -177,7 +177,9 @@ export class ProcessRuntime implements ContainerRuntime, PodAccess {
   };
 
   readonly dial: PodAccess['dial'] = (address, port) => {
-    return connect({ ...this.#options.network.place({ host: address, port }), noDelay: true });
+    const target = this.#options.network.place({ host: address, port });
+    // Port forwarding ends inside the pod, so the connection comes from its own address.
+    return connect({ ...target, localAddress: target.host, noDelay: true });
   };
 
   #of({ metadata }: Pod): readonly LiveContainer[] {

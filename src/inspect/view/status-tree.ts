@@ -69,8 +69,11 @@ function shardsBranch(name: string, { shards, slotsMin, slotsMax, moves = [] }: 
   };
 }
 
-function tlsBranch({ clients, members, http, expiresAt }: NonNullable<ClusterView['tls']>): Branch {
-  return { text: `TLS  clients ${clients}, members ${members}, http ${http}; certificate valid until ${expiresAt}` };
+function tlsBranch({ clients, clientCertificates, members, http, expiresAt }: NonNullable<ClusterView['tls']>): Branch {
+  const certificates = clientCertificates ? ` (certificates ${clientCertificates})` : '';
+  return {
+    text: `TLS  clients ${clients}${certificates}, members ${members}, http ${http}; certificate valid until ${expiresAt}`,
+  };
 }
 
 function usersBranch(users: NonNullable<ClusterView['users']>, paint: Paint): Branch {

@@ -31,6 +31,9 @@ const CLIENT_REFUSAL = '-ERR this server requires TLS; connect with rediss:// or
 
 export interface MemberTlsOptions {
   readonly folder: string;
+  /** The authorities of the certificates of Redis clients. */
+  readonly clientCaFile?: string | undefined;
+  readonly requiresCertificates?: boolean;
   readonly clock: Clock;
   /** The host for which the certificate of a member must be valid; null if there is no such member. */
   readonly hostOf: (member: string) => string | null;
@@ -58,16 +61,21 @@ export class MemberTls {
     this.#options = options;
     this.#loaded = loaded;
     const common = { clock: options.clock, waitingMax: WAITING_CONNECTIONS_MAX, isMutual: false, refusal: '' };
+    const asksForCertificate = options.clientCaFile !== undefined;
     this.gates = {
-      clients: new TlsGate({ ...common, waitingMax: WAITING_CLIENTS_MAX, refusal: CLIENT_REFUSAL }),
+      clients: new TlsGate({ ...common, waitingMax: WAITING_CLIENTS_MAX, refusal: CLIENT_REFUSAL, asksForCertificate }),
       members: new TlsGate({ ...common, isMutual: true }),
       http: new TlsGate(common),
     };
+    if (options.clientCaFile !== undefined) this.#clientCaFiles.set(this.gates.clients, options.clientCaFile);
     this.#use(loaded);
   }
 
   /** The reason names the file that is missing or invalid. */
   static open(options: MemberTlsOptions): Result<MemberTls, string> {
+    // Without them, the member would be ready and reject every client.
+    const authorities = options.requiresCertificates && readClientAuthorities(options.clientCaFile ?? '');
+    if (authorities && !authorities.ok) return authorities;
     const loaded = load(options.folder, null);
     return loaded.ok ? succeed(new MemberTls(options, loaded.value)) : loaded;
   }
@@ -76,7 +84,10 @@ export class MemberTls {
     const { revision, modes, validFromMs, expiresAtMs } = this.#loaded;
     let plainTextClients = this.gates.clients.plainTextCount;
     for (const [gate, mode] of this.#furtherGates) if (mode === 'clients') plainTextClients += gate.plainTextCount;
-    return { revision, modes, validFromMs, expiresAtMs, problem: this.#problem, plainTextClients };
+    const { clientCaFile, requiresCertificates } = this.#options;
+    const certificates =
+      clientCaFile !== undefined && ({ clientCertificates: requiresCertificates ? 'Required' : 'Optional' } as const);
+    return { revision, modes, validFromMs, expiresAtMs, problem: this.#problem, plainTextClients, ...certificates };
   }
 
   /**

@@ -6,6 +6,7 @@
 import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
+import { objectAt } from '../../base/json.ts';
 import { NO_VERSION } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../kubernetes/api.ts';
@@ -13,10 +14,13 @@ import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
 import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
-import { claimTemplateOf, resourceOfChild } from '../observe/children.ts';
+import { claimTemplateOf, inheritsOtherMetadata, resourceOfChild } from '../observe/children.ts';
+import { updateRevisionOf } from '../observe/objects.ts';
 import type { Step } from '../plan/step.ts';
 import { renderedChildren } from '../render/children.ts';
-import { claimName, secretName, statefulSetName } from '../render/names.ts';
+import { containsFields } from '../render/holds.ts';
+import { inheritingTemplate, REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
+import { APPLIED_ANNOTATION, claimName, secretName, statefulSetName } from '../render/names.ts';
 import { podTemplate } from '../render/pod-template.ts';
 import { ownersOfSecret, secret } from '../render/secrets.ts';
 import { settingsOfCluster } from '../render/settings.ts';
@@ -301,12 +305,17 @@ class Execution {
    * observed StatefulSet or creates a new one, and never one that another operator created and scaled meanwhile (S1).
    */
   async #applyStatefulSet(
-    step: { readonly replicas: number; readonly resourceVersion: string | null },
+    step: { readonly replicas: number; readonly resourceVersion: string | null; readonly revision?: string },
     kept: KeptTemplate | null,
   ): Promise<void> {
     const { api, memory, settings } = this.#world;
     const { cluster, statefulSet: existing } = this.#target;
-    const object = statefulSet(cluster, settings, { replicas: step.replicas, claims: claimTemplateOf(existing), kept });
+    const shape = { replicas: step.replicas, claims: claimTemplateOf(existing), kept };
+    const wanted = statefulSet(cluster, settings, shape);
+    // After a rollback, the template is that of the revision, but with the current inherited metadata.
+    const sameRevisions =
+      step.revision && kept && inheritsOtherMetadata(kept.template, wanted) ? [step.revision] : this.#sameRevisions(wanted);
+    const object = statefulSet(cluster, settings, { ...shape, sameRevisions });
     const { resourceVersion } = step;
     const preconditions =
       resourceVersion === null
@@ -315,6 +324,24 @@ class Execution {
     const applied: AppliedObject = { ...object, metadata: { ...object.metadata, ...preconditions } };
     const stored = await api.apply(STATEFUL_SETS, applied, { signal: this.#signal });
     memory.applied(stored);
+  }
+
+  /** The revisions whose pods differ from the wanted template only in inherited metadata, which is patched without a restart. */
+  #sameRevisions(wanted: RenderedObject): readonly string[] {
+    const { statefulSet: existing, pods } = this.#target;
+    if (
+      existing === null ||
+      existing.metadata.annotations?.[APPLIED_ANNOTATION] !== wanted.metadata.annotations[APPLIED_ANNOTATION]
+    )
+      return [];
+    const own = inheritingTemplate(objectAt(wanted.spec, 'template'), undefined);
+    if (!this.#world.memory.isAsApplied(existing) && !containsFields(existing.spec.template, own)) return [];
+    const inUse = [...pods.values()].map(({ metadata }) => metadata.labels?.[REVISION_LABEL]);
+    const earlier = sameRevisionsOf(existing).filter((revision) => inUse.includes(revision));
+    if (!inheritsOtherMetadata(existing.spec.template, wanted)) return earlier;
+    const current = updateRevisionOf(existing);
+    if (current === null) throw new OutdatedStepError();
+    return [...new Set([...earlier, current])];
   }
 
   /** Written before it takes effect, and only if the resource has not changed since it was read (S6). */

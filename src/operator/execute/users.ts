@@ -3,7 +3,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';
 import { assertNever } from '../../base/assert.ts';
 import type { UserAction } from '../plan/step.ts';
-import { childLabels, ownerReference } from '../render/names.ts';
+import { childLabels, ownerReference, secretName } from '../render/names.ts';
 import { ownersOfSecret, secret } from '../render/secrets.ts';
 import type { ReconcileContext } from '../world.ts';
 
@@ -33,7 +33,8 @@ export async function carryOutOnUsers(
       );
       return;
     case 'write-user-secret': {
-      const ownerReferences = [ownerReference(cluster)];
+      const isPassword = step.name === secretName(cluster.metadata.name, 'client');
+      const ownerReferences = isPassword ? ownersOfSecret(cluster, 'client') : [ownerReference(cluster)];
       const data = Object.fromEntries(
         Object.entries(step.values).map(([name, value]) => [name, Buffer.from(value).toString('base64')]),
       );

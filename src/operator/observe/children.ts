@@ -5,13 +5,14 @@
 import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
-import type { KubernetesObject, Secret, StatefulSet } from '../../kubernetes/objects.ts';
+import type { KubernetesObject, PodTemplateSpec, Secret, StatefulSet } from '../../kubernetes/objects.ts';
 import { CERTIFICATES, DISRUPTION_BUDGETS, NETWORK_POLICIES, SECRETS, SERVICES } from '../../kubernetes/resources.ts';
 import type { ChildObservation, ChildState, SecretObservation, StatefulSetObservation, UserSecret } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import { renderedChildren, disruptionBudgetName, DISRUPTION_BUDGET_TYPE, needsDisruptionBudget } from '../render/children.ts';
 import { containsFields } from '../render/holds.ts';
+import { INHERITED_ANNOTATION, recordOf } from '../render/inheritance.ts';
 import { NETWORK_POLICY_TYPE, networkPolicyName, wantsNetworkPolicy } from '../render/network-policy.ts';
 import { APPLIED_ANNOTATION, CLAIM_TEMPLATE, SECRET_KEYS, secretName } from '../render/names.ts';
 import type { SecretPurpose } from '../render/names.ts';
@@ -20,6 +21,7 @@ import { ownersOfSecret } from '../render/secrets.ts';
 import type { RenderSettings } from '../render/settings.ts';
 import { statefulSet as renderStatefulSet } from '../render/stateful-set.ts';
 import type { StoredClaimTemplate } from '../render/stateful-set.ts';
+import { stringAt } from '../../base/json.ts';
 import { present } from '../../base/assert.ts';
 import { millisecondsOf, updateRevisionOf } from './objects.ts';
 import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
@@ -259,7 +261,14 @@ function stateOf(
 export function claimTemplateOf(statefulSet: StatefulSet | null): StoredClaimTemplate | null {
   const template = statefulSet?.spec.volumeClaimTemplates?.find(({ metadata }) => metadata?.name === CLAIM_TEMPLATE);
   if (template === undefined) return null;
-  return { size: template.spec?.resources?.requests?.storage ?? null, labels: template.metadata?.labels ?? {} };
+  const { labels = {}, annotations } = template.metadata ?? {};
+  return { size: template.spec?.resources?.requests?.storage ?? null, labels, annotations };
+}
+
+/** Whether the template lacks changes of `spec.inheritedMetadata`. */
+export function inheritsOtherMetadata(template: PodTemplateSpec, wanted: RenderedObject): boolean {
+  const record = stringAt(wanted.spec, 'template', 'metadata', 'annotations', INHERITED_ANNOTATION);
+  return recordOf(template.metadata) !== record;
 }
 
 export function observeStatefulSet(
@@ -272,12 +281,9 @@ export function observeStatefulSet(
   const replicas = stored.spec.replicas ?? 1;
   const wanted = podTemplate(cluster, settings);
   const keptTemplate = keptTemplateOf(stored, wanted);
-  const state = stateOf(
-    cluster,
-    stored,
-    renderStatefulSet(cluster, settings, { replicas, claims: claimTemplateOf(stored), kept: keptTemplate }),
-    memory,
-  );
+  const rendered = renderStatefulSet(cluster, settings, { replicas, claims: claimTemplateOf(stored), kept: keptTemplate });
+  const own = stateOf(cluster, stored, rendered, memory);
+  const state = own === 'current' && inheritsOtherMetadata(stored.spec.template, rendered) ? 'differs' : own;
   return {
     uid: stored.metadata.uid,
     resourceVersion: stored.metadata.resourceVersion,

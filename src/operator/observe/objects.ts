@@ -10,6 +10,8 @@ import type { ObjectCache } from '../../kubernetes/object-store.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';
+import { REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
+import type { Metadata } from '../render/inheritance.ts';
 import { claimName, ordinalOf, shardNamed, statefulSetName } from '../render/names.ts';
 import { CONTAINER } from '../render/pod-template.ts';
 
@@ -100,8 +102,9 @@ export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodOb
     uid: metadata.uid,
     ready: isReady,
     terminating: metadata.deletionTimestamp !== undefined || isOrphan,
-    revision: metadata.labels?.['controller-revision-hash'] ?? null,
+    revision: revisionOf(metadata, statefulSet),
     problem: isReady ? null : problemOf(pod, sinceMs),
+    ...(!isReady && sidecarProblemOf(pod, sinceMs)),
     containerRuns: containerOf(pod)?.state?.running !== undefined,
     deletionMs: millisecondsOf(metadata.deletionTimestamp),
     createdAtMs: millisecondsOf(metadata.creationTimestamp),
@@ -116,6 +119,13 @@ export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodOb
   };
 }
 
+/** The revision of a pod. It counts as the newest if it differs only in inherited metadata. */
+export function revisionOf({ labels }: Metadata, statefulSet: StatefulSet | null): string | null {
+  const revision = labels?.[REVISION_LABEL] ?? null;
+  if (revision === null || statefulSet === null || !sameRevisionsOf(statefulSet).includes(revision)) return revision;
+  return updateRevisionOf(statefulSet) ?? revision;
+}
+
 /** Normal waiting reasons of a starting pod. */
 const ordinaryWaits: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 /** A running container with fewer restarts than this does not count as crashing. */
@@ -123,7 +133,7 @@ const RESTARTS_OF_A_CRASH_LOOP = 2;
 /** After running for this long, earlier restarts no longer count, as in the kubelet's back-off. */
 const STABLE_RUN_MS = 600_000;
 
-/** Not a sidecar that was injected into the pod of a member or an archiver. */
+/** Not a sidecar in the pod of a member or an archiver. */
 function isOurs({ name }: { readonly name: string }): boolean {
   return name === CONTAINER || name === LABEL_VALUES.componentArchiver;
 }
@@ -137,19 +147,48 @@ function problemOf(pod: Pod, notReadySinceMs: number | null): PodProblem | null 
   const { phase, message, reason } = pod.status ?? {};
   if (phase === 'Failed') return { kind: 'failed', message: message ?? reason ?? 'the pod failed' };
   const container = containerOf(pod);
-  const waiting = container?.state?.waiting?.reason ?? null;
-  const isCrashLoop = waiting === 'CrashLoopBackOff' || container?.state?.terminated !== undefined;
-  if (container && (isCrashLoop || keepsCrashing(container, notReadySinceMs))) {
-    return { kind: 'crashing', message: exitOf(container) };
+  const own = container && failureOf(pod, container, notReadySinceMs, 'its container');
+  if (own !== null) return own;
+  if (phase === 'Running' || container?.state?.running !== undefined) return null;
+  const init = pod.status?.initContainerStatuses?.find(
+    ({ ready, started, state }) => !ready && !(started && state?.running) && state?.terminated?.exitCode !== 0,
+  );
+  if (init !== undefined) {
+    const subject = `its init container ${init.name}`;
+    const failure = failureOf(pod, init, notReadySinceMs, subject);
+    if (failure !== null) return failure;
+    if (init.state?.running !== undefined) return { kind: 'pending', message: `${subject} has not finished` };
   }
-  if (waiting !== null && !ordinaryWaits.has(waiting)) {
-    const image = pod.spec?.containers.find(isOurs)?.image ?? 'unknown';
-    return { kind: 'waiting', message: `${waiting} (image ${image})` };
-  }
-  if (phase === 'Running') return null;
   const scheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
   const unscheduled = scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason) : undefined;
   return { kind: 'pending', message: unscheduled ?? 'its container is being created' };
+}
+
+function failureOf(
+  { spec }: Pod,
+  container: ContainerStatus,
+  notReadySinceMs: number | null,
+  subject: string,
+): PodProblem | null {
+  const waiting = container.state?.waiting?.reason ?? null;
+  const isCrashLoop = waiting === 'CrashLoopBackOff' || container.state?.terminated !== undefined;
+  if (isCrashLoop || keepsCrashing(container, notReadySinceMs))
+    return { kind: 'crashing', message: `${subject} ${exitOf(container)}` };
+  if (waiting === null || ordinaryWaits.has(waiting)) return null;
+  const image = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].find(({ name }) => name === container.name)?.image;
+  const cause = `${waiting} (image ${image ?? 'unknown'})`;
+  return { kind: 'waiting', message: isOurs(container) ? cause : `${subject} waits: ${cause}` };
+}
+
+/** Only while our own container runs. Then an init container that has not completed is a sidecar, too. */
+function sidecarProblemOf(pod: Pod, notReadySinceMs: number | null): Pick<PodObservation, 'sidecarProblem'> {
+  if (containerOf(pod)?.state?.running === undefined || pod.metadata.deletionTimestamp !== undefined) return {};
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const unfinished = initContainerStatuses.filter(({ state }) => state?.terminated?.exitCode !== 0);
+  const sidecar = [...containerStatuses, ...unfinished].find((each) => !isOurs(each) && !each.ready);
+  if (sidecar === undefined) return {};
+  const subject = `its sidecar ${sidecar.name}`;
+  return { sidecarProblem: failureOf(pod, sidecar, notReadySinceMs, subject)?.message ?? `${subject} is not ready` };
 }
 
 /**
@@ -167,8 +206,8 @@ function keepsCrashing({ state, lastState, restartCount }: ContainerStatus, notR
 
 function exitOf({ state, lastState }: ContainerStatus): string {
   const exit = state?.terminated ?? lastState?.terminated;
-  if (exit === undefined) return 'its container keeps crashing';
-  return `its container exits with code ${exit.exitCode}${exit.reason === undefined ? '' : ` (${exit.reason})`}`;
+  if (exit === undefined) return 'keeps crashing';
+  return `exits with code ${exit.exitCode}${exit.reason === undefined ? '' : ` (${exit.reason})`}`;
 }
 
 /** The state of the claim's volume and class, if it was checked. */

@@ -39,10 +39,7 @@ export async function observeUserSecrets(
     );
   const users = [DEFAULT_USER, ...(cluster.spec.users ?? []).map((user) => user.name)];
   if (cluster.spec.auth.enabled) {
-    await read(
-      users.map((user) => passwordSource(cluster, user).name),
-      'source',
-    );
+    await read([...users.map((user) => passwordSource(cluster, user).name), generatedPasswordName(name, DEFAULT_USER)], 'source');
     await read([aclSecretName(name)], 'child');
   }
   const recorded = recordsIn(found.get(aclSecretName(name))?.values).map((record) => record.name);

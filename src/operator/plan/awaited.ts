@@ -56,7 +56,7 @@ export function waitReason({ observation }: Facts, member: MemberObservation): s
   if (node.kind === 'silent' && node.reason === NOT_LISTENING) return NOT_LISTENING;
   if (node.kind === 'silent') return `the operator cannot reach it (${node.reason})`;
   const halt = answerOf(member)?.halt ?? null;
-  return halt === null ? 'it is not ready yet' : `it halted (${halt.reason}): ${halt.message}`;
+  return halt === null ? (pod.sidecarProblem ?? 'it is not ready yet') : `it halted (${halt.reason}): ${halt.message}`;
 }
 
 function awaitedGate(facts: Facts, member: MemberObservation): Gate {

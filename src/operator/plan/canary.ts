@@ -53,7 +53,7 @@ function isBrokenByItself(member: MemberObservation): boolean {
   const halt = answerOf(member)?.halt ?? null;
   if (halt !== null) return halt.reason !== 'StateDiverged';
   const kind = member.pod?.problem?.kind ?? 'pending';
-  return kind !== 'pending';
+  return kind !== 'pending' || member.pod?.sidecarProblem !== undefined;
 }
 
 function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boolean {
@@ -78,7 +78,7 @@ function isToBlame(facts: Facts, canary: MemberObservation): boolean {
   const halt = answerOf(canary)?.halt ?? null;
   // Keep the evidence and stop the update (S15).
   if (halt?.reason === 'StateDiverged') return false;
-  if (halt !== null || (canary.pod?.problem ?? null) !== null) return true;
+  if (halt !== null || (canary.pod?.problem ?? canary.pod?.sidecarProblem ?? null) !== null) return true;
   return facts.leader !== null && facts.observation.members.every((member) => member === canary || isSteady(facts, member));
 }
 
@@ -121,5 +121,6 @@ function unhealthyReason(canary: MemberObservation): string {
   if (pod?.problem) return `${pod.problem.kind}: ${pod.problem.message}`;
   if (pod?.terminating === true) return 'its pod does not terminate';
   if (status === null) return 'it does not answer';
+  if (pod?.sidecarProblem) return pod.sidecarProblem;
   return pod?.ready === true ? 'it has not caught up' : 'it is not ready';
 }

@@ -8,6 +8,7 @@ import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Activity, Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
 import { statefulSetName } from '../render/names.ts';
+import { copiesPassword } from '../render/users.ts';
 import { mayHibernate } from './claim-deletion.ts';
 
 /** Deleting the StorageCluster deletes what it owns, so this is updated even while the cluster is paused. */
@@ -25,7 +26,7 @@ export function planChildren(facts: Facts): Proposal {
   const blockedBy: Gate[] = [];
   let leaving: string | null = null;
   for (const secret of secrets) {
-    if (secret.state === 'missing')
+    if (secret.state === 'missing' && !(secret.purpose === 'client' && copiesPassword(facts.cluster)))
       steps.push({
         type: 'create-secret',
         purpose: secret.purpose,

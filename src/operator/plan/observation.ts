@@ -120,9 +120,11 @@ export interface PodObservation {
   readonly uid: string;
   readonly ready: boolean;
   readonly terminating: boolean;
-  /** Label `controller-revision-hash`. */
+  /** Label `controller-revision-hash`, or the newer revision that equals it. */
   readonly revision: string | null;
   readonly problem: PodProblem | null;
+  /** Why another container keeps the pod from being ready. It says nothing about the member, which may be healthy. */
+  readonly sidecarProblem?: string;
   readonly createdAtMs: number | null;
   /** Whether the container runs, as far as the kubelet has reported. */
   readonly containerRuns: boolean;

@@ -137,11 +137,12 @@ function gateOf(member: MemberObservation, namespace: string): Gate {
       'The update is on hold. Save the volume for analysis, then replace the member.',
     );
   }
-  if (pod?.problem) {
+  const problem = pod?.problem?.message ?? pod?.sidecarProblem;
+  if (problem !== undefined) {
     return gate(
       'PodStart',
       name,
-      `${name} does not start: ${pod.problem.message}`,
+      `${name} does not start: ${problem}`,
       `See kubectl -n ${namespace} describe pod ${name}; a corrected spec is applied to it immediately.`,
     );
   }

@@ -3,7 +3,15 @@ import { ALL_PERMISSIONS, parseRules } from '../../users/rules.ts';
 import { DEFAULT_USER, passwordHash, revisionOf } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { PREVIOUS_PASSWORD_SECONDS } from '../../api/user-fields.ts';
-import { aclSecretName, bindingName, generatedPasswordName, lineOf, passwordSource, recordsIn } from '../render/users.ts';
+import {
+  aclSecretName,
+  bindingName,
+  copiesPassword,
+  generatedPasswordName,
+  lineOf,
+  passwordSource,
+  recordsIn,
+} from '../render/users.ts';
 import type { UserRecord } from '../render/users.ts';
 import { answerOf, membersOfAllShards } from './observation.ts';
 import type { MemberObservation, Observation, UserSecret, UsersObservation } from './observation.ts';
@@ -42,6 +50,11 @@ export function userFactsOf(observation: Observation, seen: UsersObservation, no
     if (!rules.ok) problems.push(`rules: ${rules.reason}`);
     const binding = bindingName(cluster.metadata.name, name);
     if (seen.secrets.get(binding)?.owner === 'other') problems.push(`the Secret ${binding} belongs to another owner`);
+    const copy = generatedPasswordName(cluster.metadata.name, DEFAULT_USER);
+    if (name === DEFAULT_USER && copiesPassword(cluster) && seen.secrets.get(copy)?.owner === 'other')
+      problems.push(
+        `auth.passwordSecretRef: the operator did not create the Secret ${copy}, so it cannot copy the password there; delete it`,
+      );
     const hash = password === null ? (before?.hash ?? null) : passwordHash(password);
     // Applications that read the Secret themselves send its exact value, such as with the newline that `echo` appends.
     const also = exact === undefined || exact === password ? [] : [{ hash: passwordHash(exact), replacedAtMs: null }];
@@ -81,7 +94,12 @@ function passwordOf(
   const secret = secrets.get(name);
   if (!secret || secret.owner === 'leaving') {
     const isGenerated = name === generatedPasswordName(cluster.metadata.name, user);
-    return { password: null, problems: isGenerated ? [] : [`passwordSecretRef: the Secret ${name} does not exist`] };
+    return {
+      password: null,
+      problems: isGenerated
+        ? []
+        : [`${user === DEFAULT_USER ? 'auth.' : ''}passwordSecretRef: the Secret ${name} does not exist`],
+    };
   }
   const exact = new Map(Object.entries(secret.values)).get(key) ?? '';
   const password = exact.trim();

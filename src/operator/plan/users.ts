@@ -5,6 +5,7 @@
 import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { hashOf } from '../render/applied.ts';
+import { SECRET_KEYS, secretName } from '../render/names.ts';
 import { ownersOfSecret } from '../render/secrets.ts';
 import {
   aclSecretName,
@@ -12,6 +13,7 @@ import {
   BINDING_TYPE,
   bindingName,
   bindingValues,
+  copiesPassword,
   generatedPasswordName,
   passwordSource,
 } from '../render/users.ts';
@@ -84,7 +86,7 @@ function generatedNames(cluster: StorageCluster): readonly string[] {
 
 function gatesOf(users: readonly UserFacts[]): readonly Gate[] {
   const messages = users.flatMap(({ record, problems }) => problems.map((problem) => `User ${record.name}: ${problem}.`));
-  const unblock = 'Correct spec.users or the Secret. Until then, such a user keeps its last valid rules and password.';
+  const unblock = 'Correct the spec or the Secret. Until then, such a user keeps its last valid rules and password.';
   return messages.length === 0 ? [] : [gate('ValidUsers', null, messages.join(' '), unblock)];
 }
 
@@ -95,7 +97,21 @@ function bindingSteps(
 ): readonly Step[] {
   const published = seen.secrets.get(bindingName(cluster.metadata.name, record.name))?.values['password'];
   const working = password !== null && record.rules !== null && awaited.length === 0 ? password : published;
-  return working === undefined ? [] : writeBinding(cluster, seen, record.name, working);
+  if (working === undefined) return [];
+  const copy = record.name === DEFAULT_USER && copiesPassword(cluster) ? copyPassword(cluster, seen.secrets, working) : [];
+  return [...copy, ...writeBinding(cluster, seen, record.name, working)];
+}
+
+/** Members mount this copy, and the plugin reads it. So neither needs to know where the password comes from. */
+function copyPassword({ metadata }: StorageCluster, secrets: UserSecrets, password: string): readonly Step[] {
+  const name = secretName(metadata.name, 'client');
+  const stored = secrets.get(name) ?? null;
+  if (stored !== null && (stored.owner !== 'ours' || stored.values[SECRET_KEYS.client] === password)) return [];
+  const replaced = stored && { resourceVersion: stored.resourceVersion, keys: [] };
+  const because = `Secret ${name} lacks the password of spec.auth.passwordSecretRef`;
+  return [
+    { type: 'write-user-secret', name, secretType: 'Opaque', values: { [SECRET_KEYS.client]: password }, replaced, because },
+  ];
 }
 
 function writeBinding(cluster: StorageCluster, seen: UsersObservation, user: string, password: string | null): readonly Step[] {
@@ -119,7 +135,8 @@ function write(secrets: UserSecrets, name: string, secretType: string, values: S
 function deleteSecrets({ metadata, spec }: StorageCluster, secrets: UserSecrets, user: string): readonly Step[] {
   return [bindingName(metadata.name, user), generatedPasswordName(metadata.name, user)].flatMap((name): readonly Step[] => {
     const stored = secrets.get(name);
-    if (stored?.owner !== 'ours' || spec.users?.some(({ passwordSecretRef }) => passwordSecretRef?.name === name)) return [];
+    const isSource = [spec.auth, ...(spec.users ?? [])].some(({ passwordSecretRef }) => passwordSecretRef?.name === name);
+    if (stored?.owner !== 'ours' || isSource) return [];
     return [{ type: 'delete-user-secret', name, uid: stored.uid, because: `user ${user} is no longer in spec.users` }];
   });
 }

@@ -19,6 +19,9 @@ const quantityFields: ReadonlySet<string> = new Set(['requests', 'limits']);
 /** These have one owner as a whole, and an addition changes their meaning: a selector with one more label selects no pods. */
 const atomicFields: ReadonlySet<string> = new Set(['selector', 'podSelector', 'ingress']);
 
+/** The API server doesn't store `false` here, nor empty text anywhere. */
+const omittedIfFalse: ReadonlySet<string> = new Set(['readOnly']);
+
 function holdsAt(stored: unknown, wanted: unknown, isQuantity: boolean): boolean {
   if (wanted === undefined) return true;
   if (Array.isArray(wanted)) {
@@ -34,10 +37,13 @@ function holdsAt(stored: unknown, wanted: unknown, isQuantity: boolean): boolean
     const storedFields = new Map(Object.entries(stored));
     return fields.every(
       ([name, field]) =>
-        holdsAt(storedFields.get(name), field, isQuantity || quantityFields.has(name)) &&
-        (!atomicFields.has(name) || holdsAt(field, storedFields.get(name), false)),
+        (omittedIfFalse.has(name) && field === false && !storedFields.has(name)) ||
+        (holdsAt(storedFields.get(name), field, isQuantity || quantityFields.has(name)) &&
+          (!atomicFields.has(name) || holdsAt(field, storedFields.get(name), false))),
     );
   }
   if (stored === wanted) return true;
-  return isQuantity && typeof stored === 'string' && typeof wanted === 'string' && compareQuantities(stored, wanted) === 0;
+  if (stored === undefined) return wanted === '';
+  const isNumeric = typeof wanted === 'string' || typeof wanted === 'number';
+  return isQuantity && typeof stored === 'string' && isNumeric && compareQuantities(stored, String(wanted)) === 0;
 }

@@ -11,6 +11,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { isAsynchronous } from '../../base/protocol-name.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { extendedMemberPod, RESTRICTED_CONTAINER } from './extensions.ts';
 import { interfacePortsOf } from './interfaces.ts';
 import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
 import type { SecretPurpose } from './names.ts';
@@ -23,6 +24,7 @@ export const DATA_PATH = '/data';
 const SECRETS_PATH = '/etc/quorate';
 const TLS_PATH = `${SECRETS_PATH}/tls`;
 const CLIENT_CA_FILE = 'ca.crt';
+const CLIENT_CA_VOLUME = 'client-ca';
 
 /** Default user and group of the process and of the volume. */
 const UNIX_ID = 65_532;
@@ -45,25 +47,28 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
       labels: { ...metadata.labels, ...childLabels(name), ...selectorLabels(cluster) },
       ...(metadata.annotations === undefined ? {} : { annotations: metadata.annotations }),
     },
-    spec: {
-      automountServiceAccountToken: false,
-      enableServiceLinks: false,
-      terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
-      securityContext: podSecurityContext(cluster, settings),
-      affinity: spec.affinity ?? preferredAntiAffinity(cluster),
-      topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
-      ...optional('tolerations', spec.tolerations),
-      ...optional('nodeSelector', spec.nodeSelector),
-      ...optional('priorityClassName', spec.priorityClassName),
-      ...optional('imagePullSecrets', spec.imagePullSecrets),
-      containers: [container(cluster, settings)],
-      volumes: [
-        ...secretPurposes(cluster).map((purpose) => secretVolume(name, purpose)),
-        ...aclVolumes(cluster),
-        ...clientCaVolumes(cluster),
-        { name: 'tls', secret: { secretName: tlsSecretName(name, 'members-tls'), defaultMode: SECRET_FILE_MODE } },
-      ],
-    },
+    spec: extendedMemberPod(
+      {
+        automountServiceAccountToken: false,
+        enableServiceLinks: false,
+        terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
+        securityContext: podSecurityContext(cluster, settings),
+        affinity: spec.affinity ?? preferredAntiAffinity(cluster),
+        topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
+        ...optional('tolerations', spec.tolerations),
+        ...optional('nodeSelector', spec.nodeSelector),
+        ...optional('priorityClassName', spec.priorityClassName),
+        ...optional('imagePullSecrets', spec.imagePullSecrets),
+        containers: [container(cluster, settings)],
+        volumes: [
+          ...secretPurposes(cluster).map((purpose) => secretVolume(name, purpose)),
+          ...aclVolumes(cluster),
+          ...clientCaVolumes(cluster),
+          { name: 'tls', secret: { secretName: tlsSecretName(name, 'members-tls'), defaultMode: SECRET_FILE_MODE } },
+        ],
+      },
+      spec,
+    ),
   };
 }
 
@@ -93,13 +98,7 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
     // Only checks that the event loop runs. A check for a quorum would restart every member at once.
     livenessProbe: probe('/healthz', { periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }),
     readinessProbe: probe('/readyz', { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 3 }),
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      runAsNonRoot: true,
-      capabilities: { drop: ['ALL'] },
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
+    securityContext: RESTRICTED_CONTAINER,
     volumeMounts: [
       { name: CLAIM_TEMPLATE, mountPath: DATA_PATH },
       { name: 'tls', mountPath: TLS_PATH, readOnly: true },
@@ -138,7 +137,11 @@ function environment(cluster: StorageCluster): readonly JsonObject[] {
     value('httpPort', PORTS.http),
     ...interfacePortsOf(cluster).map((name) => value(`${name}Port`, PORTS[name])),
     ...(masterNames ? [value('sentinelMasterNames', masterNames.join(','))] : []),
-    ...clientCaVolumes(cluster).map(({ name }) => value('etcdClientCaFile', `${SECRETS_PATH}/${name}/${CLIENT_CA_FILE}`)),
+    ...clientCaVolumes(cluster).map(({ name }) =>
+      value(name === CLIENT_CA_VOLUME ? 'clientCaFile' : 'etcdClientCaFile', `${SECRETS_PATH}/${name}/${CLIENT_CA_FILE}`),
+    ),
+    // The plugin and the console connect through port forwarding, which ends inside the pod.
+    ...(cluster.spec.tls.clientCertificates === 'Required' ? [value('clientCertificates', 'RequiredExceptLocal')] : []),
     value('tlsFolder', TLS_PATH),
     value('peerSecretFile', secretFile('peer')),
     value('adminTokenFile', secretFile('admin')),
@@ -217,13 +220,17 @@ function aclVolumes({ metadata, spec }: StorageCluster): readonly { readonly nam
 
 /**
  * Mounts only the certificate, because the Secret may also have the key of the authority. If it is missing, the members start
- * anyway and report the problem.
+ * anyway and report the problem, unless they would have to reject every client.
  */
 function clientCaVolumes(cluster: StorageCluster): readonly { readonly name: string; readonly secret: JsonObject }[] {
-  const name = cluster.spec.interfaces?.etcd?.clientCASecretName;
-  if (name === undefined || !interfacePortsOf(cluster).includes('etcd')) return [];
+  const { interfaces, tls } = cluster.spec;
   const items = [{ key: CLIENT_CA_FILE, path: CLIENT_CA_FILE }];
-  return [{ name: 'etcd-client-ca', secret: { secretName: name, items, optional: true, defaultMode: SECRET_FILE_MODE } }];
+  const volume = (name: string, source: string | undefined, isOptional: boolean) =>
+    source ? [{ name, secret: { secretName: source, items, optional: isOptional, defaultMode: SECRET_FILE_MODE } }] : [];
+  return [
+    ...(interfacePortsOf(cluster).includes('etcd') ? volume('etcd-client-ca', interfaces?.etcd?.clientCASecretName, true) : []),
+    ...volume(CLIENT_CA_VOLUME, tls.clientCASecretName, tls.clientCertificates !== 'Required'),
+  ];
 }
 
 function optional(name: string, value: unknown): JsonObject {

@@ -53,7 +53,12 @@ function exposedService(
   const { type, nodePort, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } = exposure;
   const ports = [{ ...clientPort, nodePort }, ...otherPorts];
   const spec = { type, selector, ports, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges };
-  return renderedObject(cluster, { ...serviceType, name }, spec, exposure);
+  return renderedObject(cluster, { ...serviceType, name }, { ...spec, ...familiesOf(cluster) }, exposure);
+}
+
+function familiesOf({ spec: { service } }: StorageCluster): JsonObject {
+  const { ipFamilyPolicy, ipFamilies } = service ?? {};
+  return { ...(ipFamilyPolicy && { ipFamilyPolicy }), ...(ipFamilies && { ipFamilies }) };
 }
 
 export function membersService(cluster: StorageCluster): RenderedObject {
@@ -64,6 +69,7 @@ export function membersService(cluster: StorageCluster): RenderedObject {
     {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
+      ...familiesOf(cluster),
       selector: memberLabels(name),
       ports: [peerPort, httpPort, clientPort, clusterPort, ...interfacePorts(cluster, true)],
     },

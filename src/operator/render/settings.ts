@@ -38,6 +38,6 @@ export function settingsOfCluster(
 }
 
 function cannotPull({ spec, status }: Pod, image: string): boolean {
-  const isWaiting = status?.containerStatuses?.some(({ state }) => pullFailures.has(state?.waiting?.reason ?? '')) === true;
-  return isWaiting && spec?.containers.some((container) => container.image === image) === true;
+  const failing = status?.containerStatuses?.filter(({ state }) => pullFailures.has(state?.waiting?.reason ?? '')) ?? [];
+  return spec?.containers.some((each) => each.image === image && failing.some(({ name }) => name === each.name)) === true;
 }

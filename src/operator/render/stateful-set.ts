@@ -9,6 +9,7 @@ import { APPLIED_ANNOTATION, childLabels, CLAIM_TEMPLATE, membersServiceName, se
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { inheriting, inheritingTemplate, SAME_REVISIONS_ANNOTATION } from './inheritance.ts';
 import { imageOf, podTemplate } from './pod-template.ts';
 import { OPENSHIFT_ANNOTATION, VERSION_IMAGE_ANNOTATION } from './settings.ts';
 import type { RenderSettings } from './settings.ts';
@@ -23,12 +24,15 @@ export interface StatefulSetShape {
   readonly claims: StoredClaimTemplate | null;
   /** The previous template after a rollback, and the annotation with its reason; null: use the template of the resource. */
   readonly kept: KeptTemplate | null;
+  /** Revisions whose pods need no restart for this template. */
+  readonly sameRevisions?: readonly string[];
 }
 
 /** The size in the claim template of an existing StatefulSet, which is immutable. */
 export interface StoredClaimTemplate {
   readonly size: string | null;
   readonly labels: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface KeptTemplate {
@@ -38,7 +42,7 @@ export interface KeptTemplate {
 
 export function statefulSet(cluster: StorageCluster, settings: RenderSettings, shape: StatefulSetShape): RenderedObject {
   const { name } = cluster.metadata;
-  const template = shape.kept?.template ?? podTemplate(cluster, settings);
+  const template = shape.kept ? inheritingTemplate(shape.kept.template, undefined) : podTemplate(cluster, settings);
   const spec = {
     replicas: shape.replicas,
     serviceName: membersServiceName(name),
@@ -47,17 +51,18 @@ export function statefulSet(cluster: StorageCluster, settings: RenderSettings, s
     persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain', whenDeleted: 'Retain' },
     revisionHistoryLimit: 10,
     selector: { matchLabels: selectorLabels(cluster) },
-    template,
+    template: inheritingTemplate(template, cluster.spec.inheritedMetadata),
     volumeClaimTemplates: [claimTemplate(cluster, shape.claims)],
   };
   const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(cluster) }, spec);
-  // The hash does not include replicas and the size of claims: neither makes the stored object outdated.
+  // The hash does not include replicas, the size of claims and inherited metadata: none of them makes the pods outdated.
   const annotations = {
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
     ...(shape.kept === null ? {} : { [ANNOTATIONS.rolledBack]: shape.kept.note }),
     ...(shape.kept === null && cluster.spec.image === undefined
       ? { [VERSION_IMAGE_ANNOTATION]: imageOf(cluster, settings) }
       : {}),
+    ...(shape.sameRevisions?.length ? { [SAME_REVISIONS_ANNOTATION]: shape.sameRevisions.join(',') } : {}),
     ...(settings.openshift === true ? { [OPENSHIFT_ANNOTATION]: 'true' } : {}),
   };
   return { ...object, metadata: { ...object.metadata, annotations } };
@@ -77,7 +82,9 @@ function claimTemplate(cluster: StorageCluster, stored: StoredClaimTemplate | nu
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
-    metadata: { name: CLAIM_TEMPLATE, labels: stored?.labels ?? claimLabels(cluster) },
+    metadata: stored
+      ? { name: CLAIM_TEMPLATE, labels: stored.labels, ...(stored.annotations && { annotations: stored.annotations }) }
+      : inheriting({ name: CLAIM_TEMPLATE, labels: claimLabels(cluster) }, cluster.spec.inheritedMetadata),
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: stored?.size ?? size } },

@@ -52,6 +52,7 @@ export function certificates(cluster: StorageCluster): readonly RenderedObject[]
     { ...CERTIFICATE_TYPE, name },
     {
       secretName: name,
+      ...(cluster.spec.inheritedMetadata && { secretTemplate: cluster.spec.inheritedMetadata }),
       issuerRef,
       commonName: cluster.metadata.name,
       dnsNames: hosts.filter((host) => !ipAddresses.includes(host)),

@@ -32,8 +32,14 @@ export function passwordSource(
   { metadata, spec }: StorageCluster,
   user: string,
 ): { readonly name: string; readonly key: string } {
-  const given = spec.users?.find(({ name }) => name === user)?.passwordSecretRef;
+  const given = (user === DEFAULT_USER ? spec.auth : spec.users?.find(({ name }) => name === user))?.passwordSecretRef;
   return given ?? { name: generatedPasswordName(metadata.name, user), key: SECRET_KEYS.client };
+}
+
+/** Whether the default user's password comes from elsewhere, so that the Secret which members and tools read has a copy. */
+export function copiesPassword(cluster: StorageCluster): boolean {
+  const { name, key } = passwordSource(cluster, DEFAULT_USER);
+  return name !== secretName(cluster.metadata.name, 'client') || key !== SECRET_KEYS.client;
 }
 
 /** What the operator remembers about a user: its last valid rules and password hash, if any, and the hashes before. */

@@ -85,6 +85,7 @@ function messageOf(facts: Facts, member: MemberObservation): string | null {
   if (pod.problem !== null && status === null) return `${pod.problem.kind}: ${pod.problem.message}`;
   if (status === null) return 'does not answer';
   if (status.halt !== null) return `${status.halt.reason}: ${status.halt.message}`;
+  if (pod.sidecarProblem !== undefined) return pod.sidecarProblem;
   if (status.full !== 'no') return `${status.full} full: writes that add data are rejected`;
   if (status.asideFolder !== null) return `an older data folder is kept on its volume: ${status.asideFolder}`;
   return null;

@@ -1,7 +1,7 @@
 /** What status says about TLS. */
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { sameModes } from '../../api/tls.ts';
-import { answerOf } from '../plan/observation.ts';
+import { answerOf, membersOfAllShards } from '../plan/observation.ts';
 import type { Observation } from '../plan/observation.ts';
 import { membersBehind } from '../plan/tls.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
@@ -11,13 +11,28 @@ export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus
   const deployed = observation.tls?.deployed ?? null;
   const previous = observation.cluster.status?.tls;
   if (deployed === null || membersBehind(observation, deployed.revision).length > 0) return previous ? { tls: previous } : {};
-  return { tls: { ...deployed.modes, source: deployed.source, expiresAt: timestampOf(deployed.expiresAtMs) } };
+  const modes = membersOfAllShards(observation)
+    .flatMap((member) => answerOf(member) ?? [])
+    .map(({ tls }) => tls?.clientCertificates);
+  // The weakest one counts.
+  const weakest = modes.includes(undefined) ? undefined : modes.includes('Optional') ? 'Optional' : 'Required';
+  const clientCertificates = modes.length === 0 ? previous?.clientCertificates : weakest;
+  const { source, expiresAtMs } = deployed;
+  return {
+    tls: { ...deployed.modes, ...(clientCertificates && { clientCertificates }), source, expiresAt: timestampOf(expiresAtMs) },
+  };
 }
 
 export function unfinishedTlsChange(observation: Observation): string | null {
   const { tls } = tlsStatusOf(observation);
-  const isDone = tls === undefined || sameModes(tls, observation.cluster.spec.tls);
-  return isDone ? null : 'Not all members use the modes in spec.tls yet.';
+  const wanted = observation.cluster.spec.tls;
+  if (tls === undefined) return null;
+  if (!sameModes(tls, wanted)) return 'Not all members use the modes in spec.tls yet.';
+  const isApplied =
+    wanted.clientCASecretName === undefined || tls.clientCertificates === (wanted.clientCertificates ?? 'Optional');
+  return isApplied
+    ? null
+    : 'Not all members use spec.tls.clientCASecretName and clientCertificates yet. They need version 0.3.0 or later.';
 }
 
 /** Why the certificate of the members can't be renewed; null if it can. */

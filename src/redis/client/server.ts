@@ -27,6 +27,9 @@ export interface HandshakeOptions {
 /** Whom a TLS client trusts: the authorities in `ca` (PEM), or else the public ones. */
 export interface Trust {
   readonly ca?: string | undefined;
+  /** The client's own certificate and its key (PEM). */
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
 }
 
 /** @param trust null: connect in plain text */

@@ -16,6 +16,7 @@ import { listen } from '../../system/listen.ts';
 import { localHostOf } from '../../system/socket-addresses.ts';
 import { encodeReply } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
+import { admit } from '../sessions/certificates.ts';
 import { eventsBetween } from './events.ts';
 import { SentinelSession } from './sentinel-session.ts';
 import { instanceIdOf } from './view.ts';
@@ -63,7 +64,7 @@ export class SentinelServer {
     this.#masterNames = parts.node.config.sentinelMasterNames?.split(',') ?? [DEFAULT_MASTER_NAME];
     const sockets = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
     this.#server = createServer(sockets, (socket) => this.#accept(socket));
-    this.#gate = parts.tls?.addGate('clients', { refusal: '-ERR this port requires TLS\r\n' });
+    this.#gate = parts.tls?.addGate('clients', { refusal: '-ERR this port requires TLS\r\n' }, parts.node.config.clientCaFile);
     this.#gate?.guard(this.#server);
   }
 
@@ -103,6 +104,15 @@ export class SentinelServer {
 
   #accept(socket: Socket): void {
     const { node, views, findUser } = this.#parts;
+    const admitted = admit(socket, node.config.clientCertificates);
+    if (!admitted.ok) {
+      socket
+        .on('error', () => socket.destroy())
+        .resume()
+        .write(admitted.reason);
+      socket.destroySoon();
+      return;
+    }
     const [oldest] = this.#connections.size >= node.config.limits.clientsMax ? this.#connections.keys() : [];
     // Otherwise, idle connections could lock out all clients. Those that lose theirs connect again.
     if (oldest) this.#connections.delete(oldest.destroy());
@@ -110,6 +120,7 @@ export class SentinelServer {
     const shown = (address: Address): Address => seenFrom(localHost, address);
     const session = new SentinelSession((this.#lastId += 1), {
       findUser,
+      certificateName: admitted.value,
       context: () => ({ view: views.current(), ownId: instanceIdOf(node.config.name), masterNames: this.#masterNames, shown }),
       clients: () => this.#connections.size,
       noteMasterName: (name) => this.#learn(name),

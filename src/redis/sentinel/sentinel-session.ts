@@ -28,6 +28,8 @@ const MAY_NOT_FAIL_OVER = errorReply(
 export interface SentinelHost {
   context(): SentinelContext;
   readonly findUser: (name: string) => User | undefined;
+  /** The common name in the client's certificate, if it has a valid one. */
+  readonly certificateName?: string | null;
   clients(): number;
   /** The client expects messages about a master of this name. */
   noteMasterName(name: string): void;
@@ -111,9 +113,15 @@ export class SentinelSession {
   }
 
   #mayFailOver(): boolean {
-    const user = this.#host.findUser(this.#credentials.user);
-    if (!user || !acceptsPassword(user, this.#credentials.password)) return false;
-    return user.permissions.denial('failover', null, [Buffer.from('failover')]) === null;
+    const { findUser, certificateName } = this.#host;
+    const named = findUser(this.#credentials.user);
+    const users = [
+      named && acceptsPassword(named, this.#credentials.password) && named,
+      certificateName && findUser(certificateName),
+    ];
+    return users.some(
+      (user) => user && user.isEnabled && user.permissions.denial('failover', null, [Buffer.from('failover')]) === null,
+    );
   }
 
   #hello(rest: readonly string[], words: readonly Buffer[]): Reply {

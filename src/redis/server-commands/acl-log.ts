@@ -5,7 +5,7 @@ const GROUPING_MS = 60_000;
 
 export interface AclLogEntry {
   readonly count: number;
-  readonly reason: 'auth' | 'command' | 'key' | 'channel';
+  readonly reason: 'auth' | 'tls-cert' | 'command' | 'key' | 'channel';
   readonly context: 'toplevel' | 'multi';
   readonly object: string;
   readonly username: string;

@@ -60,9 +60,19 @@ function logIn(context: LocalContext, name: Buffer, password: Buffer): boolean {
     logDenial(context, { reason: 'auth', object: 'AUTH', username: shown(name) });
     return false;
   }
-  context.client.authenticated = true;
-  context.client.user = user.name === DEFAULT_USER ? null : user;
+  becomeUser(context, user);
   return true;
+}
+
+export function logInByCertificate(context: LocalContext, name: string): void {
+  const user = findUser(context, name);
+  if (user?.isEnabled) becomeUser(context, user);
+  else logDenial(context, { reason: 'tls-cert', object: 'AUTH', username: shown(Buffer.from(name)) });
+}
+
+function becomeUser({ client }: LocalContext, user: User): void {
+  client.authenticated = true;
+  client.user = user.name === DEFAULT_USER ? null : user;
 }
 
 export const authenticate: Handler = (context, words) => {

@@ -4,7 +4,7 @@
  */
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import type { NodeLimits } from '../../api/node-settings.ts';
+import type { NodeLimits, NodeSettings } from '../../api/node-settings.ts';
 import { seenFrom } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
 import { assert } from '../../base/assert.ts';
@@ -13,6 +13,8 @@ import { localAddressOf, localHostOf, remoteAddressOf } from '../../system/socke
 import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
+import { logInByCertificate } from './authentication.ts';
+import { admit } from './certificates.ts';
 import { ClientRegistry } from './client-state.ts';
 import { InputTurns } from './input-turns.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
@@ -38,7 +40,7 @@ const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 /** Events for logs and metrics; they never contain secrets or values (rule S19). */
 export interface ClientServerEvents {
-  disconnected(address: string, reason: DisconnectReason | 'too-many-clients'): void;
+  disconnected(address: string, reason: DisconnectReason | 'too-many-clients' | 'certificate'): void;
   failed(error: Error): void;
 }
 
@@ -62,6 +64,7 @@ export interface ClientServerOptions {
   readonly expectWork?: SessionEnvironment['expectWork'];
   readonly copies?: SessionEnvironment['copies'];
   readonly tlsGate?: TlsGate | undefined;
+  readonly clientCertificates?: NodeSettings['clientCertificates'];
 }
 
 export class ClientServer {
@@ -193,12 +196,17 @@ export class ClientServer {
   #accept(socket: Socket): void {
     const address = remoteAddressOf(socket);
     const { clientsMax } = this.#environment.limits;
+    const admitted = admit(socket, this.#options.clientCertificates);
     if (this.#closing) {
       socket.destroy();
+    } else if (!admitted.ok) {
+      this.registry.connectionsRefused += 1;
+      this.#options.events.disconnected(address, 'certificate');
+      this.#reject(socket, admitted.reason);
     } else if (this.#connections.size >= clientsMax && !this.#unauthenticated.refuseOldest()) {
       this.registry.connectionsRefused += 1;
       this.#options.events.disconnected(address, 'too-many-clients');
-      this.#reject(socket);
+      this.#reject(socket, TOO_MANY_CLIENTS);
     } else {
       const { cluster, replica } = this.#options;
       const environment: SessionEnvironment = {
@@ -207,7 +215,7 @@ export class ClientServer {
         service: this.#options.connect(socket.localPort === cluster?.port ? localHostOf(socket) : null),
         master: replica && socket.localPort === replica.port ? () => seenFrom(localHostOf(socket), replica.master()) : undefined,
       };
-      const connection = new Connection(socket, address, environment, this.#options.clock, this.#inputTurns, {
+      const connection = new Connection(socket, admitted.value, environment, this.#options.clock, this.#inputTurns, {
         authenticated: () => this.#unauthenticated.left(connection),
         ready: () => this.#flushSoon(connection),
         closed: () => {
@@ -222,7 +230,7 @@ export class ClientServer {
     }
   }
 
-  #reject(socket: Socket): void {
+  #reject(socket: Socket, reply: string): void {
     socket.on('error', () => socket.destroy());
     if (this.#rejected >= REJECTED_CONNECTIONS_MAX) {
       socket.destroy();
@@ -232,7 +240,7 @@ export class ClientServer {
     socket.on('close', () => {
       this.#rejected -= 1;
     });
-    socket.write(TOO_MANY_CLIENTS);
+    socket.write(reply);
     closeGracefully(socket, this.#options.clock);
   }
 }
@@ -281,7 +289,7 @@ class Connection implements UnauthenticatedClient {
 
   constructor(
     socket: Socket,
-    address: string,
+    certificateName: string | null,
     environment: SessionEnvironment,
     clock: Clock,
     turns: InputTurns,
@@ -297,7 +305,8 @@ class Connection implements UnauthenticatedClient {
     this.#turns = turns;
     const { registry } = environment;
     this.#registry = registry;
-    const client = registry.open(address, localAddressOf(socket), environment.passwords() === null);
+    const client = registry.open(remoteAddressOf(socket), localAddressOf(socket), environment.passwords() === null);
+    if (certificateName !== null) logInByCertificate({ client, environment }, certificateName);
     this.#isAuthenticated = client.authenticated;
     this.#session = new ClientSession(client, environment, {
       ready: () => events.ready(),

@@ -67,12 +67,11 @@ describe('generated files', () => {
     const template = read(CHART_TEMPLATE).split('\n');
     expect(template[0]).toBe('{{- if .Values.crds.install }}');
     expect(template.slice(-2)).toEqual(['{{- end }}', '']);
+    const metadata = template.findIndex((line) => line.includes('"quorate.metadata"'));
+    expect(template.splice(metadata, 1)[0]).toContain('"helm.sh/resource-policy" "keep"');
     const body = template.slice(1, -2).join('\n');
     expect(body).not.toContain('{{');
-    const { metadata, ...rest } = load(body) as Record<string, Record<string, unknown>>;
-    expect(metadata).toEqual({ name: 'storageclusters.quorate.io', annotations: { 'helm.sh/resource-policy': 'keep' } });
-    const { metadata: _, ...expected } = customResourceDefinition();
-    expect(rest).toEqual(expected);
+    expect(load(body)).toEqual(customResourceDefinition());
   });
 
   test('the CRD has the same defaults as the operator', () => {

@@ -4,13 +4,8 @@ kind: Pod
 metadata:
   name: {{ include "quorate.fullname" . }}-test-readyz
   namespace: {{ .Release.Namespace }}
-  labels:
-    app.kubernetes.io/name: quorate
-    app.kubernetes.io/instance: {{ .Release.Name }}
-    app.kubernetes.io/component: test
-  annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- include "quorate.metadata" (list $ (dict "app.kubernetes.io/component" "test") $hook) | nindent 2 }}
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
