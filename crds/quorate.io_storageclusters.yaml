@@ -1503,6 +1503,255 @@ spec:
                             keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
                             pod-template-hash are reserved for the operator and for Kubernetes
                           reason: FieldValueForbidden
+                sites:
+                  description: Makes this cluster the primary or the standby of a cluster in another site. A change restarts no member.
+                  type: object
+                  properties:
+                    self:
+                      description: Name of this site, such as east.
+                      type: string
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    primary:
+                      description: Name of the site that takes writes. To switch over, change it in both sites.
+                      type: string
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    peer:
+                      description: The other site.
+                      type: object
+                      properties:
+                        address:
+                          description: >-
+                            Host and port at which this cluster reaches the Service <name>-link of the other site, such as
+                            west.example.com:7948.
+                          type: string
+                          maxLength: 260
+                          pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*|\[[0-9a-fA-F:]+\]):[1-9][0-9]{0,4}$
+                        archive:
+                          description: The archive of the other site, if the sites cannot connect. It is only read.
+                          type: object
+                          properties:
+                            storage:
+                              description: Where the archive is stored.
+                              type: object
+                              properties:
+                                s3:
+                                  description: A bucket in S3-compatible storage.
+                                  type: object
+                                  properties:
+                                    bucket:
+                                      description: Name of the bucket, which must exist.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    endpoint:
+                                      description: URL of the server, such as https://s3.example.com; Amazon S3 by default.
+                                      type: string
+                                      maxLength: 512
+                                      pattern: ^https?:\/\/[^/@?# ]+\/?$
+                                    region:
+                                      description: Region of the bucket; us-east-1 by default.
+                                      type: string
+                                      maxLength: 64
+                                      pattern: ^[-a-zA-Z0-9_]+$
+                                    credentialsSecret:
+                                      description: >-
+                                        Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally
+                                        AWS_SESSION_TOKEN. Without it, the archiver uses webIdentity, or the IAM role of its
+                                        service account.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    webIdentity:
+                                      description: >-
+                                        Exchanges a token of the archiver's service account for temporary credentials. Not needed
+                                        with IRSA or EKS Pod Identity.
+                                      type: object
+                                      properties:
+                                        roleArn:
+                                          description: Role to assume, such as arn:aws:iam::123456789012:role/backups.
+                                          type: string
+                                          maxLength: 2048
+                                          pattern: ^arn:[^ $]+$
+                                        audience:
+                                          description: Audience of the token.
+                                          type: string
+                                          default: sts.amazonaws.com
+                                          minLength: 1
+                                          maxLength: 253
+                                      required:
+                                        - roleArn
+                                    stsEndpoint:
+                                      description: URL of the server that exchanges the token; by default, AWS STS in the bucket's region.
+                                      type: string
+                                      maxLength: 512
+                                      pattern: ^https?:\/\/[^/@?# ]+\/?$
+                                    caSecret:
+                                      description: >-
+                                        Secret with the key ca.crt, if a private CA has issued the certificate of the S3 or STS
+                                        server. The archiver reads it when it starts.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    proxySecret:
+                                      description: >-
+                                        Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only
+                                        be reached through a proxy. The archiver reads it when it starts.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  required:
+                                    - bucket
+                                  x-kubernetes-validations:
+                                    - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
+                                      message: set either s3.credentialsSecret or s3.webIdentity, but not both
+                                volume:
+                                  description: A volume in the namespace of this StorageCluster.
+                                  type: object
+                                  properties:
+                                    claimName:
+                                      description: Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  required:
+                                    - claimName
+                                prefix:
+                                  description: >-
+                                    Folder in the bucket or on the volume, such as backups/production. Clusters can share it: each
+                                    has a subfolder <namespace>/<name>.
+                                  type: string
+                                  maxLength: 256
+                                  pattern: ^[a-zA-Z0-9][-a-zA-Z0-9_.]*(\/[a-zA-Z0-9][-a-zA-Z0-9_.]*)*$
+                                serviceAccountName:
+                                  description: >-
+                                    Service account of the archiver, such as one with an IAM role for the bucket; by default, that
+                                    of the members.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                encryptionSecret:
+                                  description: >-
+                                    Secret whose entry "key", at least 32 random characters, encrypts the archive. Its other
+                                    entries are earlier keys, which only decrypt. To turn encryption on or off later, also change
+                                    the prefix.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              x-kubernetes-validations:
+                                - rule: has(self.s3) != has(self.volume)
+                                  message: set either storage.s3 or storage.volume, but not both
+                            cluster:
+                              description: Name of the StorageCluster in the other site.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            namespace:
+                              description: Its namespace; by default, the namespace of this StorageCluster.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          required:
+                            - storage
+                            - cluster
+                      x-kubernetes-validations:
+                        - rule: has(self.address) != has(self.archive)
+                          message: set either peer.address or peer.archive, but not both
+                    keySecret:
+                      description: >-
+                        With peer.address: Secret whose entry "key", at least 32 random characters, is the same in both sites. It
+                        authenticates and encrypts their connections.
+                      type: string
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    service:
+                      description: 'With peer.address: the Service <name>-link, to which the other site connects.'
+                      type: object
+                      properties:
+                        type:
+                          description: Type of the Service; ClusterIP by default.
+                          type: string
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        labels:
+                          description: Additional labels of the Service.
+                          type: object
+                          maxProperties: 64
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                              message: >-
+                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
+                                pods by them
+                              reason: FieldValueForbidden
+                        annotations:
+                          description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
+                          type: object
+                          maxProperties: 64
+                          additionalProperties:
+                            type: string
+                          x-kubernetes-validations:
+                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                              message: >-
+                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
+                                its pods by them
+                              reason: FieldValueForbidden
+                        nodePort:
+                          description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          format: int32
+                        externalTrafficPolicy:
+                          description: >-
+                            With NodePort or LoadBalancer: Local keeps the client's IP address, so that an ipBlock in
+                            spec.networkPolicy can match it.
+                          type: string
+                          enum:
+                            - Cluster
+                            - Local
+                        loadBalancerClass:
+                          description: >-
+                            With LoadBalancer: the implementation to use. Kubernetes allows no change while the type is
+                            LoadBalancer.
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                        loadBalancerSourceRanges:
+                          description: 'With LoadBalancer: the networks that may connect, such as 192.0.2.0/24. By default, all may.'
+                          type: array
+                          maxItems: 64
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9a-fA-F:.]+[/][0-9]{1,3}$
+                          x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                        - rule: '!has(self.nodePort) || has(self.type) && self.type in [''NodePort'', ''LoadBalancer'']'
+                          message: nodePort needs the type NodePort or LoadBalancer
+                          fieldPath: .nodePort
+                        - rule: '!has(self.externalTrafficPolicy) || has(self.type) && self.type in [''NodePort'', ''LoadBalancer'']'
+                          message: externalTrafficPolicy needs the type NodePort or LoadBalancer
+                          fieldPath: .externalTrafficPolicy
+                        - rule: '!has(self.loadBalancerClass) || has(self.type) && self.type in [''LoadBalancer'']'
+                          message: loadBalancerClass needs the type LoadBalancer
+                          fieldPath: .loadBalancerClass
+                        - rule: '!has(self.loadBalancerSourceRanges) || has(self.type) && self.type in [''LoadBalancer'']'
+                          message: loadBalancerSourceRanges needs the type LoadBalancer
+                          fieldPath: .loadBalancerSourceRanges
+                  required:
+                    - self
+                    - primary
+                    - peer
+                  x-kubernetes-validations:
+                    - rule: '!has(self.peer.address) || has(self.keySecret)'
+                      message: peer.address needs keySecret
+                      fieldPath: .keySecret
                 podTemplate:
                   description: Changes to the operator's template for the members' pods.
                   type: object
@@ -2417,6 +2666,19 @@ spec:
                 - rule: '!has(self.eviction) || !has(self.eviction.prefixes) || self.eviction.prefixes.all(each, !each.endsWith(''*''))'
                   message: 'eviction.prefixes are not patterns: remove the * at the end'
                   fieldPath: .eviction.prefixes
+                - rule: >-
+                    !has(self.sites) || self.shards == 1 && (!has(self.autoscale) || !has(self.autoscale.shardsMax) ||
+                    self.autoscale.shardsMax == 1)
+                  message: 'shards and autoscale.shardsMax must be 1 with sites: a standby follows only one shard'
+                  fieldPath: .shards
+                - rule: >-
+                    !has(self.sites) || !has(self.interfaces) || !has(self.interfaces.s3) || !has(self.interfaces.s3.enabled) ||
+                    !self.interfaces.s3.enabled
+                  message: 'interfaces.s3 cannot be enabled with sites: a standby would lack the content of objects'
+                  fieldPath: .sites
+                - rule: '!has(self.sites) || !has(self.sites.peer.archive) || has(self.backup)'
+                  message: 'sites.peer.archive needs backup: the other site reads the archive of this one'
+                  fieldPath: .backup
             status:
               description: The observed state. Only the operator writes it.
               type: object
@@ -2906,6 +3168,65 @@ spec:
                             type: string
                             format: date-time
                       x-kubernetes-list-type: atomic
+                  required:
+                    - state
+                sites:
+                  description: Role of this site, and state of the replication; absent without spec.sites.
+                  type: object
+                  properties:
+                    role:
+                      description: 'Only a Primary takes writes. Fenced: it has stopped, and may have writes that the other site lacks.'
+                      type: string
+                      enum:
+                        - Primary
+                        - Standby
+                        - Fenced
+                    state:
+                      description: >-
+                        Connected while the standby follows the primary. ArchiveOnly: a primary that cannot see its standby.
+                        Otherwise, see the message.
+                      type: string
+                      enum:
+                        - Starting
+                        - Connected
+                        - ArchiveOnly
+                        - Copying
+                        - SwitchingOver
+                        - Disconnected
+                        - Diverged
+                        - TwoPrimaries
+                        - Failing
+                        - Stopped
+                    since:
+                      description: When the state last changed.
+                      type: string
+                      format: date-time
+                    message:
+                      description: What happens, and what you can do.
+                      type: string
+                      maxLength: 1024
+                    lagSeconds:
+                      description: The standby has all writes that are older than this. Rounded up.
+                      type: integer
+                      format: int64
+                    lagBytes:
+                      description: Size of the log that the standby has not received, as far as it knows. For an archive, an estimate.
+                      type: integer
+                      format: int64
+                    completeThrough:
+                      description: 'On a standby that is not Connected: it has every write that was acknowledged by this time.'
+                      type: string
+                      format: date-time
+                    lostAfter:
+                      description: 'After a promotion: later writes of the previous primary may be lost.'
+                      type: string
+                      format: date-time
+                    confirmation:
+                      description: >-
+                        The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with
+                        every change of a role.
+                      type: string
+                      maxLength: 128
                   required:
                     - state
                 restore:

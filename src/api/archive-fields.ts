@@ -59,7 +59,7 @@ const s3Schema = z.object({
   ),
 });
 
-const storageSchema = field(
+export const storageSchema = field(
   z
     .object({
       s3: field(s3Schema.optional(), 'A bucket in S3-compatible storage.', {

@@ -37,6 +37,7 @@ export const LABEL_VALUES = {
   name: 'quorate',
   componentStorage: 'storage',
   componentArchiver: 'archiver',
+  componentLink: 'link',
   componentOperator: 'operator',
   partOf: 'quorate',
   managedBy: 'quorate-operator',
@@ -69,6 +70,10 @@ export const ANNOTATIONS = {
    * operator then makes the next one (S6).
    */
   retryBootstrap: 'quorate.io/retry-bootstrap',
+  /** On a StorageCluster, with `status.sites.confirmation`: this standby becomes the primary, even if writes are lost (S28). */
+  promoteSite: 'quorate.io/promote-site',
+  /** The same: its data may be replaced with that of the other site. */
+  discardSiteData: 'quorate.io/discard-site-data',
   /** Earlier name of `retryBootstrap`. */
   foundAnew: 'quorate.io/found-anew',
 } as const;

@@ -62,6 +62,8 @@ const exposureRules = [
   needsType('loadBalancerSourceRanges', 'LoadBalancer'),
 ];
 
+export const exposureField = (description: string) => field(exposureSchema.optional(), description, { rules: exposureRules });
+
 /** There is no `externalIPs`: with it, anyone who can create a StorageCluster could intercept traffic (CVE-2020-8554). */
 export const serviceField = field(
   exposureSchema
@@ -84,9 +86,7 @@ export const serviceField = field(
         'The IP families of all Services of the cluster. Kubernetes allows no change of the first one.',
         { listType: 'atomic' },
       ),
-      leader: field(exposureSchema.optional(), 'The Service <name>-leader. It inherits only the IP families.', {
-        rules: exposureRules,
-      }),
+      leader: exposureField('The Service <name>-leader. It inherits only the IP families.'),
     })
     .optional(),
   'The Service <name>, to which applications connect. A change restarts no member.',

@@ -201,6 +201,8 @@ const nodeStatus = z.object({
   objects: objects.optional(),
   /** Absent if this member has no open data, or neither serves the etcd API nor has keys of it. */
   etcd: etcd.optional(),
+  /** Present if the cluster takes no writes, because another site is the primary (S28). */
+  isStandby: z.boolean().optional(),
   /** Null if no data is open, or a new leader is still applying its log. */
   shard: shardReport.nullable().optional(),
   /** Commands with keys in several slots since the process started. They fail once there are several shards. */

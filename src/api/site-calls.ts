@@ -100,8 +100,11 @@ export const linkAnswer = z.object({ greeting, page: page.nullable() });
 export type LinkAnswer = DeepReadonly<z.output<typeof linkAnswer>>;
 
 /** `spec.sites.primary`, and the values of the annotations that confirm a loss. */
-export const linkOrders = z.object({ primary: name, promote: z.string().optional(), discard: z.string().optional() });
+const linkOrders = z.object({ primary: name, promote: z.string().optional(), discard: z.string().optional() });
 export type LinkOrders = DeepReadonly<z.output<typeof linkOrders>>;
+
+/** Null keeps the previous orders. */
+export const ordersRequest = z.object({ orders: linkOrders.nullable() });
 
 export const SITE_ROLES = ['Primary', 'Standby', 'Fenced'] as const;
 export const SITE_STATES = [

@@ -17,6 +17,7 @@ import { bytes } from './quantity-field.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTES_PER_DATA_BYTE } from './sizing.ts';
+import { siteRules, sitesField } from './site-fields.ts';
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
 import { tlsSpec } from './tls.ts';
 import { passwordSecretRefField, previousPasswordSecondsField, usersField } from './user-fields.ts';
@@ -349,6 +350,7 @@ export const storageClusterSpecSchema = field(
       ),
       eviction: evictionField,
       inheritedMetadata: inheritedMetadataField,
+      sites: sitesField,
       podTemplate: field(podTemplateSchema.prefault({}), "Changes to the operator's template for the members' pods."),
     })
     .refine((spec) => spec.version !== undefined || spec.image !== undefined, {
@@ -356,7 +358,7 @@ export const storageClusterSpecSchema = field(
       path: ['version'],
     }),
   'The desired state.',
-  { rules: specRules },
+  { rules: [...specRules, ...siteRules] },
 );
 
 /** A parsed spec, with all defaults. */

@@ -10,6 +10,7 @@ import { clusterId, memberId } from './identity.ts';
 import { endpointsField, interfacesStatusField } from './interfaces.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
+import { sitesStatusSchema } from './site-fields.ts';
 import { archiveStatusSchema, restoreStatusSchema } from './archive-fields.ts';
 import { tlsStatus } from './tls.ts';
 import { bindingField, userStatusesField } from './user-fields.ts';
@@ -244,6 +245,7 @@ export const storageClusterStatusSchema = field(
       listMapKeys: ['name'],
     }),
     backup: field(archiveStatusSchema.optional(), 'State of the archive; absent without spec.backup.'),
+    sites: field(sitesStatusSchema.optional(), 'Role of this site, and state of the replication; absent without spec.sites.'),
     restore: field(restoreStatusSchema.optional(), 'Progress of the restore from spec.restoreFrom or spec.backup.'),
     binding: bindingField,
     endpoints: endpointsField,

@@ -52,6 +52,7 @@ export const CLUSTER_WIDE_STATUS = {
   tls: true,
   backup: true,
   restore: true,
+  sites: true,
   binding: true,
   interfaces: true,
   users: true,

@@ -22,10 +22,13 @@ export async function explain(access: Access, stored: StoredStorageCluster, nowM
   return view.activity === null ? { ...view, activity: problem } : { ...view, notes: [...view.notes, problem.message] };
 }
 
-/** What no plan shows: the state of the archiver, and steps that fail when the operator executes them. */
-function unplannedProblem({ conditions, backup }: ClusterView): ExplainView['activity'] {
-  const failure = conditions.find(({ reason }) => ['ArchivingFailed', 'RestoreFailed', 'ReconcileFailed'].includes(reason));
+/** What no plan shows: the state of the archiver and the link, and steps that fail when the operator executes them. */
+function unplannedProblem({ conditions, backup, sites }: ClusterView): ExplainView['activity'] {
+  const failure = conditions.find(({ reason }) =>
+    ['ArchivingFailed', 'RestoreFailed', 'SiteFailing', 'ReconcileFailed'].includes(reason),
+  );
   if (failure) return { reason: failure.reason, message: failure.message };
+  if (sites?.message !== undefined && sites.state !== 'Stopped') return { reason: sites.state, message: sites.message };
   return backup?.state === 'Starting' ? { reason: 'Starting', message: backup.message ?? 'the archiver is starting' } : null;
 }
 

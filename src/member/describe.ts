@@ -37,6 +37,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     dataBytes: serving?.replica.state.dataBytes ?? 0,
     dataBytesMax: serving?.commands.dataBytesMax ?? config.limits.dataBytesMax,
     ...(serving?.replica.state.eviction.isEnabled && { evictableBytes: serving.replica.state.evictableBytes }),
+    ...(serving?.replica.state.isStandby && { isStandby: true }),
     diskFreeBytes: serving?.diskWatch.freeBytes ?? null,
     diskTotalBytes: serving?.diskWatch.totalBytes ?? null,
     full: serving?.commands.fullness ?? 'no',

@@ -68,12 +68,13 @@ export interface OperatorParts {
   readonly nodes: NodeClient;
   /** Without it, as in the simulation, backups are not managed. */
   readonly archivers?: BackupsWorld['archivers'] | undefined;
+  readonly links?: Pick<ArchiverClient, 'linkReport'> | undefined;
   readonly registry: Registry;
   /** Tests observe or replace the reconciler. */
   readonly createReconciler?: typeof createReconciler | undefined;
 }
 
-export interface RunOperatorOptions extends Omit<OperatorParts, 'transport' | 'nodes' | 'archivers'> {
+export interface RunOperatorOptions extends Omit<OperatorParts, 'transport' | 'nodes' | 'archivers' | 'links'> {
   /** Aborted on SIGTERM and SIGINT. */
   readonly signal: AbortSignal;
   /** Translates addresses to addresses on this machine; by default, they are used unchanged. */
@@ -94,7 +95,7 @@ export async function runOperator(options: RunOperatorOptions): Promise<void> {
   const transport = new HttpTransport({ credentials, clock, userAgent: `quorate-operator/${BUILD_VERSION}` });
   const nodes = new HttpNodeClient(clock, addresses);
   const archivers = new ArchiverClient(clock, addresses);
-  const operator = new Operator({ ...options, transport, nodes, archivers });
+  const operator = new Operator({ ...options, transport, nodes, archivers, links: archivers });
   const { registry } = options;
   // Memory and event loop lag: a blocked event loop cannot renew the lease.
   collectDefaultMetrics({ register: registry });
@@ -199,6 +200,7 @@ export class Operator {
       api: this.#api,
       nodes,
       archivers,
+      links: parts.links,
       caches: this.#caches,
       shards: () => (this.#shards ??= this.#watchShards()),
       watchedChildren: new Map(

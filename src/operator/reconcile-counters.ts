@@ -29,6 +29,7 @@ function perArchive(read: (backup: ArchiveStatus) => number): Reader {
   return perCluster([], ({ backup }) => (backup ? [[read(backup)]] : []));
 }
 
+const sampleOf = (value: number | undefined): readonly Sample[] => (value === undefined ? [] : [[value]]);
 const seconds = (time: string | undefined): number => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 // prettier-ignore
@@ -52,6 +53,13 @@ export const CLUSTER_METRICS: MetricTable<ScrapedMetric<Clusters>> = {
     ...perArchive((backup) => seconds(backup.latestRecoverableTime)) },
   quorate_operator_archive_backup_timestamp_seconds: { kind: 'gauge', help: 'Time of the newest verified backup; 0 if unknown.',
     check: 'it is older than 26 hours', ...perArchive((backup) => seconds(backup.lastBackupTime)) },
+  quorate_operator_site_state: { kind: 'gauge', help: '1 for the role and the state of each cluster with `spec.sites`.',
+    check: "the state isn't `Connected` or `ArchiveOnly`: see [standby](../guides/standby.md)",
+    ...perCluster(['role', 'state'], ({ sites }) => (sites ? [[1, sites.role ?? 'Unknown', sites.state]] : [])) },
+  quorate_operator_site_lag_seconds: { kind: 'gauge', help: 'The standby has all writes that are older than this.',
+    check: 'more than you can accept to lose', ...perCluster([], ({ sites }) => sampleOf(sites?.lagSeconds)) },
+  quorate_operator_site_lag_bytes: { kind: 'gauge', help: 'Size of the log that the standby has not received.',
+    ...perCluster([], ({ sites }) => sampleOf(sites?.lagBytes)) },
 };
 
 // prettier-ignore

@@ -13,6 +13,7 @@ import { deriveStatus } from './status/derive.ts';
 import { statusPatch } from './status/difference.ts';
 import { chunkWarnings } from './status/interfaces.ts';
 import type { Outcome } from './status/outcome.ts';
+import { isChangingRole } from './status/sites.ts';
 import type { ReconcileContext } from './world.ts';
 import { EVENT_REASONS } from '../api/storage-cluster.ts';
 import { present } from '../base/assert.ts';
@@ -112,9 +113,10 @@ function outcomeOf({ recorded, written, failed }: Executed): Omit<Outcome, 'oper
 }
 
 export function requeueAfterMs({ observation, plan }: Planned, executed: Executed, status: StorageClusterStatus): number {
-  const { users = [], leader, backup } = status;
+  const { users = [], leader, backup, sites } = status;
   // Kubernetes has no event for the moment when an archiver has verified its archive.
   if (backup?.state === 'Starting') return BUSY_REQUEUE_MS;
+  if (isChangingRole(observation.cluster, sites)) return BUSY_REQUEUE_MS;
   // A step that keeps being rejected is not retried every second, unless other steps make progress.
   if (executed.done.length === 0 && executed.failed.some(({ failure }) => !failure.isPassing)) return IDLE_REQUEUE_MS;
   if (executed.done.length > 0 || executed.failed.length > 0 || plan.activity !== null) return BUSY_REQUEUE_MS;

@@ -24,6 +24,7 @@ export interface ReconcilerParts {
   readonly api: KubernetesApi;
   readonly nodes: NodeClient;
   readonly archivers?: Pick<ArchiverClient, 'report'> | undefined;
+  readonly links?: Pick<ArchiverClient, 'linkReport'> | undefined;
   /**
    * All complete before the first reconcile. They contain only pods, claims and StatefulSets with the label `quorate.io/cluster`.
    */

@@ -25,6 +25,29 @@ tests:
               summary: The archive of shop/orders has a new gap
               runbook_url: http://localhost:8642/runbooks#quoratearchivegap
       - { eval_time: 155m, alertname: QuorateArchiveGap }
+  - name: a standby loses its primary, and later there are two primaries
+    interval: 1m
+    input_series:
+      - { series: 'quorate_operator_site_state{namespace="shop",cluster="orders",state="Connected"}', values: 1x19 stale }
+      - { series: 'quorate_operator_site_state{namespace="shop",cluster="orders",state="Disconnected"}', values: _x20 1x19 stale }
+      - { series: 'quorate_operator_site_state{namespace="shop",cluster="orders",state="TwoPrimaries"}', values: _x40 1x10 }
+    alert_rule_test:
+      - { eval_time: 25m, alertname: QuorateStandbyBehind }
+      - { eval_time: 35m, alertname: QuorateTwoPrimaries }
+      - eval_time: 35m
+        alertname: QuorateStandbyBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The standby of shop/orders does not keep up with the primary
+              runbook_url: http://localhost:8642/runbooks#quoratestandbybehind
+      - eval_time: 42m
+        alertname: QuorateTwoPrimaries
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: shop/orders and its other site both take writes
+              runbook_url: http://localhost:8642/runbooks#quoratetwoprimaries
   - name: a healthy cluster
     interval: 1m
     input_series:

@@ -59,6 +59,21 @@ groups:
         annotations:
           summary: 'The archive of {{ $labels.namespace }}/{{ $labels.cluster }} has a new gap'
           runbook_url: http://localhost:8642/runbooks#quoratearchivegap
+      - alert: QuorateStandbyBehind
+        expr: |
+          max by (namespace, cluster) (quorate_operator_site_state{state!~"Connected|ArchiveOnly|Stopped|TwoPrimaries"})
+            or max by (namespace, cluster) (quorate_operator_site_lag_seconds > 600)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The standby of {{ $labels.namespace }}/{{ $labels.cluster }} does not keep up with the primary'
+          runbook_url: http://localhost:8642/runbooks#quoratestandbybehind
+      - alert: QuorateTwoPrimaries
+        expr: max by (namespace, cluster) (quorate_operator_site_state{state="TwoPrimaries"})
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} and its other site both take writes'
+          runbook_url: http://localhost:8642/runbooks#quoratetwoprimaries
       - alert: QuorateChunksLost
         expr: quorate_chunks_lost > 0 and quorate_raft_is_leader == 1
         for: 1m

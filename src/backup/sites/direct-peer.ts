@@ -20,7 +20,6 @@ import type { OwnSite } from './own-site.ts';
 import { copyFrom } from './peer.ts';
 import type { Peer, SiteCopy } from './peer.ts';
 
-export const SITE_KEY_CHARACTERS_MIN = 32;
 /** How long the other site may be silent. Before a snapshot, its leader may have to write one. */
 const READ_CALL_MS = 5000;
 const SNAPSHOT_CALL_MS = 120_000;
@@ -36,19 +35,31 @@ function secretOf(key: SiteKey): Buffer {
   return createHash('sha256').update(`${IDENTITY} ${key()}`).digest();
 }
 
+/** An error in a callback of TLS would end the process. The link's own calls report it. */
+function secretIfAny(key: SiteKey): Buffer | null {
+  try {
+    return secretOf(key);
+  } catch {
+    return null;
+  }
+}
+
 export class DirectPeer implements Peer {
   readonly isDirect = true;
   readonly pollMs = 100;
   readonly #address: () => Address;
+  readonly #key: SiteKey;
   readonly #agent: Agent;
+  #secret: Buffer = Buffer.alloc(0);
 
   constructor(address: () => Address, key: SiteKey) {
     this.#address = address;
+    this.#key = key;
     this.#agent = new Agent({
       ...TLS,
       keepAlive: true,
       maxCachedSessions: 0,
-      pskCallback: () => ({ identity: IDENTITY, psk: secretOf(key) }),
+      pskCallback: () => ({ identity: IDENTITY, psk: this.#secret }),
       // A server that ignores the key presents a certificate instead, and none is trusted.
       checkServerIdentity: (_host, certificate) =>
         'raw' in certificate ? new Error('the server has a certificate, so it is not the link of a site') : undefined,
@@ -69,6 +80,7 @@ export class DirectPeer implements Peer {
   }
 
   async #call(path: string, body: string, timeout: number): Promise<IncomingMessage> {
+    this.#secret = secretOf(this.#key);
     const call = request({ ...this.#address(), method: 'POST', path, agent: this.#agent, timeout });
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       call.on('timeout', () => call.destroy(new Error(`no answer for ${timeout / 1000} s`)));
@@ -86,7 +98,12 @@ export class DirectPeer implements Peer {
 }
 
 /** Without the key, a client doesn't get past the handshake. */
-export async function serveOtherSite(link: Link, own: OwnSite, key: SiteKey, { host, port }: Address): Promise<Server> {
+export async function serveOtherSite(
+  link: Pick<Link, 'answer'>,
+  own: Pick<OwnSite, 'snapshot'>,
+  key: SiteKey,
+  { host, port }: Address,
+): Promise<Server> {
   const app = express().disable('x-powered-by').disable('etag');
   app.post(LINK_PATHS.read, express.json({ type: () => true }), ({ body }, response) => {
     response.json(link.answer(linkRequest.parse(body)));
@@ -96,7 +113,7 @@ export async function serveOtherSite(link: Link, own: OwnSite, key: SiteKey, { h
     if (response.headersSent) response.destroy();
     else response.status(503).type('text/plain').send(errorMessage(error));
   });
-  const server = createServer({ ...TLS, handshakeTimeout: READ_CALL_MS, pskCallback: () => secretOf(key) }, app);
+  const server = createServer({ ...TLS, handshakeTimeout: READ_CALL_MS, pskCallback: () => secretIfAny(key) }, app);
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(SNAPSHOT_CALL_MS);
   await once(server.listen(port, host), 'listening');

@@ -155,7 +155,7 @@ export class Link {
     [this.#position, this.#progress] = [end, { throughMs, atMs: askedAtMs - behindMs, behindBytes }];
     const isWaiting = isHandedOver(state) || this.#orders?.primary === site;
     this.#show(isWaiting ? { state: 'SwitchingOver', message: switchoverText(site, state) } : { state: 'Connected' });
-    return behindBytes > 0 || (payloads.length > 0 && isHandedOver(state)) ? 0 : peer.pollMs;
+    return payloads.length > 0 && (behindBytes > 0 || isHandedOver(state)) ? 0 : peer.pollMs;
   }
 
   /** After a failure, the next step begins again with the same copy. */

@@ -4,6 +4,7 @@ import { countText } from '../../inspect/view/time.ts';
 import type { LiveMember, Views } from '../views.ts';
 import { Badge, Card, Empty, Facts, Loaded, Message, Notes, Table, Time } from './parts.tsx';
 import type { Column } from './parts.tsx';
+import { Sites } from './sites.tsx';
 import { REFRESH_MS, useQuery } from './use-query.ts';
 import type { Place } from './use-query.ts';
 
@@ -28,6 +29,7 @@ export function Overview({ place, cluster }: Props) {
         }}
       />
       <Members place={place} cluster={cluster} />
+      {cluster.sites && <Sites sites={cluster.sites} />}
       <Card title="Plan" hint="What the operator will do next, and why">
         <Loaded query={plan}>
           {(view) => <Plan {...view} notes={view.notes.filter((note) => !cluster.notes.includes(note))} />}

@@ -11,10 +11,10 @@ interface Parent {
 type Tone = 'good' | 'busy' | 'warning' | 'bad' | 'plain';
 
 const WORDS: readonly (readonly [Tone, readonly string[]])[] = [
-  ['good', ['Ready', 'Completed', 'Archiving']],
-  ['busy', ['Leader', 'Running', 'Starting']],
-  ['warning', ['Degraded', 'Unknown', 'NonMember', 'Stale']],
-  ['bad', ['Unavailable', 'Failed', 'Failing', 'Not ready']],
+  ['good', ['Ready', 'Completed', 'Archiving', 'Connected']],
+  ['busy', ['Leader', 'Running', 'Starting', 'Copying', 'SwitchingOver']],
+  ['warning', ['Degraded', 'Unknown', 'NonMember', 'Stale', 'Disconnected', 'Fenced']],
+  ['bad', ['Unavailable', 'Failed', 'Failing', 'Not ready', 'Diverged', 'TwoPrimaries']],
 ];
 
 export function Badge({ text, tone }: { readonly text: string; readonly tone?: Tone }) {

@@ -54,6 +54,7 @@ export interface ClusterView {
   readonly protocol: string | null;
   readonly reads?: string | undefined;
   readonly backup?: StorageClusterStatus['backup'];
+  readonly sites?: StorageClusterStatus['sites'];
   readonly restore?: StorageClusterStatus['restore'];
   readonly tls?: StorageClusterStatus['tls'];
   readonly users?: StorageClusterStatus['users'];
@@ -88,7 +89,13 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     name,
     protocol: status.protocol ?? null,
     reads: status.reads,
-    ...(!isStale && { backup: status.backup, tls: status.tls, users: status.users, interfaces: status.interfaces }),
+    ...(!isStale && {
+      backup: status.backup,
+      sites: status.sites,
+      tls: status.tls,
+      users: status.users,
+      interfaces: status.interfaces,
+    }),
     endpoints: status.endpoints,
     restore: status.restore,
     ...(status.sharding && { sharding: isStale ? { shards: status.sharding.shards } : status.sharding }),

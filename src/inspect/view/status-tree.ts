@@ -31,6 +31,7 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
     ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
     ...(view.restore?.state === 'Completed' ? [{ text: `Restored  to ${view.restore.time ?? 'an unknown time'}` }] : []),
     ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),
+    ...(view.sites ? [sitesBranch(view.sites, paint)] : []),
     ...(view.blockedBy.length === 0
       ? []
       : [{ text: paint('warning', 'Blocked'), branches: view.blockedBy.map((block) => blockBranch(block, paint, nowMs)) }]),
@@ -92,6 +93,18 @@ function backupBranch(backup: NonNullable<ClusterView['backup']>, paint: Paint, 
   ];
   const meaning = ({ Archiving: 'good', Failing: 'bad', Starting: 'warning', Stopped: 'faint' } as const)[state];
   return { text: `Backups  ${paint(meaning, state)}`, branches: lines.map((text) => ({ text })) };
+}
+
+function sitesBranch(sites: NonNullable<ClusterView['sites']>, paint: Paint): Branch {
+  const { role = 'Unknown', state, message, lagSeconds, lagBytes, completeThrough, lostAfter } = sites;
+  const lines = [
+    message !== undefined && paint('warning', message),
+    lagSeconds !== undefined && `the standby is up to ${lagSeconds} s${lagBytes ? ` and ${bytesText(lagBytes)}` : ''} behind`,
+    completeThrough !== undefined && `it has all writes until ${completeThrough}`,
+    lostAfter !== undefined && `the promotion may have lost writes after ${lostAfter}`,
+  ];
+  const meaning = state === 'Connected' || state === 'ArchiveOnly' ? 'good' : 'warning';
+  return { text: `Site  ${role}, ${paint(meaning, state)}`, branches: lines.flatMap((text) => (text === false ? [] : { text })) };
 }
 
 function leaves(rows: readonly (readonly Cell[])[], paint: Paint, empty = ''): readonly Branch[] {

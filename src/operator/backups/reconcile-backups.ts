@@ -1,4 +1,4 @@
-/** Reconciles the archiver, the Backups and the ScheduledBackups of one cluster. It has its own queue, so it never delays a repair. */
+/** Reconciles the archiver, the link, the Backups and the ScheduledBackups of one cluster. It has its own queue, so it never delays a repair. */
 import { WANTED_BACKUPS_MAX } from '../../api/archiver-calls.ts';
 import { SCHEDULE_LABEL } from '../../api/backup.ts';
 import { API_VERSION, LABELS, parseStorageCluster } from '../../api/storage-cluster.ts';
@@ -18,6 +18,7 @@ import { backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
 import { reconcileArchiver } from './reconcile-archiver.ts';
+import { reconcileLink } from './reconcile-link.ts';
 import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
 
@@ -38,7 +39,8 @@ export async function reconcileBackups(
   const stored = world.caches.clusters.get(namespace, name);
   const cluster = stored === null ? refuse(`StorageCluster ${name} not found`) : parseStorageCluster(stored);
   if (cluster.ok && cluster.value.status?.operator !== world.operatorName) return { requeueAfterMs: null };
-  const isSettled = !cluster.ok || (await reconcileArchiver(world, cluster.value, signal));
+  const isLinkSettled = !cluster.ok || (await reconcileLink(world, cluster.value, signal));
+  const isSettled = (!cluster.ok || (await reconcileArchiver(world, cluster.value, signal))) && isLinkSettled;
   const isOurs = ({ metadata, spec }: Backup | ScheduledBackup): boolean =>
     metadata.namespace === namespace && spec.cluster === name && metadata.deletionTimestamp === undefined;
   const [backups, schedules] = [world.backups.all().filter(isOurs), world.schedules.all().filter(isOurs)];

@@ -1,4 +1,4 @@
-/** Asks the archiver of a cluster for its report (src/api/archiver-calls.ts). */
+/** Asks the archiver and the link of a cluster for their reports (src/api/archiver-calls.ts, site-calls.ts). */
 import { Agent, request } from 'undici';
 import {
   ARCHIVER_PATH,
@@ -9,7 +9,9 @@ import {
   signatureOf,
 } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, BackupRequest } from '../../api/archiver-calls.ts';
-import { PORTS } from '../../api/storage-cluster.ts';
+import { LINK_PATHS, linkReport } from '../../api/site-calls.ts';
+import type { LinkOrders, LinkReport } from '../../api/site-calls.ts';
+import { ANNOTATIONS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Pod } from '../../kubernetes/objects.ts';
 import { addressText } from '../../base/address-book.ts';
@@ -19,10 +21,21 @@ import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render/archiver.ts';
+import { LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
 import { podObservation } from './objects.ts';
 
 const CALL_MS = 2000;
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+
+interface Call<Report> {
+  readonly noun: 'archiver' | 'link';
+  readonly deployment: string;
+  /** The pod has this annotation with this hash. */
+  readonly settings: readonly [annotation: string, hash: string];
+  readonly path: string;
+  readonly body: object;
+  readonly parse: (answer: unknown) => Report;
+}
 
 export class ArchiverClient {
   readonly #clock: Clock;
@@ -41,24 +54,57 @@ export class ArchiverClient {
     token: string | null,
     wanted: readonly BackupRequest[] | null,
   ): Promise<Result<ArchiverReport, string>> {
-    const hash = archiveSettingsHash(cluster);
+    return this.#ask(cluster, pods, token, {
+      noun: 'archiver',
+      deployment: archiverName(cluster.metadata.name),
+      settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster)],
+      path: ARCHIVER_PATH,
+      body: { wanted },
+      parse: (answer) => archiverReport.parse(answer),
+    });
+  }
+
+  /** Also gives the link its orders. While the operator is paused, it keeps the last ones. */
+  async linkReport(cluster: StorageCluster, pods: readonly Pod[], token: string | null): Promise<Result<LinkReport, string>> {
+    const [{ name, annotations = {} }, { sites, paused }] = [cluster.metadata, cluster.spec];
+    const [promote, discard] = [annotations[ANNOTATIONS.promoteSite], annotations[ANNOTATIONS.discardSiteData]];
+    const orders: LinkOrders | null = sites && !paused ? { primary: sites.primary, promote, discard } : null;
+    return this.#ask(cluster, pods, token, {
+      noun: 'link',
+      deployment: linkName(name),
+      settings: [LINK_ANNOTATION, linkSettingsHash(cluster)],
+      path: LINK_PATHS.report,
+      body: { orders },
+      parse: (answer) => linkReport.parse(answer),
+    });
+  }
+
+  async #ask<Report>(
+    cluster: StorageCluster,
+    pods: readonly Pod[],
+    token: string | null,
+    call: Call<Report>,
+  ): Promise<Result<Report, string>> {
+    const [annotation, hash] = call.settings;
     const pod = pods.find(
       ({ metadata, status }) =>
-        metadata.annotations?.[ARCHIVE_ANNOTATION] === hash &&
+        metadata.annotations?.[annotation] === hash &&
         metadata.deletionTimestamp === undefined &&
         !['Failed', 'Succeeded'].includes(status?.phase ?? ''),
     );
-    if (pod === undefined) return refuse(`Deployment ${archiverName(cluster.metadata.name)} has no current pod; see its events`);
+    if (pod === undefined) return refuse(`Deployment ${call.deployment} has no current pod; see its events`);
     const [{ name }, { namespace }] = [pod.metadata, cluster.metadata];
     const { problem } = podObservation(pod, null);
     const host = pod.status?.podIP ?? '';
     if (problem !== null || host === '')
       return refuse(
-        `the archiver is not running (${problem?.message ?? 'no address'}); see kubectl -n ${namespace} describe pod ${name}`,
+        `the ${call.noun} is not running (${problem?.message ?? 'no address'}); see kubectl -n ${namespace} describe pod ${name}`,
       );
     if (token === null) return refuse('the Secret with the admin token is missing');
     try {
-      return succeed(await this.#call(host, token, JSON.stringify({ atMs: this.#clock.wallMs(), wanted })));
+      return succeed(
+        call.parse(await this.#call(host, call.path, token, JSON.stringify({ atMs: this.#clock.wallMs(), ...call.body }))),
+      );
     } catch (error) {
       return refuse(`no report from ${name}: ${errorMessage(error)}`);
     }
@@ -68,8 +114,8 @@ export class ArchiverClient {
     await this.#agent.destroy();
   }
 
-  async #call(host: string, token: string, body: string): Promise<ArchiverReport> {
-    const answer = await request(`http://${addressText(this.#addresses({ host, port: PORTS.http }))}${ARCHIVER_PATH}`, {
+  async #call(host: string, path: string, token: string, body: string): Promise<unknown> {
+    const answer = await request(`http://${addressText(this.#addresses({ host, port: PORTS.http }))}${path}`, {
       dispatcher: this.#agent,
       method: 'POST',
       headers: { [SIGNATURE_HEADER]: signatureOf(token, body) },
@@ -82,6 +128,6 @@ export class ArchiverClient {
     // Once parsed, an empty object takes twenty times the memory of its text.
     if (text.split(/[[{]/, REPORT_OBJECTS_MAX + 1).length > REPORT_OBJECTS_MAX)
       throw new Error(`the answer has too many objects (the limit is ${REPORT_OBJECTS_MAX})`);
-    return archiverReport.parse(JSON.parse(text));
+    return JSON.parse(text);
   }
 }

@@ -133,9 +133,9 @@ const RESTARTS_OF_A_CRASH_LOOP = 2;
 /** After running for this long, earlier restarts no longer count, as in the kubelet's back-off. */
 const STABLE_RUN_MS = 600_000;
 
-/** Not a sidecar in the pod of a member or an archiver. */
+/** Not a sidecar in the pod of a member, an archiver or a link. */
 function isOurs({ name }: { readonly name: string }): boolean {
-  return name === CONTAINER || name === LABEL_VALUES.componentArchiver;
+  return name === CONTAINER || name === LABEL_VALUES.componentArchiver || name === LABEL_VALUES.componentLink;
 }
 
 function containerOf({ status }: Pod): ContainerStatus | null {

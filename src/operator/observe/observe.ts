@@ -48,16 +48,17 @@ export async function observe(
   const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
   const answers = await queryNodes(world.nodes, pods, token, signal, ca);
   const hasArchiver = cluster.spec.backup !== undefined || cluster.status?.restore?.memberId !== undefined;
-  const [surroundings, podCreationFailure, archiver, zones] = await Promise.all([
+  const [surroundings, podCreationFailure, archiver, link, zones] = await Promise.all([
     surroundingsOf(world, objects, cluster, answers, signal),
     missingPodsReason(world, { ...objects, pods }, signal),
     hasArchiver ? world.archivers?.report(cluster, listed.pods, token, null) : undefined,
+    cluster.spec.sites && world.links?.linkReport(cluster, listed.pods, token),
     world.zones.observe(world.api, pods, signal),
   ]);
   const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
   const users = { secrets: userSecrets, adminToken: token, authorities: published };
   return {
-    observation: { ...observation, tls, users, archiver, zones },
+    observation: { ...observation, tls, users, archiver, link, zones },
     token,
     ca,
     pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),

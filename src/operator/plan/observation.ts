@@ -8,6 +8,7 @@ import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import type { TlsObservation } from './tls.ts';
+import type { LinkReport } from '../../api/site-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { Result } from '../../base/result.ts';
 
@@ -28,6 +29,8 @@ export interface Observation {
   readonly leader: ConfirmedLeader | null;
   /** The report of the archiver, or why there is none; absent if it wasn't asked. */
   readonly archiver?: Result<ArchiverReport, string> | undefined;
+  /** The same for the link. */
+  readonly link?: Result<LinkReport, string> | undefined;
   /** By the name of a node that has a member; absent if they were not read. */
   readonly zones?: ReadonlyMap<string, string | null> | undefined;
   /** Absent if the cluster has one shard. */

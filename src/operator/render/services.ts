@@ -27,7 +27,8 @@ export function portNumberOf(name: string | undefined): number | undefined {
 
 export function clientService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
-  return exposedService(cluster, name, memberLabels(name), cluster.spec.service, [clusterPort, ...interfacePorts(cluster)]);
+  const ports = [clientPort, clusterPort, ...interfacePorts(cluster)] as const;
+  return exposedService(cluster, name, memberLabels(name), ports, cluster.spec.service);
 }
 
 function interfacePorts({ spec }: StorageCluster, isHeadless = false): readonly JsonObject[] {
@@ -39,19 +40,19 @@ function interfacePorts({ spec }: StorageCluster, isHeadless = false): readonly 
 export function leaderService(cluster: StorageCluster): RenderedObject {
   const { name } = cluster.metadata;
   const selector = { ...memberLabels(name), [LABELS.role]: 'leader' };
-  return exposedService(cluster, leaderServiceName(name), selector, cluster.spec.service?.leader);
+  return exposedService(cluster, leaderServiceName(name), selector, [clientPort], cluster.spec.service?.leader);
 }
 
 /** Fields that the user did not set are not applied, so Kubernetes and other controllers can own them. */
-function exposedService(
+export function exposedService(
   cluster: StorageCluster,
   name: string,
   selector: JsonObject,
+  [mainPort, ...otherPorts]: readonly [JsonObject, ...JsonObject[]],
   exposure: Exposure = {},
-  otherPorts: readonly JsonObject[] = [],
 ): RenderedObject {
   const { type, nodePort, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } = exposure;
-  const ports = [{ ...clientPort, nodePort }, ...otherPorts];
+  const ports = [{ ...mainPort, nodePort }, ...otherPorts];
   const spec = { type, selector, ports, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges };
   return renderedObject(cluster, { ...serviceType, name }, { ...spec, ...familiesOf(cluster) }, exposure);
 }

@@ -9,6 +9,7 @@ import type {
   ConditionType,
   StorageClusterCondition,
 } from '../../api/storage-cluster.ts';
+import type { SitesStatus } from '../../api/site-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
 import { memberName } from '../render/names.ts';
 import { mayHibernate, membersLosingVolumes } from '../plan/claim-deletion.ts';
@@ -24,6 +25,7 @@ import { hasExistingData } from '../plan/past.ts';
 import { convergence } from './convergence.ts';
 import { lackingText, lostText } from './interfaces.ts';
 import type { Outcome } from './outcome.ts';
+import { siteFailure, unfinishedRole } from './sites.ts';
 import { listOf, truncate } from './text.ts';
 import { unfinishedTlsChange, certificateProblem } from './tls.ts';
 import { archiveFailure, ARCHIVER_SILENT_MS_MAX } from './archive.ts';
@@ -45,6 +47,7 @@ export interface Snapshot {
   readonly gates: readonly Gate[];
   readonly users: readonly UserStatus[];
   readonly archive: ArchiveStatuses;
+  readonly sites?: SitesStatus;
 }
 
 export function conditionsOf(snapshot: Snapshot, nowMs: number): readonly StorageClusterCondition[] {
@@ -172,6 +175,7 @@ function readiness(snapshot: Snapshot, quorum: Finding<'QuorumAvailable'>, nowMs
   if (lacking.length > 0) return { status: 'False', reason: 'MembersNotReady', message: `Not ready: ${listOf(lacking)}.` };
   return (
     specMismatch(snapshot) ??
+    missingRole(snapshot) ??
     missingBackup(snapshot, nowMs) ?? {
       status: 'True',
       reason: 'AllMembersReady',
@@ -203,6 +207,14 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
   // Right after a write, Kubernetes has no revision to compare with, so keep the previous result for this generation.
   if (statefulSet !== null && statefulSet.updateRevision === null && wasTrue(snapshot.facts, 'Ready')) return null;
   return updating(update.message);
+}
+
+function missingRole({ facts, sites }: Snapshot): Finding<'Ready'> | null {
+  const failure = siteFailure(sites);
+  if (failure !== null) return { status: 'False', reason: 'SiteFailing', message: failure };
+  // A restart of the link takes only seconds, and Failing follows if it doesn't.
+  const unfinished = sites?.state === 'Starting' && wasTrue(facts, 'Ready') ? null : unfinishedRole(facts.cluster, sites);
+  return unfinished === null ? null : { status: 'False', reason: 'Updating', message: unfinished };
 }
 
 function missingBackup({ archive }: Snapshot, nowMs: number): Finding<'Ready'> | null {
@@ -327,7 +339,7 @@ const gatesOfUpdates: ReadonlySet<BlockingGate> = new Set([
 const CLOCK_OFFSET_MAX_MS = 5000;
 
 /** The condition Degraded: the cluster may be available, but something is wrong. Reports the most serious finding. */
-function degraded({ facts, outcome, gates, archive }: Snapshot, quorum: Finding<'QuorumAvailable'>): Finding<'Degraded'> {
+function degraded({ facts, outcome, gates, archive, sites }: Snapshot, quorum: Finding<'QuorumAvailable'>): Finding<'Degraded'> {
   const worst = (reason: Finding<'Degraded'>['reason'], message: string): Finding<'Degraded'> => ({
     status: 'True',
     reason,
@@ -360,6 +372,8 @@ function degraded({ facts, outcome, gates, archive }: Snapshot, quorum: Finding<
   if (outcome.failure !== null) return worst('ReconcileFailed', outcome.failure);
   const failure = archiveFailure(archive);
   if (failure) return worst(failure.reason, failure.message);
+  const ofSite = siteFailure(sites);
+  if (ofSite !== null) return worst('SiteFailing', ofSite);
   if (mayHibernate(facts) && votersWithoutClaim(facts).length > 0) {
     return worst('MembersNotReady', `The volume claims of ${listOf(votersWithoutClaim(facts))} were deleted.`);
   }

@@ -25,6 +25,7 @@ import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
+import { differsOnlyInLag, sitesStatusOf } from './sites.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
@@ -38,7 +39,8 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
   const gates = distinctGates([...plan.blockedBy, ...outcome.blockedBy]);
   const usersStatus = usersStatusOf(observation, nowMs);
   const archive = archiveStatuses(facts, plan, nowMs);
-  const conditions = conditionsOf({ facts, plan, outcome, gates, archive, users: usersStatus.users ?? [] }, nowMs);
+  const site = sitesStatusOf(facts, nowMs);
+  const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, users: usersStatus.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
@@ -56,6 +58,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
     ...archive,
+    ...site,
     ...crossSlotWarningOf(observation),
     ...placementWarningOf(facts),
     blockedBy,
@@ -66,10 +69,11 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {
-  const { observedAt, interfaces } = previous;
+  const { observedAt, interfaces, sites } = previous;
   const isRecent = nowMs - Date.parse(observedAt ?? '') < INTERFACES_REFRESH_MS;
   const keepsNumbers = interfaces !== undefined && isRecent && differsOnlyInNumbers(interfaces, next.interfaces);
-  const unchanged = { ...next, observedAt, ...(keepsNumbers && { interfaces }) };
+  const keepsLag = sites !== undefined && isRecent && differsOnlyInLag(sites, next.sites);
+  const unchanged = { ...next, observedAt, ...(keepsNumbers && { interfaces }), ...(keepsLag && { sites }) };
   return isFresh(previous, unchanged, nowMs) ? unchanged : { ...next, observedAt: timestampOf(nowMs) };
 }
 

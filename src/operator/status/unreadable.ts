@@ -33,6 +33,7 @@ const OBSERVED_FIELDS = [
   'users',
   'version',
   'backup',
+  'sites',
   'interfaces',
   'slots',
 ] as const;

@@ -1,0 +1,158 @@
+/**
+ * The pod of an archiver or a link. It calls the members' admin API and holds a copy of the data, so it has the image, resources and
+ * placement of a member. Only such pods get the credentials and keys of an archive.
+ */
+import type { ArchiveStorage } from '../../api/archive-fields.ts';
+import { environmentOfMemory, LABELS, PORTS } from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { present } from '../../base/assert.ts';
+import type { JsonObject } from '../../base/json.ts';
+import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import { identityEnvironment, identityMounts } from './archiver-identity.ts';
+import type { Mount } from './archiver-identity.ts';
+import { memberName, SECRET_KEYS, secretName } from './names.ts';
+import { CONTAINER } from './pod-template.ts';
+import { memberHost, tlsSecretName } from './tls.ts';
+
+export const SECRETS_PATH = '/etc/quorate';
+const VOLUME_PATH = '/archive';
+const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
+
+export type Flags = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+export interface Companion {
+  readonly container: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  /** The words before the flags. */
+  readonly command: readonly string[];
+  readonly flags: Flags;
+  readonly archive?:
+    | { readonly storage: ArchiveStorage; readonly isReadOnly: boolean; readonly podAffinity?: JsonObject | undefined }
+    | undefined;
+  /** Further Secrets, by their folder in SECRETS_PATH. */
+  readonly secrets?: Readonly<Record<string, string | undefined>>;
+  readonly ports?: readonly JsonObject[];
+}
+
+/** Where a cluster's archive is, as a companion's argument. */
+export function archiveLocation(
+  { s3, prefix }: ArchiveStorage,
+  source: { readonly namespace: string; readonly name: string },
+): string {
+  return [s3 ? `s3://${s3.bucket}` : VOLUME_PATH, prefix ?? [], source.namespace, source.name].flat().join('/');
+}
+
+export function memberAddress({ metadata }: StorageCluster, member: string): string {
+  return `${memberHost(metadata, member)}:${PORTS.http}`;
+}
+
+/** Those that the spec wants, and those that are still members. */
+export function memberAddresses(cluster: StorageCluster): readonly string[] {
+  const wanted = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster, ordinal));
+  const listed = cluster.status?.configuration?.members.map(({ name }) => name) ?? [];
+  return [...new Set([...wanted, ...listed])].map((member) => memberAddress(cluster, member));
+}
+
+/** @param members a template with which the members work */
+export function companionTemplate(cluster: StorageCluster, members: PodTemplateSpec, companion: Companion): JsonObject {
+  const { labels = {}, annotations } = members.metadata ?? {};
+  const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
+  return {
+    metadata: { labels: { ...ownLabels, ...companion.labels }, annotations: { ...annotations, ...companion.annotations } },
+    spec: podOf(cluster, members, companion),
+  };
+}
+
+function argumentsOf({ spec }: StorageCluster, { command, flags, archive }: Companion): readonly string[] {
+  const { s3, encryptionSecret } = archive?.storage ?? {};
+  const all: Flags = {
+    ...flags,
+    port: PORTS.http,
+    cacert: spec.tls.http === 'Disabled' ? undefined : `${SECRETS_PATH}/ca/ca.crt`,
+    'token-file': `${SECRETS_PATH}/admin/${SECRET_KEYS.admin}`,
+    ...(s3 && { endpoint: s3.endpoint, region: s3.region }),
+    credentials: s3?.credentialsSecret === undefined ? undefined : `${SECRETS_PATH}/s3`,
+    keys: encryptionSecret === undefined ? undefined : `${SECRETS_PATH}/keys`,
+  };
+  const options = Object.entries(all).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
+  return [...command, ...options];
+}
+
+function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Companion): JsonObject {
+  const pod = present(members.spec, 'a pod template has a spec');
+  const { securityContext, tolerations, nodeSelector, priorityClassName, imagePullSecrets } = pod;
+  const member = present(
+    pod.containers.find(({ name }) => name === CONTAINER),
+    'a member has its container',
+  );
+  const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion), companion.archive];
+  const environment = {
+    ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
+    ...(storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
+    ...identityEnvironment(storage),
+  };
+  return {
+    serviceAccountName: storage.serviceAccountName ?? pod.serviceAccountName,
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext,
+    tolerations,
+    nodeSelector,
+    priorityClassName,
+    imagePullSecrets,
+    affinity: { nodeAffinity: pod.affinity?.nodeAffinity, podAffinity },
+    containers: [
+      {
+        name: companion.container,
+        image: member.image,
+        imagePullPolicy: member.imagePullPolicy,
+        args: argumentsOf(cluster, companion),
+        env: [...Object.entries(environment).map(([name, value]) => ({ name, value })), ...proxyEnvironment(storage)],
+        ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }, ...(companion.ports ?? [])],
+        resources: member.resources,
+        livenessProbe: member.livenessProbe,
+        readinessProbe: member.readinessProbe,
+        securityContext: member.securityContext,
+        volumeMounts: mounts.map(({ name, mountPath, readOnly }) => ({ name, mountPath, readOnly })),
+      },
+    ],
+    volumes: mounts.map(({ name, source }) => ({ name, ...source })),
+  };
+}
+
+/** Only these keys: with others, whoever can write the Secret could run code in the pod. */
+function proxyEnvironment({ s3 }: ArchiveStorage): readonly JsonObject[] {
+  const name = s3?.proxySecret;
+  if (name === undefined) return [];
+  return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
+}
+
+function mountsOf({ metadata, spec }: StorageCluster, { archive, secrets: further }: Companion): readonly Mount[] {
+  const { s3, volume, encryptionSecret } = archive?.storage ?? {};
+  const secrets = {
+    admin: secretName(metadata.name, 'admin'),
+    ca: spec.tls.http === 'Disabled' ? undefined : tlsSecretName(metadata.name, 'ca'),
+    s3: s3?.credentialsSecret,
+    's3-ca': s3?.caSecret,
+    keys: encryptionSecret,
+    ...further,
+  };
+  const mounts = Object.entries(secrets)
+    .filter(([, secret]) => secret !== undefined)
+    .map(([name, secret]): Mount => ({
+      name,
+      mountPath: `${SECRETS_PATH}/${name}`,
+      readOnly: true,
+      source: { secret: { secretName: secret, defaultMode: 0o440 } },
+    }));
+  const readOnly = archive?.isReadOnly === true ? true : undefined;
+  if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
+  return [...mounts, ...identityMounts(archive?.storage ?? {})];
+}
+
+/** If the archiver of the source still runs, its volume may only be available on its node. */
+export function besideArchiver(matchLabels: Readonly<Record<string, string>>): JsonObject {
+  const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels } };
+  return { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
+}

@@ -1,0 +1,85 @@
+/** The link of a cluster with `spec.sites`: its Deployment, and the Service and NetworkPolicy through which the other site reaches it. */
+import { LINK_PORT } from '../../api/site-fields.ts';
+import type { Sites } from '../../api/site-fields.ts';
+import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { present } from '../../base/assert.ts';
+import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import { hashOf, renderedObject } from './applied.ts';
+import type { RenderedObject } from './applied.ts';
+import { archiveLocation, besideArchiver, companionTemplate, memberAddresses, SECRETS_PATH } from './companion.ts';
+import type { Companion } from './companion.ts';
+import { archiverLabels } from './names.ts';
+import { NETWORK_POLICY_TYPE, ruleFor, wantsNetworkPolicy } from './network-policy.ts';
+import { exposedService } from './services.ts';
+
+/** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
+export const LINK_ANNOTATION = 'quorate.io/link';
+
+export function linkName(cluster: string): string {
+  return `${cluster}-link`;
+}
+
+function linkLabels(cluster: string): Record<string, string> {
+  return { [LABELS.cluster]: cluster, [LABELS.component]: LABEL_VALUES.componentLink };
+}
+
+/** Without `primary`, which the operator tells the running pod. */
+export function linkSettingsHash({ metadata, spec: { sites } }: StorageCluster): string {
+  return hashOf([metadata.uid, sites?.self, sites?.peer, sites?.keySecret]);
+}
+
+/** Null if the cluster needs none now. @param members a template with which the members work */
+export function linkDeployment(cluster: StorageCluster, members: PodTemplateSpec): RenderedObject | null {
+  const { metadata, spec, status } = cluster;
+  if (spec.sites === undefined || status?.configuration === undefined || (spec.hibernate && status.replicas === 0)) return null;
+  return renderedObject(
+    cluster,
+    { apiVersion: 'apps/v1', kind: 'Deployment', name: linkName(metadata.name) },
+    {
+      replicas: 1,
+      strategy: { type: 'Recreate' },
+      selector: { matchLabels: linkLabels(metadata.name) },
+      template: companionTemplate(cluster, members, companionOf(cluster, spec.sites)),
+    },
+  );
+}
+
+function companionOf(cluster: StorageCluster, { self, peer: { address, archive }, keySecret }: Sites): Companion {
+  const { name, namespace } = cluster.metadata;
+  const flags = { site: self, address: memberAddresses(cluster) };
+  const annotations = { [LINK_ANNOTATION]: linkSettingsHash(cluster) };
+  const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations };
+  if (archive === undefined)
+    return {
+      ...common,
+      command: ['link', present(address, 'a peer has an address or an archive')],
+      flags: { ...flags, 'key-file': `${SECRETS_PATH}/site/key` },
+      secrets: { site: keySecret },
+      ports: [{ name: 'link', containerPort: LINK_PORT, protocol: 'TCP' }],
+    };
+  const { storage } = archive;
+  return {
+    ...common,
+    command: ['link', archiveLocation(storage, { namespace: archive.namespace ?? namespace, name: archive.cluster })],
+    flags,
+    archive: { storage, isReadOnly: true, podAffinity: storage.volume && besideArchiver(archiverLabels(archive.cluster)) },
+  };
+}
+
+/** It stays during hibernation, so that a load balancer keeps its address. */
+export function linkService(cluster: StorageCluster): RenderedObject | null {
+  const [{ name }, { sites }] = [cluster.metadata, cluster.spec];
+  if (sites?.peer.address === undefined) return null;
+  const port = { name: 'link', port: LINK_PORT, targetPort: 'link', protocol: 'TCP', appProtocol: 'tcp' };
+  return exposedService(cluster, linkName(name), linkLabels(name), [port], sites.service);
+}
+
+/** The address of the other site isn't known here. Without the key, nobody gets past the handshake. */
+export function linkPolicy(cluster: StorageCluster): RenderedObject | null {
+  const [{ name }, { sites, networkPolicy }] = [cluster.metadata, cluster.spec];
+  if (sites === undefined || !wantsNetworkPolicy(cluster)) return null;
+  const ingress = [ruleFor(cluster, [PORTS.http], networkPolicy?.monitoring), ruleFor(cluster, [LINK_PORT], undefined)];
+  const spec = { podSelector: { matchLabels: linkLabels(name) }, policyTypes: ['Ingress'], ingress };
+  return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: linkName(name) }, spec);
+}
