@@ -8,6 +8,7 @@ import { clusterId, generation, memberId } from './identity.ts';
 import { nodeMember } from './node-status.ts';
 import { PROTOCOL_NAMES } from '../base/protocol-name.ts';
 import type { DeepReadonly } from './schema.ts';
+import { directoryRequest } from './shards.ts';
 import { printableText } from './untrusted.ts';
 
 export const ADMIN_PATHS = {
@@ -29,7 +30,9 @@ export const ADMIN_PATHS = {
   keepGarbage: '/admin/keep-garbage',
   restoreChunk: '/admin/restore-chunk',
   restoreData: '/admin/restore-data',
+  restoreState: '/admin/restore-state',
   restore: '/admin/restore',
+  emptyShard: '/admin/empty-shard',
   /** These three are described in shards.ts. */
   directory: '/admin/directory',
   moveSlots: '/admin/move-slots',
@@ -203,6 +206,19 @@ export const restoreDataRequest = z.object({
 });
 export type RestoreDataRequest = DeepReadonly<z.output<typeof restoreDataRequest>>;
 
+export const RESTORE_STATE_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Like `restoreData`, as the query of the URL. The body has the bytes. In both calls, further states may follow the first one, and add
+ * their keys to it.
+ */
+export const restoreStateRequest = z.object({
+  memberId: memberId(),
+  dataBytes: z.coerce.number().int().min(0),
+  offset: z.coerce.number().int().min(0),
+});
+export type RestoreStateRequest = DeepReadonly<z.output<typeof restoreStateRequest>>;
+
 /** Makes the member the only one of a new cluster, with the state that it has received, which ends at `index`. */
 export const restoreRequest = z.object({
   memberId: memberId(),
@@ -210,8 +226,16 @@ export const restoreRequest = z.object({
   index: z.int().min(0),
   sha256: z.string(),
   protocol,
+  /** Set if the member replaces a lost shard, whose cluster ID it keeps. */
+  generation: generation.optional(),
 });
 export type RestoreRequest = DeepReadonly<z.output<typeof restoreRequest>>;
+
+/** Sent to an empty member of a lost shard: it starts the next generation alone, and without keys. `slots` has the owners of all slots. */
+export const emptyShardRequest = restoreRequest
+  .pick({ memberId: true, clusterId: true, protocol: true })
+  .extend({ generation, featureLevel: z.int().positive(), slots: directoryRequest.shape.slots });
+export type EmptyShardRequest = DeepReadonly<z.output<typeof emptyShardRequest>>;
 
 export const adminRefusal = z.object({
   /** A stable code such as `not-leader`; docs/reference/errors.md lists them all. */

@@ -18,7 +18,7 @@ export const REPORT_OBJECTS_MAX = 16_384;
 /** The end of a restore's `problem` if nothing was ever archived. Archivers of all releases must use the same words. */
 export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the name of the cluster';
 
-const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
+export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
 
 export const archiverRequest = z.object({
@@ -37,6 +37,8 @@ export const archiverReport = z.object({
   recoverable: recoverableSchema.extend({ gaps: boundedList(gap, GAPS_MAX).optional() }).optional(),
   /** The requested backups in the archive; absent until it was listed. */
   backups: boundedList(backupResultSchema.extend({ uid: z.string() }), REPORT_OBJECTS_MAX).optional(),
+  /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
+  directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),
 });
 export type ArchiverReport = DeepReadonly<z.output<typeof archiverReport>>;

@@ -1,7 +1,7 @@
 /** What members report about their shard, and the admin calls that change shards (docs/how-it-works/shards.md). */
 import * as z from 'zod';
 import { SLOTS } from '../base/slots.ts';
-import type { SlotRange } from '../base/slots.ts';
+import type { SlotClaim, SlotRange } from '../base/slots.ts';
 import { SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { boundedList, printableText } from './untrusted.ts';
@@ -71,3 +71,39 @@ export type MoveSlotsRequest = DeepReadonly<z.output<typeof moveSlotsRequest>>;
 /** Sent to the same leader: keeps the slots, unless the target has already taken them over. */
 export const cancelMoveRequest = z.object({ target: shardNumber });
 export type CancelMoveRequest = DeepReadonly<z.output<typeof cancelMoveRequest>>;
+
+/** What all new shards of a restored cluster must agree on. */
+export interface RestorePoint {
+  readonly shards: number;
+  readonly timeMs: number;
+  /** Of the cluster that wrote the archive. */
+  readonly clusterId: string;
+}
+
+/** Shard 0 is restored first. Its own data then names the restore, until all shards have theirs and the operator sends a directory. */
+export function restoredDirectoryId({ shards, timeMs, clusterId }: RestorePoint): string {
+  return `restored/${shards}/${timeMs}/${clusterId}`;
+}
+
+export function restorePointIn(directoryId: string | null | undefined): RestorePoint | null {
+  const [, shards, timeMs, clusterId] = /^restored\/(\d{1,4})\/(\d{1,14})\/([-.\w]{1,63})$/.exec(directoryId ?? '') ?? [];
+  return clusterId === undefined || Number(shards) > SHARDS_MAX
+    ? null
+    : { shards: Number(shards), timeMs: Number(timeMs), clusterId };
+}
+
+/** Each claim as `FIRST-LAST:SHARD@EPOCH`, separated by commas. */
+export function claimsText(claims: readonly SlotClaim[]): string {
+  return claims.map(({ first, last, shard, epoch }) => `${first}-${last}:${shard}@${epoch}`).join(',');
+}
+
+export const claimsInText = z
+  .string()
+  .transform((text) =>
+    (text === '' ? [] : text.split(',')).map((claim) => {
+      const [, ...numbers] = /^(\d+)-(\d+):(\d+)@(\d+)$/.exec(claim)?.map(Number) ?? [];
+      return { first: numbers[0], last: numbers[1], shard: numbers[2], epoch: numbers[3] };
+    }),
+  )
+  .transform((claims): unknown => claims)
+  .pipe(directoryRequest.shape.slots);

@@ -23,6 +23,10 @@ export function removalOperations(owners: readonly BlobOwner[]): readonly SpaceO
   return owners.map((owner) => ({ type: 'space', space: 'objects', payload: Buffer.from(JSON.stringify(removalOf(owner))) }));
 }
 
+export function dropOperation(blob: string): SpaceOperation {
+  return { type: 'space', space: 'objects', payload: Buffer.from(JSON.stringify({ type: 'drop', blobs: [blob] })) };
+}
+
 /** The objects and multipart uploads whose content is in chunks, which snapshots don't include. */
 export function objectsWithChunks({ spaces }: StateMachine): readonly BlobOwner[] {
   return ownersOf(spaces.view('objects'), () => true);

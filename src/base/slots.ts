@@ -116,3 +116,17 @@ export function countSlots(ranges: readonly SlotRange[]): number {
 export function slotsText(ranges: readonly SlotRange[]): string {
   return ranges.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`)).join(',');
 }
+
+/** A lost shard may have rolled back moves that no other shard knows of, and each of them has raised its epoch. */
+const LOST_EPOCHS = 1000;
+
+/** Adds the claims of a shard that replaces a lost one. They win over every claim of the lost shard, and end its moves (rule S25). */
+export function withLostSlots(
+  others: readonly SlotClaim[],
+  shard: number,
+  slots: readonly SlotRange[],
+  knownEpoch = 0,
+): readonly SlotClaim[] {
+  const epoch = others.reduce((highest, claim) => Math.max(highest, claim.epoch), knownEpoch) + LOST_EPOCHS;
+  return [...others, ...joinRanges(slots).map((range) => ({ ...range, shard, epoch }))];
+}

@@ -14,13 +14,15 @@ import type {
   RecoverRequest,
   LogPage,
   LogRequest,
-  RestoreDataRequest,
+  EmptyShardRequest,
+  RestoreStateRequest,
   RestoreRequest,
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import type { SiteRequest } from '../api/site-calls.ts';
+import type { StateMachine } from '../store/state-machine.ts';
 import type { ShardStep } from '../store/shard/steps.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
@@ -37,8 +39,8 @@ import type { StorageNode } from '../member/storage-node.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
-import { NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
 import { answerSiteCall } from './site-calls.ts';
+import { emptyShardState, NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
 import { configuredInterfaces } from '../member/node-config.ts';
 import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
@@ -287,7 +289,7 @@ export class NodeHttpBackend implements HttpBackend {
     return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
   }
 
-  async restoreData(request: RestoreDataRequest): Promise<AdminOutcome> {
+  async restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { dataBytesMax } = node.config.limits;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
@@ -296,7 +298,7 @@ export class NodeHttpBackend implements HttpBackend {
         `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with more memory`,
       );
     }
-    const added = this.#upload.add(request);
+    const added = this.#upload.add(request.offset, bytes);
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
   }
 
@@ -309,9 +311,20 @@ export class NodeHttpBackend implements HttpBackend {
       return notRestorable(NO_S3_API);
     if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
+    return this.#install(request, state.value);
+  }
+
+  async emptyShard(request: EmptyShardRequest): Promise<AdminOutcome> {
+    return this.#install({ ...request, index: 0 }, emptyShardState(this.#parts.node.config.shard, request));
+  }
+
+  async #install(request: Omit<RestoreRequest, 'sha256'>, state: StateMachine): Promise<AdminOutcome> {
     const { node } = this.#parts;
-    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state.value);
-    return (await node.restore(request.memberId, state.value, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+    const { number = node.config.shard } = state.shard ?? {};
+    if (number !== node.config.shard)
+      return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
+    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state);
+    return (await node.restore(request.memberId, state, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 
   stop(): void {

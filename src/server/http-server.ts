@@ -24,7 +24,10 @@ import {
   raiseFeatureLevelRequest,
   recoverRequest,
   logRequest,
+  emptyShardRequest,
+  RESTORE_STATE_BYTES_MAX,
   restoreDataRequest,
+  restoreStateRequest,
   restoreRequest,
   transferLeadershipRequest,
 } from '../api/admin-calls.ts';
@@ -40,7 +43,8 @@ import type {
   RaiseFeatureLevelRequest,
   RecoverRequest,
   LogRequest,
-  RestoreDataRequest,
+  EmptyShardRequest,
+  RestoreStateRequest,
   RestoreRequest,
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
@@ -101,7 +105,8 @@ export interface HttpBackend {
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
-  restoreData(request: RestoreDataRequest): Promise<AdminOutcome>;
+  restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
+  emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
   saveSnapshot(): Promise<SnapshotOutcome>;
   stop(): void;
@@ -202,9 +207,10 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
     await sendSnapshot(response, outcome);
   });
-  admin.use(ADMIN_PATHS.directory, express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.site, express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
+  admin.use([ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard], express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
+  admin.use(ADMIN_PATHS.restoreState, express.raw({ limit: RESTORE_STATE_BYTES_MAX, type: () => true }));
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
     if (!outcome.ok) refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
@@ -240,7 +246,9 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
   call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
-  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreData(body));
+  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, Buffer.from(body.bytes, 'base64')));
+  call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
+  call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {
     backend.stop();

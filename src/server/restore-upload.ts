@@ -3,10 +3,12 @@
  * objects arrive earlier (chunk-calls.ts).
  */
 import { createHash } from 'node:crypto';
-import type { RestoreDataRequest, RestoreRequest } from '../api/admin-calls.ts';
+import type { EmptyShardRequest, RestoreRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
-import { StateMachineRestorer } from '../store/state-machine.ts';
-import type { StateMachine } from '../store/state-machine.ts';
+import { Keyspace } from '../store/keyspace.ts';
+import { ShardState } from '../store/shard/shard-state.ts';
+import { KeyspaceReader } from '../store/snapshot.ts';
+import { StateMachine } from '../store/state-machine.ts';
 import { soleMemberBase, writeNewMember } from '../backup/recovery/new-member.ts';
 import { present } from '../base/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
@@ -22,14 +24,13 @@ import { CATALOG } from '../catalog.ts';
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 
 export class RestoreUpload {
-  #restorer = new StateMachineRestorer(CATALOG);
+  #restorer = new KeyspaceReader(CATALOG, true);
   #digest = createHash('sha256');
   #offset = 0;
 
-  add({ offset, bytes }: RestoreDataRequest): Result<null, string> {
+  add(offset: number, chunk: Buffer): Result<null, string> {
     if (offset === 0) this.#reset();
     if (offset !== this.#offset) return refuse(`expected the data at offset ${this.#offset} (got ${offset})`);
-    const chunk = Buffer.from(bytes, 'base64');
     this.#digest.update(chunk);
     this.#offset += chunk.length;
     return this.#decode(() => {
@@ -41,7 +42,7 @@ export class RestoreUpload {
   finish(sha256: string): Result<StateMachine, string> {
     const isIntact = this.#digest.digest('hex') === sha256;
     const state = isIntact
-      ? this.#decode(() => this.#restorer.finish())
+      ? this.#decode(() => new StateMachine(this.#restorer.finish()))
       : refuse('the checksum of the received data does not match');
     this.#reset();
     if (!state.ok || state.value.featureLevel <= FEATURE_LEVEL_MAX) return state;
@@ -59,21 +60,28 @@ export class RestoreUpload {
   }
 
   #reset(): void {
-    this.#restorer = new StateMachineRestorer(CATALOG);
+    this.#restorer = new KeyspaceReader(CATALOG, true);
     this.#digest = createHash('sha256');
     this.#offset = 0;
   }
+}
+
+export function emptyShardState(number: number, { featureLevel, slots }: EmptyShardRequest): StateMachine {
+  const keyspace = new Keyspace(CATALOG);
+  keyspace.featureLevel = Math.min(featureLevel, FEATURE_LEVEL_MAX);
+  keyspace.shard = ShardState.restored(number, 'replaced', slots);
+  return new StateMachine(keyspace);
 }
 
 /** Replaces an empty data folder with that of the only member of a new cluster. @throws DiskError */
 export async function installRestored(
   { disk, clock, random }: NodePorts,
   name: string,
-  request: RestoreRequest,
+  request: Omit<RestoreRequest, 'sha256'>,
   state: StateMachine,
 ): Promise<DataFolder> {
   const memberId = generateMemberId(random);
-  const membership = { clusterId: request.clusterId, generation: FIRST_GENERATION, bootstrap: null };
+  const membership = { clusterId: request.clusterId, generation: request.generation ?? FIRST_GENERATION, bootstrap: null };
   const identity = {
     memberId,
     membership,

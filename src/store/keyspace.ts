@@ -856,6 +856,13 @@ export class Keyspace implements KeyspaceWriter {
     return restored;
   }
 
+  /** Prepares for the keys of another shard during a restore. None may be newer than the keyspace. */
+  catchUpWith({ nowMs, revision, featureLevel }: Keyspace): void {
+    this.#timeMs = Math.max(this.#timeMs, nowMs);
+    this.#revision = Math.max(this.#revision, revision);
+    this.#featureLevel = Math.max(this.#featureLevel, featureLevel);
+  }
+
   /** Adds a key during a restore, without counting as a change. */
   restoreEntry(key: Key, value: Value, deadlineMs: number | null, revision: number): void {
     assert(this.held(key) === undefined, 'a snapshot has each key once');

@@ -6,6 +6,8 @@
 import { present } from '../base/assert.ts';
 import { BufferView, ByteReader, ByteWriter, MalformedBytesError } from '../base/bytes.ts';
 import { primarySiteFrom } from '../base/primary-site.ts';
+import { rangeAround } from '../base/slots.ts';
+import type { SlotRange } from '../base/slots.ts';
 import { Chunks, LENGTH_BYTES } from './chunks.ts';
 import type { Collection, CollectionType } from './collection.ts';
 import { collectionOf } from './collections.ts';
@@ -14,7 +16,7 @@ import { DATABASES_MAX } from '../base/databases.ts';
 import { ElementTree } from './element-tree.ts';
 import { Entry, isEntry, trailingDataOf } from './entry.ts';
 import { EvictionSettings } from './eviction/settings.ts';
-import { Key } from './key.ts';
+import { Key, slotAt } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { SORT_KEYS } from './page.ts';
@@ -48,8 +50,15 @@ const END_BYTES = RECORD_HEADER_BYTES_MAX;
 /** Longer items are decoded in a buffer of their own. */
 const REUSED_BYTES_MAX = 4 * 1024 * 1024;
 
-/** @param keyspace a clone, which is empty afterwards */
-export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean): Generator<Buffer, void, undefined> {
+/**
+ * @param keyspace a clone, which is empty afterwards
+ * @param slots leaves out the keys of all other slots
+ */
+export function* keyspaceChunks(
+  keyspace: Keyspace,
+  isReusing: boolean,
+  slots?: readonly SlotRange[],
+): Generator<Buffer, void, undefined> {
   const { hash, databases, featureLevel, link, parts } = keyspace;
   const tables = keyspace.spaces.stored();
   const sections = databases.length + (tables.length > 0 ? 1 : 0);
@@ -62,7 +71,7 @@ export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean): Generat
     chunks.add(new ByteWriter(LINK_BYTES).uint53(link.term).uint53(link.count).uint32(parts.length).view());
     for (const part of parts) chunks.addWithLength(part);
   }
-  for (const database of databases) yield* databaseChunks(database, chunks);
+  for (const database of databases) yield* databaseChunks(database, chunks, slots);
   if (tables.length > 0) yield* tableChunks(tables, chunks);
   chunks.add(Buffer.alloc(END_BYTES));
   yield* chunks.takeAll();
@@ -72,10 +81,12 @@ export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean): Generat
  * Drops each page and value once it is written. Otherwise, a member that overwrites its keys during a snapshot would need twice the
  * memory (rule S17).
  */
-function* databaseChunks(database: Database, chunks: Chunks): Generator<Buffer, void, undefined> {
+function* databaseChunks(database: Database, chunks: Chunks, slots?: readonly SlotRange[]): Generator<Buffer, void, undefined> {
   const { number, tombstones } = database;
+  const keys = slots ? database.keysIn(slots) : database.records.size;
+  const wanted = keys === database.records.size ? undefined : slots;
   const writer = new ByteWriter(DATABASE_BYTES).uint8(number).uint53(tombstones.floor);
-  chunks.add(writer.uint32(tombstones.youngCount).uint32(tombstones.oldCount).uint53(database.records.size).view());
+  chunks.add(writer.uint32(tombstones.youngCount).uint32(tombstones.oldCount).uint53(keys).view());
   for (const generation of [tombstones.young(), tombstones.old()]) {
     for (const { position, revision } of generation) {
       chunks.add(new ByteWriter(TOMBSTONE_BYTES).uint53(position).uint53(revision).view());
@@ -83,7 +94,11 @@ function* databaseChunks(database: Database, chunks: Chunks): Generator<Buffer, 
     }
   }
   const nextPage = database.records.takePages();
-  for (let records = addFirstRecords(nextPage(), chunks); records; records = addFirstRecords(nextPage(), chunks)) {
+  for (
+    let records = addFirstRecords(nextPage(), chunks, wanted);
+    records;
+    records = addFirstRecords(nextPage(), chunks, wanted)
+  ) {
     for (let record = records.pop(); record; record = records.pop()) {
       chunks.add(record.bytes);
       if (record.outside instanceof LargeValue) chunks.addWithLength(valueBytes(record.outside));
@@ -101,12 +116,14 @@ interface RemainingRecord {
 }
 
 /** Adds the page's records up to the first value that is stored outside. Returns the others, the last one first; null without a page. */
-function addFirstRecords(page: Page | null, chunks: Chunks): RemainingRecord[] | null {
+function addFirstRecords(page: Page | null, chunks: Chunks, slots: readonly SlotRange[] | undefined): RemainingRecord[] | null {
   if (!page) return null;
   let at = 0;
-  for (; at < page.count && !page.externalAt(at); at += 1) chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
-  return Array.from({ length: page.count - at }, (_, fromEnd) => {
-    const index = page.count - 1 - fromEnd;
+  const isWanted = (index: number): boolean => !slots || rangeAround(slots, slotAt(page.sortKeyAt(index))) !== null;
+  for (; at < page.count && !page.externalAt(at); at += 1)
+    if (isWanted(at)) chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
+  const remaining = Array.from({ length: page.count - at }, (_, fromEnd) => page.count - 1 - fromEnd);
+  return remaining.filter(isWanted).map((index) => {
     const start = page.startAt(index);
     return { bytes: page.bytes.subarray(start, start + page.lengthAt(index)), outside: page.externalAt(index) };
   });
@@ -178,7 +195,12 @@ export class KeyspaceReader {
   #collection: OpenCollection | null = null;
   #tables: TableReader | null = null;
 
-  constructor(catalog: Catalog) {
+  readonly #isMerging: boolean;
+  #isFurther = false;
+
+  /** @param isMerging further snapshots may follow the first one, and add their keys to it. They must have no spaces */
+  constructor(catalog: Catalog, isMerging = false) {
+    this.#isMerging = isMerging;
     this.#catalog = catalog;
   }
 
@@ -222,7 +244,7 @@ export class KeyspaceReader {
   /** False if the item is not complete yet. */
   #readItem(reader: ByteReader, bytes: Buffer): boolean {
     const keyspace = this.#keyspace;
-    if (!keyspace) return this.#readHeader(reader, bytes);
+    if (!keyspace || (this.#isComplete && this.#isMerging)) return this.#readHeader(reader, bytes);
     if (this.#partsLeft !== 0) return this.#readLinkOrPart(reader, bytes, keyspace);
     const database = this.#database;
     if (!database && this.#databasesLeft === 1 && bytes[reader.offset] === SPACES_MARK)
@@ -249,7 +271,7 @@ export class KeyspaceReader {
   }
 
   #readHeader(reader: ByteReader, bytes: Buffer): boolean {
-    const version = bytes[0] ?? 0;
+    const version = bytes[reader.offset] ?? 0;
     if (version !== STATE_FORMAT_VERSION && version !== FORMAT_WITH_CHANGES)
       throw new MalformedBytesError(`unsupported data format ${version}`);
     if (!this.#hasWithLength(reader, bytes, HEADER_BYTES, Infinity)) return false;
@@ -258,9 +280,12 @@ export class KeyspaceReader {
     const featureLevel = reader.uint32();
     const hash = new StateHash(reader.uint32(), reader.uint32());
     this.#databasesLeft = reader.uint8();
-    this.#keyspace = Keyspace.restore(this.#catalog, { timeMs, index, revision, hash });
-    this.#keyspace.featureLevel = featureLevel;
-    decodeSettings(Buffer.from(reader.bytes()), this.#keyspace);
+    const keyspace = Keyspace.restore(this.#catalog, { timeMs, index, revision, hash });
+    keyspace.featureLevel = featureLevel;
+    decodeSettings(Buffer.from(reader.bytes()), keyspace);
+    [this.#isFurther, this.#isComplete] = [this.#keyspace !== null, false];
+    this.#keyspace?.catchUpWith(keyspace);
+    this.#keyspace ??= keyspace;
     if (version === FORMAT_WITH_CHANGES) this.#partsLeft = null;
     return true;
   }
@@ -422,6 +447,7 @@ export class KeyspaceReader {
     const { lastPosition } = database;
     if (position < lastPosition || (position === lastPosition && bytes.compare(this.#lastKey, 0, this.#lastKeyLength) <= 0))
       throw new MalformedBytesError('the keys in the data are out of order');
+    if (this.#isFurther && this.#keyspace?.held(key)) throw new MalformedBytesError('two parts of the data have the same key');
     database.lastPosition = position;
     if (bytes.length > this.#lastKey.length) this.#lastKey = Buffer.allocUnsafeSlow(2 * bytes.length);
     copyBytes(bytes, 0, this.#lastKey, 0, bytes.length);

@@ -15,6 +15,10 @@ await runNamed('bench', {
     about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
     load: () => import('./scale.ts'),
   },
+  restore: {
+    about: 'a restore from a folder, at two sizes: MIB=100 VALUE_BYTES=100,1000,16000',
+    load: () => import('./restore.ts'),
+  },
   'hit-ratio': {
     about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
     load: () => import('./hit-ratio.ts'),

@@ -4,9 +4,13 @@ import { pino } from 'pino';
 import { Archive } from '../../src/backup/archive/archive.ts';
 import { LogShipper } from '../../src/backup/archive/log-shipper.ts';
 import { MemberClient } from '../../src/backup/archive/member-client.ts';
+import type { Replay } from '../../src/backup/archive/replay.ts';
+import { dataOf } from '../../src/backup/archive/restore.ts';
 import { sealedStore } from '../../src/backup/archive/sealed-store.ts';
 import { folderStore } from '../../src/backup/archive/store.ts';
 import { folderOf } from '../../src/backup/archive/timeline.ts';
+import { sendContent, StateUpload } from '../../src/backup/archive/transfer.ts';
+import type { NewCluster } from '../../src/backup/archive/transfer.ts';
 import { Verifier } from '../../src/backup/archive/verifier.ts';
 import { sameAddress } from '../../src/base/address-book.ts';
 import { systemClock } from '../../src/system/clock.ts';
@@ -18,6 +22,16 @@ import type { LocalCluster, LocalMember } from './local-cluster.ts';
 export const clientOf = ({ httpPort }: LocalMember) =>
   new MemberClient({ host: '127.0.0.1', port: httpPort }, { token: () => TOKEN, authorities: null, addresses: sameAddress });
 export const storeOf = ({ folder }: LocalCluster) => sealedStore(folderStore(join(folder, 'archive')), () => []);
+
+/** Sends a restored state to an empty member; with an archive, also the content of objects. Returns the skipped objects. */
+export async function seedMember(replay: Replay, to: LocalMember, cluster: NewCluster, archive?: Archive, skipsDamaged = false) {
+  const [data, member] = [dataOf(archive ?? new Archive(folderStore(to.folder)), replay), clientOf(to)];
+  const skipped = archive ? await sendContent(data, { member, cluster, skipsDamaged, sent: new Set() }) : [];
+  const upload = new StateUpload(member, cluster);
+  await upload.add(data.first);
+  await upload.finish();
+  return skipped;
+}
 
 /** Like a new process, it knows only what is in the store. */
 export function archiverOf(cluster: LocalCluster, store = storeOf(cluster)) {

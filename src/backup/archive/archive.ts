@@ -10,11 +10,18 @@
  *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
  *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
  *     ….damaged                           marks an object that failed verification
+ *
+ * With several shards, that is shard 0. The others are in its cluster's folder:
+ *
+ *     <cluster ID>/shards/                an archive of the same form, with the cluster IDs of the shards
+ *     <cluster ID>/summaries/<ID>         what the archive has of the shard with this cluster ID (shard-summary.ts)
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
-import { ArchiveDamagedError, KeyMissingError } from './store.ts';
+import { summarySchema } from './shard-summary.ts';
+import type { Summary } from './shard-summary.ts';
+import { ArchiveDamagedError, KeyMissingError, substore } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { expiredIn, folderOf, manifestSchema } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
@@ -91,7 +98,7 @@ export class Archive {
   async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
     const [known, knownChunks] = [[...this.#names], this.chunks.names()];
     const prefix = clusterId === undefined ? '' : `${clusterId}/`;
-    const all = (await this.#store.list()).filter((name) => name.startsWith(prefix));
+    const all = (await this.#store.list(prefix)).filter((name) => name.startsWith(prefix));
     this.chunks.update(knownChunks, new Set(all));
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
     const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
@@ -105,6 +112,40 @@ export class Archive {
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     this.#timelines = null;
+  }
+
+  /** The archive of the further shards of a cluster. */
+  shardsOf(clusterId: string): Archive {
+    return new Archive(substore(this.#store, `${clusterId}/shards/`));
+  }
+
+  /** Null if it is missing or damaged. Its archiver then writes a new one, which begins with its newest backup. */
+  async readSummary(clusterId: string, shardId: string): Promise<Summary | null> {
+    try {
+      return summarySchema.parse(JSON.parse((await this.read(`${clusterId}/summaries/${shardId}`)).toString()));
+    } catch (error) {
+      if (error instanceof ArchiveDamagedError) return null;
+      throw error;
+    }
+  }
+
+  /** Empty if the cluster has never had several shards. */
+  async readSummaries(clusterId: string): Promise<readonly Summary[]> {
+    const ids = (await substore(this.#store, `${clusterId}/summaries/`).list()).toSorted();
+    const summaries = await mapConcurrently(ids, CALLS_RUNNING_MAX, (id) => this.readSummary(clusterId, id));
+    return summaries.filter((summary) => summary !== null);
+  }
+
+  async writeSummary(clusterId: string, summary: Summary): Promise<void> {
+    await this.#store.put(`${clusterId}/summaries/${summary.clusterId}`, Buffer.from(JSON.stringify(summary)));
+  }
+
+  /** Deletes all of a shard that no longer exists. Its summary stops offering times first, and goes last, so this can be repeated. */
+  async removeShard(clusterId: string, summary: Summary): Promise<void> {
+    await this.writeSummary(clusterId, { ...summary, histories: [] });
+    const files = substore(this.#store, `${clusterId}/shards/${summary.clusterId}/`);
+    await mapConcurrently(await files.list(), CALLS_RUNNING_MAX, (name) => files.remove(name));
+    await this.#store.remove(`${clusterId}/summaries/${summary.clusterId}`);
   }
 
   async read(name: string): Promise<Buffer> {

@@ -5,6 +5,7 @@ import { pause } from '../../base/timing.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { ShipperParts } from './log-shipper.ts';
+import { covers } from './periods.ts';
 import { folderOf, timeText } from './timeline.ts';
 import { Verifier } from './verifier.ts';
 import type { VerifierParts } from './verifier.ts';
@@ -55,10 +56,13 @@ export class Archiver {
 
   report(wanted: readonly BackupRequest[] | null): ArchiverReport {
     this.#wanted = wanted ?? this.#wanted;
-    const { recoverable } = this.#verifier;
+    const { recoverable, ledger } = this.#verifier;
     const backups = this.#parts.archive.timelines
       .flatMap((timeline) => timeline.backups)
-      .flatMap(({ requests, id, clusterId, index, stateHash, keys, bytes, timeMs, verifiedAtMs }) => {
+      .filter((backup) => !ledger.isLeading || covers(ledger.cuts?.periods ?? [], (backup.whole ?? backup).timeMs))
+      .flatMap((backup) => {
+        const { requests, id, clusterId, index, stateHash, verifiedAtMs } = backup;
+        const { keys, bytes, timeMs } = backup.whole ?? backup;
         const result = {
           id,
           clusterId,
@@ -72,7 +76,8 @@ export class Archiver {
         return requests.map(({ uid }) => ({ uid, ...result }));
       });
     const problem = this.#problem(recoverable?.latestRecoverableTime);
-    return { task: 'archive', problem, recoverable, backups: this.#shipper.leader ? backups : undefined };
+    const isListed = this.#shipper.leader !== null && (!ledger.isLeading || ledger.cuts !== null);
+    return { task: 'archive', problem, recoverable, backups: isListed ? backups : undefined, directory: ledger.directory };
   }
 
   #problem(verifiedTime: string | undefined): string | null {
@@ -83,7 +88,9 @@ export class Archiver {
     if (!leader || verifiedTime === undefined) return null;
     // A call that hangs, as on an unreachable NFS volume, never fails.
     const lagMs = leader.confirmed.timeMs + (nowMs - leader.seenAtMs) - Date.parse(verifiedTime);
-    return lagMs > LAG_MS_MAX ? `nothing after ${verifiedTime} was archived and verified` : null;
+    if (lagMs <= LAG_MS_MAX) return null;
+    const shard = this.#verifier.ledger.cuts?.lackingShardAt(Date.parse(verifiedTime) + 1) ?? null;
+    return `nothing after ${verifiedTime} was archived and verified${shard === null ? '' : ` for shard ${shard}`}`;
   }
 
   async #verify(): Promise<void> {
@@ -95,7 +102,9 @@ export class Archiver {
       await this.#attempt('prune', async () => {
         await archive.refresh(leader.clusterId);
         // One wrong clock must not delete backups.
-        await archive.prune(folderOf(leader), Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs);
+        const startMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
+        await archive.prune(folderOf(leader), startMs);
+        await this.#verifier.ledger.prune(startMs);
       });
       this.#prunedAtMs = clock.monotonicMs();
     }

@@ -33,6 +33,8 @@ export interface Leader extends LogPage {
 }
 
 export class LogShipper {
+  /** If set, every interval ends with an upload: the writes of other shards are only recoverable up to the end of this log. */
+  isOneOfSeveral = false;
   readonly #parts: ShipperParts;
   #leader: Leader | null = null;
   /** `#unsent` follows this index. */
@@ -79,7 +81,8 @@ export class LogShipper {
       if (this.#unsent.length > 0) await this.#upload();
       throw error;
     }
-    const dueMs = this.#unsent.length > 0 ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
+    const dueMs =
+      this.#unsent.length > 0 || this.isOneOfSeveral ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
     if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || clock.monotonicMs() - this.#sentAtMs >= dueMs) await this.#upload();
     return present(this.#leader, 'a leader has answered');
   }

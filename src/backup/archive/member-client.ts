@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
-import type { LogPage, RestoreChunkRequest } from '../../api/admin-calls.ts';
+import type { LogPage, RestoreChunkRequest, RestoreStateRequest } from '../../api/admin-calls.ts';
 import { allBlocks, storedBytes } from '../../s3/chunks/blocks.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
@@ -37,6 +37,11 @@ class Refusal extends Error {
 /** The code with which a member has rejected a call; undefined for all other errors. */
 export function refusalCodeOf(error: unknown): string | undefined {
   return error instanceof Error && error.cause instanceof Refusal ? error.cause.code : undefined;
+}
+
+function withQuery(path: string, request: RestoreChunkRequest | RestoreStateRequest): string {
+  const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
+  return `${path}?${query.join('&')}`;
 }
 
 export class MemberClient {
@@ -84,15 +89,19 @@ export class MemberClient {
   }
 
   async restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<void> {
-    const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
-    await this.post(`${ADMIN_PATHS.restoreChunk}?${query.join('&')}`, bytes);
+    await this.post(withQuery(ADMIN_PATHS.restoreChunk, request), bytes);
+  }
+
+  /** @param onWritten called once the request has left this process */
+  async restoreState(request: RestoreStateRequest, bytes: Buffer, onWritten?: () => void): Promise<void> {
+    await json(await this.#call(withQuery(ADMIN_PATHS.restoreState, request), bytes, TRANSFER_CALL_MS, onWritten));
   }
 
   async post(path: string, body: object, timeoutMs = TRANSFER_CALL_MS): Promise<unknown> {
     return json(await this.#call(path, body, timeoutMs));
   }
 
-  async #call(path: string, body: object | null, timeout: number): Promise<IncomingMessage> {
+  async #call(path: string, body: object | null, timeout: number, onWritten?: () => void): Promise<IncomingMessage> {
     const { token, authorities, addresses } = this.#access;
     const { host } = this.#address;
     try {
@@ -104,7 +113,7 @@ export class MemberClient {
           : plainRequest(options);
         request.on('response', resolve).on('error', reject);
         request.on('timeout', () => request.destroy(new Error(`no answer for ${timeout / 1000} s`)));
-        request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body));
+        request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body), onWritten);
       });
       if (answer.statusCode === 200) return answer;
       const refusal = adminRefusal.safeParse(await json(answer)).data;

@@ -33,6 +33,8 @@ export class Replay {
   logBytes = 0;
   /** The blobs that the last segment has stored, including those that it has deleted again. */
   newBlobs: Blob[] = [];
+  /** Called after each entry. */
+  onEntry: (() => void) | null = null;
   readonly #log: ReadAhead<Span, readonly ArchivedEntry[]>;
 
   private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
@@ -43,8 +45,11 @@ export class Replay {
     this.throughMs = Math.max(backup.timeMs, state.timeMs);
   }
 
-  /** @throws ArchiveDamagedError unless the result is exactly the state that the leader had */
-  static async of(archive: Archive, backup: Snapshot): Promise<Replay> {
+  /**
+   * @param isVerified the archiver has already compared this snapshot with its restored state, so its checksums are enough
+   * @throws ArchiveDamagedError unless the result is exactly the state that the leader had
+   */
+  static async of(archive: Archive, backup: Snapshot, isVerified = false): Promise<Replay> {
     return reportingDamage(manifestName(backup), async () => {
       const { origin, header, chunks } = await readSavedSnapshot(fileOf(archive, backup));
       if (folderOf(origin) !== folderOf(backup) || header.base.index !== backup.index)
@@ -52,12 +57,13 @@ export class Replay {
       const restorer = new StateMachineRestorer(CATALOG);
       const [saved, restored] = [createHash('sha256'), createHash('sha256')];
       for await (const chunk of chunks) {
-        saved.update(chunk);
+        if (!isVerified) saved.update(chunk);
         restorer.push(chunk);
         await nextTurn();
       }
       const state = restorer.finish();
       compareHash(state, backup.index, backup.stateHash);
+      if (isVerified) return new Replay(archive, backup, state);
       // The snapshot contains its state hash, so that alone says nothing about the keys. But equal states have equal bytes.
       for (const chunk of state.chunks()) {
         restored.update(chunk);
@@ -87,8 +93,8 @@ export class Replay {
     }
   }
 
-  /** Returns false if it stopped at an entry after `untilMs`. @throws ArchiveDamagedError; the state is then unusable */
-  async apply(span: Span, untilMs = Infinity): Promise<boolean> {
+  /** Returns false if it stopped at an entry after `untilMs` or `lastIndex`. @throws ArchiveDamagedError; the state is then unusable */
+  async apply(span: Span, untilMs = Infinity, lastIndex = Infinity): Promise<boolean> {
     // Entries that this version cannot decode would look damaged.
     checkFeatureLevel(this.state);
     const folder = folderOf(this.backup);
@@ -97,11 +103,12 @@ export class Replay {
       let pausedAtBytes = this.logBytes;
       this.newBlobs = [];
       for (const { timeMs, stateHash, payload } of entries.slice(this.index - span.after)) {
-        if (timeMs > untilMs) return false;
+        if (timeMs > untilMs || this.index >= lastIndex) return false;
         this.index += 1;
         if (payload.length > 0) this.#applyEntry(payload);
         checkFeatureLevel(this.state);
         compareHash(this.state, this.index, stateHash);
+        this.onEntry?.();
         this.logBytes += payload.length;
         if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;
         pausedAtBytes = this.logBytes;

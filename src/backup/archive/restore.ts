@@ -1,25 +1,20 @@
 /** Restores an archive to a time or a backup. It only reads the archive, and fails rather than return anything but the requested data. */
-import { createHash } from 'node:crypto';
-import { ADMIN_PATHS, RESTORE_DATA_BYTES } from '../../api/admin-calls.ts';
-import type { RestoreRequest } from '../../api/admin-calls.ts';
 import { EMPTY_ARCHIVE } from '../../api/archiver-calls.ts';
-import { chunksOf, nameOf } from '../../s3/chunks/blocks.ts';
 import { encodeBatch } from '../../store/batch-codec.ts';
-import { applyOffline, removalOperations } from '../offline-spaces.ts';
-import { blobPages, blobText, ownersOf } from '../../s3/objects/contents.ts';
-import type { BlobOwner } from '../../s3/objects/contents.ts';
 import { hasContentElsewhere } from '../../s3/objects/locations.ts';
 import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
-import { mapConcurrently } from '../../base/semaphore.ts';
+import { ALL_SLOTS } from '../../base/slots.ts';
 import type { Archive, LockedBackup } from './archive.ts';
-import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
-import type { MemberClient } from './member-client.ts';
+import type { ShardData } from './transfer.ts';
 import { Replay } from './replay.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsWithGap, folderOf, generationIn, periodsOf, restorablePart, runsOf, timeText } from './timeline.ts';
 import type { Manifest, Timeline } from './timeline.ts';
 
 const LISTED_BACKUPS_MAX = 5;
+
+export const NOT_ALL_SHARDS =
+  'the cluster had several shards at that time, but the archive lacks their summaries; set an earlier time';
 
 /** Without a time and a backup: everything. */
 export interface RestoreTarget {
@@ -34,6 +29,7 @@ export interface RestoreProgress {
   replay: Replay | null;
 }
 
+/** For a cluster that had one shard at that time; cluster-restore.ts handles all. */
 export async function restore(
   archive: Archive,
   target: RestoreTarget,
@@ -50,7 +46,7 @@ export async function restore(
   ));
   if (target.backup === undefined) {
     try {
-      await applyLog(replay, restorablePart(archive.timeline(folderOf(chosen))), target.timeMs ?? Infinity);
+      await applyLog(replay, archive.timeline(folderOf(chosen)), target.timeMs ?? Infinity);
     } catch (error) {
       // Only a failed read leaves the state as it was.
       if (error instanceof ArchiveDamagedError || replay.state.featureLevel > FEATURE_LEVEL_MAX) progress.replay = null;
@@ -59,8 +55,7 @@ export async function restore(
     replay.throughMs = target.timeMs ?? replay.throughMs;
   }
   progress.replay = null;
-  if (replay.state.shard?.isSharded || hasContentElsewhere(replay.objects))
-    throw new Error('the cluster had several shards at that time, and the archive has only the first');
+  if (replay.state.shard?.isSharded || hasContentElsewhere(replay.objects)) throw new Error(NOT_ALL_SHARDS);
   // The clients of blocked commands are gone. A restored BLPOP would take the next element, and nobody would receive it.
   const operations = [...replay.state.waitingMembers].map((member) => ({
     type: 'forget-waiters' as const,
@@ -69,6 +64,11 @@ export async function restore(
   }));
   if (operations.length > 0) replay.state.apply(++replay.index, encodeBatch({ timeMs: replay.state.timeMs, operations }));
   return replay;
+}
+
+/** If the snapshot is damaged, starts from an earlier one. So apply the log afterwards. */
+export async function replayOf(archive: Archive, backup: Manifest): Promise<Replay> {
+  return firstIntact(archive, backup, substitutesFor(archive, backup));
 }
 
 /** Earlier backups from which the log leads to this one, newest first. */
@@ -81,7 +81,7 @@ function substitutesFor(archive: Archive, backup: Manifest): readonly Manifest[]
 
 async function firstIntact(archive: Archive, backup: Manifest, [next, ...others]: readonly Manifest[]): Promise<Replay> {
   try {
-    return await Replay.of(archive, backup);
+    return await Replay.of(archive, backup, true);
   } catch (error) {
     if (!next || !(error instanceof ArchiveDamagedError)) throw error;
     return firstIntact(archive, next, others);
@@ -89,13 +89,13 @@ async function firstIntact(archive: Archive, backup: Manifest, [next, ...others]
 }
 
 /** Reads on to the first later entry, because a clock that was ahead makes the state look complete too early. */
-async function applyLog(replay: Replay, timeline: Timeline, untilMs: number): Promise<void> {
-  for (const span of replay.segments(timeline)) {
+export async function applyLog(replay: Replay, timeline: Timeline, untilMs: number, lastIndex = Infinity): Promise<void> {
+  for (const span of replay.segments(restorablePart(timeline))) {
     const { index, throughMs } = replay;
     const looksComplete = Math.min(throughMs, span.throughMs) >= untilMs;
     if (looksComplete && span.last === index) continue;
     try {
-      if (!(await replay.apply(span, untilMs))) return;
+      if (!(await replay.apply(span, untilMs, lastIndex))) return;
     } catch (error) {
       // The time just before a damaged segment must stay restorable.
       if (looksComplete && replay.index === index && error instanceof ArchiveDamagedError) return;
@@ -186,62 +186,11 @@ function contentsText({ timelines, location }: Archive): string {
   return periods.length === 0 ? `${location} has no verified backup` : `the archive covers ${periods.join(', ')}`;
 }
 
-type NewCluster = Pick<RestoreRequest, 'memberId' | 'clusterId' | 'protocol'>;
-
-export interface ChunkTransfer {
-  readonly archive: Archive;
-  readonly member: MemberClient;
-  readonly cluster: NewCluster;
-  readonly skipsDamaged: boolean;
-  /** The chunks that the member already has. A retry continues with the others. */
-  readonly sent: Set<string>;
-}
-
-/** Sends the content of all objects. Returns the damaged objects, which it has removed from the state. */
-export async function sendChunks(replay: Replay, transfer: ChunkTransfer): Promise<readonly BlobOwner[]> {
-  const { archive, member, cluster, skipsDamaged, sent } = transfer;
-  const [{ memberId, clusterId }, { state, objects }] = [cluster, replay];
-  if (objects.table('blobs').size === 0) return [];
-  // Fail before the long transfer if the member has too little memory.
-  await member.post(ADMIN_PATHS.restoreData, { memberId, dataBytes: state.dataBytes, offset: 0, bytes: '' });
-  const damaged = new Set<string>();
-  for (const blobs of blobPages(objects)) {
-    const chunks = blobs.flatMap(chunksOf).filter((chunk) => !sent.has(nameOf(chunk)));
-    await mapConcurrently(chunks, CHUNKS_IN_TRANSIT_MAX, async (chunk) => {
-      try {
-        await member.restoreChunk({ memberId, clusterId, ...chunk }, await archive.chunks.read(folderOf(replay.backup), chunk));
-        sent.add(nameOf(chunk));
-      } catch (cause) {
-        if (!(cause instanceof ArchiveDamagedError)) throw cause;
-        damaged.add(chunk.blob);
-        if (skipsDamaged) return;
-        const advice = 'to restore the other objects, set damagedObjects (--damaged-objects) to Skip';
-        throw new Error(`cannot restore ${blobText(objects, chunk.blob)}: ${cause.message}; ${advice}`, { cause });
-      }
-    });
-  }
-  if (damaged.size === 0) return [];
-  const skipped = ownersOf(objects, (id) => damaged.has(id));
-  applyOffline(state, ++replay.index, removalOperations(skipped));
-  return skipped;
-}
-
-/** Makes an empty member the only member of a new cluster with this data. Call `sendChunks` first. */
-export async function sendToMember({ state, index }: Replay, member: MemberClient, cluster: NewCluster): Promise<void> {
-  const digest = createHash('sha256');
-  let offset = 0;
-  for (const chunk of state.chunks()) {
-    digest.update(chunk);
-    for (let at = 0; at < chunk.length; at += RESTORE_DATA_BYTES) {
-      const bytes = chunk.toString('base64', at, at + RESTORE_DATA_BYTES);
-      await member.post(ADMIN_PATHS.restoreData, {
-        memberId: cluster.memberId,
-        dataBytes: state.dataBytes,
-        offset: offset + at,
-        bytes,
-      });
-    }
-    offset += chunk.length;
-  }
-  await member.post(ADMIN_PATHS.restore, { ...cluster, index, sha256: digest.digest('hex') });
+/** The data for a cluster with one shard. */
+export function dataOf(archive: Archive, { state, index, backup }: Replay): ShardData {
+  return {
+    first: { state, index, slots: [ALL_SLOTS] },
+    readChunk: (chunk) => archive.chunks.read(folderOf(backup), chunk),
+    further: [],
+  };
 }

@@ -1,4 +1,4 @@
-/** Restores an archive into the first member of a new cluster, and retries until that succeeds. */
+/** Restores an archive into the first member of a new cluster or shard, and retries until that succeeds. */
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import { ownerText } from '../../s3/objects/contents.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -6,14 +6,18 @@ import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import type { Archive } from './archive.ts';
 import { FAILING_AFTER_MS } from './archiver.ts';
+import { findCut, shardDataOf } from './cluster-restore.ts';
+import { lostShardData } from './lost-shard.ts';
+import type { LostShard } from './lost-shard.ts';
 import type { ArchiveLog } from './log.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
-import type { Replay } from './replay.ts';
-import { restore, sendChunks, sendToMember } from './restore.ts';
+import { dataOf, restore } from './restore.ts';
 import type { RestoreProgress, RestoreTarget } from './restore.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
+import { sendContent, StateUpload } from './transfer.ts';
+import type { NewCluster, ShardData } from './transfer.ts';
 
 /**
  * The pause doubles from `firstMs` to `shortMs`. An attempt may read the archive again, so after a slow attempt the pause may grow to
@@ -25,7 +29,11 @@ export interface RestorerParts {
   readonly archive: Archive;
   readonly target: RestoreTarget;
   readonly member: MemberClient;
-  readonly cluster: Parameters<typeof sendToMember>[2];
+  readonly cluster: NewCluster;
+  /** Which shard of the new cluster the member starts, and how many there are; by default, the only one. */
+  readonly shard?: { readonly number: number; readonly count: number } | undefined;
+  /** Instead of `target` and `shard`: the member replaces a lost shard of a running cluster. */
+  readonly lost?: LostShard | undefined;
   /** Leave out objects whose content is missing or damaged, instead of failing. */
   readonly skipsDamaged: boolean;
   readonly clock: Clock;
@@ -40,7 +48,7 @@ export class Restorer {
   readonly #sent = new Set<string>();
   readonly #progress: RestoreProgress = { replay: null };
   /** Kept while chunks are sent, so that a failure of the storage doesn't cost what was read before. */
-  #restored: Replay | null = null;
+  #restored: (ShardData & { readonly timeMs: number }) | null = null;
 
   constructor(parts: RestorerParts) {
     this.#parts = parts;
@@ -66,20 +74,35 @@ export class Restorer {
     }
   }
 
+  async #read(): Promise<ShardData & { readonly timeMs: number }> {
+    const { archive, target, lost, shard: { number, count } = { number: 0, count: 1 } } = this.#parts;
+    if (lost) return lostShardData(archive, lost);
+    const cut = await findCut(archive, target);
+    if (count > 1 || cut.summaries.length > 0) return { ...(await shardDataOf(archive, cut, number, count)), timeMs: cut.timeMs };
+    const replay = await restore(archive, target, this.#progress);
+    return { ...dataOf(archive, replay), timeMs: replay.throughMs };
+  }
+
+  /** Sends the content and the first part, and lets go of its memory. */
+  async #sendFirst(upload: StateUpload): Promise<Pick<ShardData, 'further'> & { readonly sending: Promise<void> }> {
+    const data = (this.#restored ??= await this.#read());
+    this.#restoredTime = timeText(data.timeMs);
+    for (const skipped of await sendContent(data, { ...this.#parts, sent: this.#sent }))
+      this.#parts.log.warn({ event: 'object-skipped', object: ownerText(skipped) }, 'skipped an object whose content is damaged');
+    this.#restored = null;
+    return { further: data.further, sending: upload.add(data.first) };
+  }
+
   async #attempt(): Promise<boolean> {
-    const { archive, target, member, cluster, clock, log } = this.#parts;
+    const { member, cluster, clock, log } = this.#parts;
     try {
-      const replay = (this.#restored ??= await restore(archive, target, this.#progress));
-      this.#restoredTime = timeText(replay.throughMs);
-      for (const skipped of await sendChunks(replay, { ...this.#parts, sent: this.#sent }))
-        log.warn({ event: 'object-skipped', object: ownerText(skipped) }, 'skipped an object whose content is damaged');
-      this.#restored = null;
-      await sendToMember(replay, member, cluster);
+      const upload = new StateUpload(member, cluster);
+      const { further, sending } = await this.#sendFirst(upload);
+      await sending;
+      for (const read of further) await read().then((part) => upload.add(part));
+      await upload.finish();
       this.#failure = null;
-      log.info(
-        { event: 'restored', time: this.#restoredTime, backup: replay.backup.id, keys: replay.state.keys },
-        'restored the archive',
-      );
+      log.info({ event: 'restored', time: this.#restoredTime }, 'restored the archive');
       return true;
     } catch (error) {
       this.#isRejected = refusalCodeOf(error) !== undefined;

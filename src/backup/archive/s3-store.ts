@@ -80,11 +80,11 @@ export class S3Store implements ObjectStore {
     await this.#call('DELETE', `/${this.#prefix}${name}`);
   }
 
-  async list(): Promise<readonly string[]> {
+  async list(folder = ''): Promise<readonly string[]> {
     const names: string[] = [];
     const query = new URLSearchParams({
       'list-type': '2',
-      prefix: this.#prefix,
+      prefix: this.#prefix + folder,
       'max-keys': String(this.#options.pageSize ?? 1000),
     });
     for (;;) {

@@ -27,7 +27,7 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
   return {
     location: store.location,
     keyId: () => keys().map(idOf)[0]?.toString('hex'),
-    list: () => store.list(),
+    list: (folder) => store.list(folder),
     remove: (name) => store.remove(name),
     async put(name, bytes, isCompressible = true) {
       const [key] = keys();

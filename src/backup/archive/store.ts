@@ -14,8 +14,8 @@ export interface ObjectStore {
   put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
   /** Null if the object doesn't exist. */
   get(name: string): Promise<Buffer | null>;
-  /** All names, in no order. */
-  list(): Promise<readonly string[]>;
+  /** All names in a folder such as `a/b/`, in no order. A store may return others, too. */
+  list(folder?: string): Promise<readonly string[]>;
   /** Succeeds if the object doesn't exist. */
   remove(name: string): Promise<void>;
 }
@@ -56,12 +56,27 @@ export function folderStore(folder: string): ObjectStore {
       }
     },
     get: (name) => readFile(join(folder, name)).catch(nullIfMissing),
-    async list() {
-      const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(nullIfMissing);
+    async list(below = '') {
+      const entries = await readdir(join(folder, below), { recursive: true, withFileTypes: true }).catch(nullIfMissing);
       const files = (entries ?? []).filter((entry) => entry.isFile() && !isTemporary(entry.name));
       return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name)));
     },
     remove: (name) => rm(join(folder, name), { force: true }),
+  };
+}
+
+/** The objects in a folder such as `a/b/`, by the rest of their names. */
+export function substore(store: ObjectStore, folder: string): ObjectStore {
+  return {
+    location: `${store.location}/${folder.slice(0, -1)}`,
+    keyId: () => store.keyId?.(),
+    put: (name, bytes, isCompressible) => store.put(folder + name, bytes, isCompressible),
+    get: (name) => store.get(folder + name),
+    list: async (below = '') =>
+      (await store.list(folder + below))
+        .filter((name) => name.startsWith(folder + below))
+        .map((name) => name.slice(folder.length)),
+    remove: (name) => store.remove(folder + name),
   };
 }
 

@@ -7,6 +7,7 @@ import * as z from 'zod';
 import { clusterId, generation } from '../../api/identity.ts';
 import type { DeepReadonly } from '../../api/schema.ts';
 import type { Generation } from '../../base/ids.ts';
+import type { Period } from './periods.ts';
 
 export const manifestSchema = z.object({
   id: z.string(),
@@ -21,6 +22,8 @@ export const manifestSchema = z.object({
   keys: z.int(),
   parts: z.int(),
   bytes: z.int(),
+  /** With several shards: the time that its requests stand for, and the sums of all shards' backups. */
+  whole: z.object({ timeMs: z.int(), keys: z.int(), bytes: z.int() }).optional(),
 });
 /** Describes a backup. It is written last, after the snapshot was restored from the archive and verified. */
 export type Manifest = DeepReadonly<z.output<typeof manifestSchema>>;
@@ -42,11 +45,6 @@ export interface Timeline {
   readonly segments: readonly Span[];
   /** The archive has all chunks of every state from `after` to `last`. */
   readonly complete?: readonly Span[];
-}
-
-export interface Period {
-  readonly fromMs: number;
-  readonly toMs: number;
 }
 
 export function folderOf(cluster: { readonly clusterId: string; readonly generation: Generation }): string {

@@ -15,6 +15,8 @@ import { ChunkCopier, ChunkLostError, ChunkUnreachableError } from './chunk-copi
 import type { CopierParts } from './chunk-copier.ts';
 import type { LogShipper } from './log-shipper.ts';
 import { Replay } from './replay.ts';
+import { ShardLedger } from './shard-ledger.ts';
+import type { LedgerParts } from './shard-ledger.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsWithGap, folderOf, periodsOf, timeText } from './timeline.ts';
 import type { Span } from './timeline.ts';
@@ -26,12 +28,13 @@ const LOG_BYTES_PER_DATA_BYTE = 4;
 /** After this long, the verifier accepts a gap and takes a new backup. That succeeds if the chunk's object has been deleted. */
 export const UNREACHABLE_CHUNK_MS_MAX = 15 * 60_000;
 
-export interface VerifierParts extends CopierParts {
+export interface VerifierParts extends CopierParts, LedgerParts {
   readonly random: Pick<Random, 'hex'>;
 }
 
 export class Verifier {
   readonly copier: ChunkCopier;
+  readonly ledger: ShardLedger;
   readonly #parts: VerifierParts;
   readonly #shipper: LogShipper;
   #replay: Replay | null = null;
@@ -44,6 +47,7 @@ export class Verifier {
     this.#parts = parts;
     this.#shipper = shipper;
     this.copier = new ChunkCopier(parts, shipper);
+    this.ledger = new ShardLedger(parts);
   }
 
   /** The verified state; null before the first backup, during a backup, and after damage. */
@@ -57,9 +61,11 @@ export class Verifier {
     return new Error(`cannot archive ${object}: ${cause.message}; delete the object, or upload it again`, { cause });
   }
 
+  /** For shard 0, of the whole cluster. */
   get recoverable(): Recoverable | undefined {
     const { timelines } = this.#parts.archive;
-    const [first, ...later] = timelines.flatMap(periodsOf).sort((left, right) => left.fromMs - right.fromMs);
+    const periods = this.ledger.isLeading ? (this.ledger.cuts?.periods ?? []) : timelines.flatMap(periodsOf);
+    const [first, ...later] = periods.toSorted((left, right) => left.fromMs - right.fromMs);
     if (!this.#verified || !first) return undefined;
     const gaps: { from: string; to: string }[] = [];
     let endMs = first.toMs;
@@ -82,7 +88,8 @@ export class Verifier {
     await this.catchUp(folder);
     const { archive } = this.#parts;
     const backups = archive.timelines.flatMap((timeline) => timeline.backups);
-    const open = wanted.filter(({ uid }) => !backups.some(({ requests }) => requests.some((request) => request.uid === uid)));
+    const due = await this.ledger.exchange(wanted);
+    const open = due.filter(({ uid }) => !backups.some(({ requests }) => requests.some((request) => request.uid === uid)));
     if (open.length > 0 || this.#isBackupDue() || endsWithGap(archive.timeline(folder))) await this.#backUp(open);
   }
 
@@ -98,17 +105,19 @@ export class Verifier {
   /** Verifies what is new in the archive, and copies its chunks. */
   async catchUp(folder: string): Promise<void> {
     const { archive, log } = this.#parts;
+    await this.ledger.open(folder.slice(0, folder.indexOf('/')));
     const newest = archive.timeline(folder).backups.at(-1);
     if (this.#replay?.backup.id !== newest?.id) this.#replay = null;
     if (!newest || this.#isDamaged) return;
     let name = manifestName(newest);
     try {
-      const replay = this.#replay ?? (await Replay.of(archive, newest));
+      const replay = this.#replay ?? this.#observed(await Replay.of(archive, newest));
       if (!this.#replay) this.#incomplete = null;
       for (const span of this.#unverified(replay)) {
         name = segmentName(folder, span);
         if (span !== this.#incomplete) await replay.apply(span);
         await this.#complete(replay, span);
+        this.ledger.confirm(replay);
         // After a start, the times of old segments would look like a setback.
         if (this.#replay) this.#accept(replay);
       }
@@ -122,6 +131,14 @@ export class Verifier {
       await archive.markDamaged(name, error.message);
       this.#isDamaged = true;
     }
+    this.#shipper.isOneOfSeveral = this.ledger.isActive;
+    await this.ledger.write();
+  }
+
+  #observed(replay: Replay): Replay {
+    this.ledger.observe(replay, false);
+    replay.onEntry = () => this.ledger.observe(replay, true);
+    return replay;
   }
 
   *#unverified(replay: Replay): Generator<Span, void, undefined> {
@@ -177,9 +194,12 @@ export class Verifier {
       throw error;
     }
     const keys = keysOfAllInterfaces(replay.state);
-    await archive.writeManifest({ ...replay.backup, timeMs: replay.throughMs, verifiedAtMs: clock.wallMs(), keys, requests });
+    const own = { timeMs: replay.throughMs, keys, bytes: replay.backup.bytes };
+    const whole = this.ledger.wholeOf(requests, own);
+    await archive.writeManifest({ ...replay.backup, ...own, verifiedAtMs: clock.wallMs(), requests, whole });
     [this.#isDamaged, this.#incomplete] = [false, null];
-    this.#accept(replay);
+    this.#accept(this.#observed(replay));
+    await this.ledger.write();
     log.info({ event: 'backup-verified', id: name.id, ...position, keys }, 'took a backup, restored it and verified it');
   }
 

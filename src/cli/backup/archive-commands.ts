@@ -5,8 +5,15 @@ import { readFileSync } from 'node:fs';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
 import type * as z from 'zod';
-import type { Replay } from '../../backup/archive/replay.ts';
-import { restore } from '../../backup/archive/restore.ts';
+import type { Archive } from '../../backup/archive/archive.ts';
+import { restoreWhole } from '../../backup/archive/cluster-restore.ts';
+import type { WholeState } from '../../backup/archive/cluster-restore.ts';
+import { Cuts, historiesOf } from '../../backup/archive/cut.ts';
+import { covers } from '../../backup/archive/periods.ts';
+import type { Period } from '../../backup/archive/periods.ts';
+import { SHARDS_MAX } from '../../api/constants.ts';
+import { claimsInText } from '../../api/shards.ts';
+import { UsageError } from '../../system/command.ts';
 import { periodsOf, timeText } from '../../backup/archive/timeline.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
@@ -36,6 +43,8 @@ const PORT = new Option('--port <PORT>', 'serve /healthz and /readyz, on QUORATE
   parserOf(wholeNumber(0, 65_535), 'a port'),
 );
 
+const SHARD_NUMBER = parserOf(wholeNumber(0, SHARDS_MAX - 1), `0 to ${SHARDS_MAX - 1}`);
+
 export function addArchiveCommands(program: CommandUnknownOpts, context: CommandContext): void {
   const parent = program
     .command('archive')
@@ -53,21 +62,56 @@ function addListCommand(parent: CommandUnknownOpts, context: CommandContext): vo
     .action(async (location, options) => {
       const archive = await openArchive(location, options, context);
       await archive.refresh();
-      const lines = archive.timelines.flatMap((timeline) => [
-        ...timeline.backups
-          .slice(0, 1)
-          .map(({ clusterId, generation }) => `Cluster ${clusterId}, generation ${generation.number}`),
-        ...periodsOf(timeline).map(({ fromMs, toMs }) => `  Recoverable from ${timeText(fromMs)} to ${timeText(toMs)}`),
-        ...timeline.backups.map(({ id, timeMs, keys, requests }) =>
-          [`  Backup ${id}`, timeText(timeMs), `${keys} keys`, ...requests.map(({ name }) => name)].join('  '),
-        ),
-      ]);
+      const ids = new Set(archive.timelines.flatMap(({ backups }) => backups[0]?.clusterId ?? []));
+      const lines = (await Promise.all([...ids].map((id) => clusterLines(archive, id)))).flat();
       if (lines.length === 0)
         throw new Error(
           `${archive.location} has no verified backup; the archive of a StorageCluster is in PREFIX/NAMESPACE/NAME`,
         );
       context.stdout.write(`${lines.join('\n')}\n`);
     });
+}
+
+const periodLines = (periods: readonly Period[]): readonly string[] =>
+  periods.map(({ fromMs, toMs }) => `  Recoverable from ${timeText(fromMs)} to ${timeText(toMs)}`);
+
+/** With several shards, times and backups count only if the archive has all shards for them. */
+async function clusterLines(archive: Archive, id: string): Promise<readonly string[]> {
+  const summaries = await archive.readSummaries(id);
+  const whole = summaries.length === 0 ? null : new Cuts(summaries).periods;
+  const timelines = archive.timelines.filter(({ backups }) => backups[0]?.clusterId === id);
+  const lines = timelines.flatMap((timeline) => [
+    `Cluster ${id}, generation ${timeline.backups[0]?.generation.number}`,
+    ...periodLines(whole === null ? periodsOf(timeline) : []),
+    ...timeline.backups.map((backup) => {
+      const { timeMs, keys } = backup.whole ?? backup;
+      const isPartial =
+        whole !== null &&
+        !backup.whole &&
+        !covers(
+          summaries.flatMap(({ unsharded }) => unsharded),
+          timeMs,
+        );
+      const notes = [
+        ...backup.requests.map(({ name }) => name),
+        ...(whole === null || covers(whole, timeMs) ? [] : ['(lacks shards)']),
+      ];
+      return [`  Backup ${backup.id}`, timeText(timeMs), `${keys} keys${isPartial ? ' in shard 0' : ''}`, ...notes].join('  ');
+    }),
+  ]);
+  if (whole === null) return lines;
+  const listed = summaries.flatMap(({ histories }) => histories.at(-1)?.directory?.shards ?? []);
+  const numbers = [...new Set([...summaries.map(({ number }) => number), ...listed])].sort((left, right) => left - right);
+  const shards = numbers.map((number) => {
+    const periods = historiesOf(summaries, number).flatMap((history) => history.periods);
+    return `  Shard ${number}: ${periods.map(({ fromMs, toMs }) => `${timeText(fromMs)} to ${timeText(toMs)}`).join(', ') || 'missing'}`;
+  });
+  return [
+    ...lines,
+    `Cluster ${id}, all shards`,
+    ...(whole.length > 0 ? periodLines(whole) : ['  Nothing is recoverable']),
+    ...shards,
+  ];
 }
 
 function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): void {
@@ -77,7 +121,7 @@ function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): 
     .addOption(WITHOUT_OBJECTS)
     .action(async (location, options) => {
       const out = outputFile(options.out);
-      const replay = await restore(await openArchive(location, options, context), { ...options, timeMs: options.time });
+      const replay = await restoreWhole(await openArchive(location, options, context), { ...options, timeMs: options.time });
       if (!options.withoutObjects) requireNoObjects(replay.state);
       await writeFile(`${out}.part`, savedSnapshot(replay), { mode: 0o600, flush: true });
       await rename(`${out}.part`, out);
@@ -85,7 +129,7 @@ function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): 
     });
 }
 
-async function* savedSnapshot({ backup, state, index, throughMs }: Replay): AsyncGenerator<Uint8Array, void, undefined> {
+async function* savedSnapshot({ backup, state, index, throughMs }: WholeState): AsyncGenerator<Uint8Array, void, undefined> {
   yield encodeOrigin({ ...backup, takenFrom: 'archive', version: BUILD_VERSION, takenAtMs: throughMs });
   const base = { index, term: 1, configuration: { index: 0, members: [], removed: [] } };
   yield* encodeSnapshot({ base, featureLevel: state.featureLevel }, state.chunks());
@@ -100,7 +144,9 @@ interface ConnectionOptions {
 function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): void {
   storageCommand(parent, 'run')
     .description('archive and verify backups and the log until stopped')
-    .requiredOption('--address <HOST:PORT...>', 'HTTP addresses of all members')
+    .requiredOption('--address <HOST:PORT...>', 'HTTP addresses of all members of the shard')
+    .option('--shard <NUMBER>', 'their shard; each one needs its own archiver', SHARD_NUMBER, 0)
+    .option('--cluster-id <ID>', 'with --shard: the cluster ID of shard 0', parserOf(clusterId(), 'a cluster ID'))
     .addOption(TOKEN_FILE)
     .addOption(CA_FILE)
     .addOption(PORT)
@@ -110,8 +156,14 @@ function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): voi
     .option('--log-interval <SECONDS>', 'time between uploads of the log', parserOf(wholeNumber(1, 300), '1 to 300'), 10)
     .action(async (location, options) => {
       const log = openLog('info').child({ role: 'archiver' });
+      const whole = await openArchive(location, options, context);
+      const shard =
+        options.shard === 0
+          ? undefined
+          : { number: options.shard, clusterId: needed(options.clusterId, '--cluster-id', '--shard'), whole };
       const archiver = new Archiver({
-        archive: await openArchive(location, options, context),
+        archive: shard ? whole.shardsOf(shard.clusterId) : whole,
+        shard,
         members: options.address.map((address) => memberAt(address, options, context)),
         logIntervalMs: options.logInterval * 1000,
         recoveryWindowMs: options.recoveryWindow,
@@ -133,6 +185,34 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
       'ID of the new cluster',
       parserOf(clusterId(), '1 to 63 letters, digits, ".", "_" or "-"'),
     )
+    .option(
+      '--shards <COUNT>',
+      'number of shards of the new cluster',
+      parserOf(wholeNumber(1, SHARDS_MAX), `1 to ${SHARDS_MAX}`),
+      1,
+    )
+    .option(
+      '--shard <NUMBER>',
+      'shard of the member; restore shard 0 first, and the others to the --time that it logs',
+      SHARD_NUMBER,
+      0,
+    )
+    .addOption(
+      new Option('--generation <NUMBER>', 'replace the lost --shard of a running cluster, with this generation')
+        .argParser(parserOf(wholeNumber(2, Number.MAX_SAFE_INTEGER), '2 or more'))
+        .conflicts(['time', 'backup']),
+    )
+    .option(
+      '--owners <CLAIMS>',
+      'with --generation: slots of the running shards',
+      parserOf(claimsInText, 'FIRST-LAST:SHARD@EPOCH,…'),
+    )
+    .option(
+      '--also-lost <NUMBER...>',
+      'with --generation: other lost shards',
+      (text, before: number[]) => [...before, SHARD_NUMBER(text)],
+      [],
+    )
     .addOption(new Option('--protocol <NAME>', 'protocol of the new cluster').choices(PROTOCOL_NAMES))
     .addOption(
       new Option('--damaged-objects <ACTION>', 'what to do if the content of an S3 object is damaged')
@@ -144,17 +224,42 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
     .addOption(PORT)
     .action(async (location, options) => {
       const log = openLog('info').child({ role: 'archiver' });
+      const { shard: number, shards: count, generation, alsoLost } = options;
+      if (generation === undefined && number >= count)
+        throw new UsageError(`--shard must be less than --shards (got ${number} and ${count})`);
+      if (generation === undefined && number > 0) needed(options.time ?? options.backup, '--time or --backup', '--shard');
+      const lost =
+        generation === undefined
+          ? undefined
+          : {
+              number,
+              alsoLost,
+              clusterId: needed(options.clusterId, '--cluster-id', '--generation'),
+              owners: needed(options.owners, '--owners', '--generation'),
+            };
       const restorer = new Restorer({
+        shard: { number, count },
+        lost,
         archive: await openArchive(location, options, context),
         target: { ...options, timeMs: options.time },
         member: memberAt(options.address, options, context),
-        cluster: { memberId: options.memberId, clusterId: options.newClusterId, protocol: options.protocol },
+        cluster: {
+          memberId: options.memberId,
+          clusterId: options.newClusterId,
+          protocol: options.protocol,
+          generation: generation === undefined ? undefined : { number: generation, id: options.memberId },
+        },
         skipsDamaged: options.damagedObjects === 'Skip',
         clock: systemClock,
         log,
       });
       await serve(restorer, options, log, context);
     });
+}
+
+function needed<Value>(value: Value | undefined, flag: string, neededBy: string): Value {
+  if (value === undefined) throw new UsageError(`${neededBy} needs ${flag}`);
+  return value;
 }
 
 function memberAt(address: string, { tokenFile, cacert }: ConnectionOptions, { env }: CommandContext): MemberClient {

@@ -68,6 +68,13 @@ export class ShardState implements Fields {
     this.isSharded = directory.shards.length > 1 || outgoing !== null || otherSlots(this.owned).length > 0;
   }
 
+  /** For a shard that is restored or starts empty. It can't reach the others until it gets the next directory. */
+  static restored(number: number, id: string, claims: readonly SlotClaim[]): ShardState {
+    const numbers = [...new Set([0, number, ...claims.map(({ shard }) => shard)])].sort((left, right) => left - right);
+    const directory = { id, shards: numbers.map((each) => ({ number: each, members: [] })) };
+    return new ShardState({ number, directory, map: SlotMap.initial.merge(claims), outgoing: null, incoming: null });
+  }
+
   serves(slot: number): boolean {
     return rangeAround(this.served, slot) !== null;
   }

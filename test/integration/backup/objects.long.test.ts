@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { Archive } from '../../../src/backup/archive/archive.ts';
 import { ChunkScrubber, SCRUB_PERIOD_MS } from '../../../src/backup/archive/chunk-scrubber.ts';
-import { restore, sendChunks, sendToMember } from '../../../src/backup/archive/restore.ts';
+import { restore } from '../../../src/backup/archive/restore.ts';
 import type { RestoreTarget } from '../../../src/backup/archive/restore.ts';
 import { Restorer } from '../../../src/backup/archive/restorer.ts';
 import { sealedStore } from '../../../src/backup/archive/sealed-store.ts';
@@ -21,7 +21,7 @@ import type { Blob } from '../../../src/s3/objects/records.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
-import { archiverOf, clientOf } from '../../support/local-archiver.ts';
+import { archiverOf, clientOf, seedMember } from '../../support/local-archiver.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalClusterOptions, LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -81,8 +81,7 @@ async function emptyCluster(options: Partial<LocalClusterOptions> = {}) {
   const seed = async (target: RestoreTarget, skipsDamaged = false) => {
     const archive = new Archive(store);
     const replay = await restore(archive, target);
-    const skipped = await sendChunks(replay, { archive, member: clientOf(first), cluster: ids, skipsDamaged, sent: new Set() });
-    await sendToMember(replay, clientOf(first), ids);
+    const skipped = await seedMember(replay, first, ids, archive, skipsDamaged);
     await cluster.leader();
     return skipped;
   };
@@ -226,7 +225,7 @@ test('a restore fails on a damaged chunk and names its object, unless it is told
   const file = await fileInArchive('waiting');
   writeFileSync(file, readFileSync(file).fill(0, 100, 110));
   const { first, ids, seed } = await emptyCluster();
-  await expect(sendToMember(await restored(), clientOf(first), ids)).rejects.toThrow('has not received');
+  await expect(seedMember(await restored(), first, ids)).rejects.toThrow('has not received');
   await expect(seed({})).rejects.toThrow('cannot restore "s3://files/waiting"');
   expect(await seed({}, true)).toEqual([{ bucket: 'files', key: 'waiting' }]);
   expect((await new S3Client(first).ask('GET /files')).all('Key')).toEqual(['inline', 'large', 'replaced']);

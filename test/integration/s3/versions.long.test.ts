@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { restore, sendChunks, sendToMember } from '../../../src/backup/archive/restore.ts';
+import { restore } from '../../../src/backup/archive/restore.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { passwordHash } from '../../../src/users/users-file.ts';
-import { archiverOf, clientOf } from '../../support/local-archiver.ts';
+import { archiverOf, seedMember } from '../../support/local-archiver.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { chunkFiles, S3Client } from '../../support/s3-client.ts';
@@ -181,8 +181,7 @@ test('an old version keeps its content through garbage collection, an archive an
   const { cluster, member, memberId } = await emptyMember();
   const [archive, ids] = [parts.archive, { memberId, clusterId: parseClusterId('copy')! }];
   const replay = await restore(archive, {});
-  await sendChunks(replay, { archive, member: clientOf(member), cluster: ids, skipsDamaged: false, sent: new Set() });
-  await sendToMember(replay, clientOf(member), ids);
+  await seedMember(replay, member, ids, archive);
   await cluster.leader();
   for (const client of [s3, new S3Client(member)])
     expect((await client.ask(`GET /kept/a?versionId=${id}`)).bytes).toEqual(content);

@@ -43,7 +43,7 @@ async function listen(requestMs?: number): Promise<void> {
       site: took,
     },
     ...{ chunk: took, keepGarbage: took, restoreChunk: took },
-    ...{ recover: took, log: took, restoreData: took, restore: took, folder: took },
+    ...{ recover: took, log: took, restoreState: took, emptyShard: took, restore: took, folder: took },
     status: () => Promise.reject(new Error('nobody asks for it')),
     readiness: () => ({ ready: true, reason: 'leads' }),
     metrics: () => {

@@ -86,7 +86,7 @@ beforeEach(async () => {
   const members = [client as MemberClient];
   const parts = { archive, members, clock: group.time, random: new SeededRandom(1), log: pino({ enabled: false }) };
   shipper = new LogShipper({ ...parts, logIntervalMs: 1000 });
-  verifier = new Verifier(parts, shipper);
+  verifier = new Verifier({ ...parts, logIntervalMs: 1000 }, shipper);
   await set('a');
   await round();
 });

@@ -1,0 +1,172 @@
+/** Sends restored data to an empty member: first the content of objects, then the state. */
+import { createHash } from 'node:crypto';
+import { ADMIN_PATHS, RESTORE_DATA_BYTES, RESTORE_STATE_BYTES_MAX } from '../../api/admin-calls.ts';
+import type { RestoreRequest } from '../../api/admin-calls.ts';
+import { mapConcurrently } from '../../base/semaphore.ts';
+import type { SlotRange } from '../../base/slots.ts';
+import { chunksOf, nameOf } from '../../s3/chunks/blocks.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
+import { blobPages, blobText, ownersOf } from '../../s3/objects/contents.ts';
+import type { BlobOwner } from '../../s3/objects/contents.ts';
+import { rowOf } from '../../s3/objects/records.ts';
+import { keyspaceChunks } from '../../store/snapshot.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import { applyOffline, dropOperation, removalOperations } from '../offline-spaces.ts';
+import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
+import { refusalCodeOf } from './member-client.ts';
+import type { MemberClient } from './member-client.ts';
+import { ArchiveDamagedError } from './store.ts';
+
+/** Some slots of a state. */
+export interface Part {
+  readonly state: StateMachine;
+  index: number;
+  readonly slots: readonly SlotRange[];
+}
+
+/** All that one new shard gets. */
+export interface ShardData {
+  /** It has the settings and the spaces. */
+  readonly first: Part;
+  readonly readChunk: (chunk: Chunk) => Promise<Buffer>;
+  /** These only add keys. */
+  readonly further: readonly (() => Promise<Part>)[];
+}
+
+export type NewCluster = Pick<RestoreRequest, 'memberId' | 'clusterId' | 'protocol' | 'generation'>;
+
+export interface ChunkTransfer {
+  readonly member: MemberClient;
+  readonly cluster: NewCluster;
+  readonly skipsDamaged: boolean;
+  /** The chunks that the member already has. A retry continues with the others. */
+  readonly sent: Set<string>;
+}
+
+function dataBytesOf({ state, slots }: Part): number {
+  let bytes = state.spaces.bytes;
+  for (const database of state.frozenKeys().databases)
+    for (const { first, last } of slots) for (let slot = first; slot <= last; slot += 1) bytes += database.bytesIn(slot);
+  return bytes;
+}
+
+/** Sends the content of all objects. Returns the damaged objects, which it has removed from the state. */
+export async function sendContent({ first, readChunk }: ShardData, transfer: ChunkTransfer): Promise<readonly BlobOwner[]> {
+  const { member, cluster, skipsDamaged, sent } = transfer;
+  const [{ memberId, clusterId }, { state }] = [cluster, first];
+  const objects = state.spaces.view('objects');
+  if (objects.table('blobs').size === 0) return [];
+  // Fail before the long transfer if the member has too little memory.
+  await member.post(ADMIN_PATHS.restoreData, { memberId, dataBytes: dataBytesOf(first), offset: 0, bytes: '' });
+  const damaged = new Set<string>();
+  for (const blobs of blobPages(objects)) {
+    const chunks = blobs.flatMap(chunksOf).filter((chunk) => !sent.has(nameOf(chunk)));
+    await mapConcurrently(chunks, CHUNKS_IN_TRANSIT_MAX, async (chunk) => {
+      try {
+        await member.restoreChunk({ memberId, clusterId, ...chunk }, await readChunk(chunk));
+        sent.add(nameOf(chunk));
+      } catch (cause) {
+        if (!(cause instanceof ArchiveDamagedError)) throw cause;
+        damaged.add(chunk.blob);
+        if (skipsDamaged) return;
+        const object = (state.shard?.number ?? 0) === 0 ? blobText(objects, chunk.blob) : 'an object';
+        const advice = 'to restore the other objects, set damagedObjects (--damaged-objects) to Skip';
+        throw new Error(`cannot restore ${object}: ${cause.message}; ${advice}`, { cause });
+      }
+    });
+  }
+  if (damaged.size === 0) return [];
+  const skipped = ownersOf(objects, (id) => damaged.has(id));
+  applyOffline(state, ++first.index, removalOperations(skipped));
+  // Only shard 0 has names. It lists an object as lost if its content is missing in another shard.
+  applyOffline(state, ++first.index, [...damaged].filter((id) => rowOf(objects, 'blobs', id)).map(dropOperation));
+  return skipped;
+}
+
+/** Makes an empty member the only member of a new cluster or shard. Call `sendContent` first. */
+export class StateUpload {
+  readonly #member: MemberClient;
+  readonly #cluster: NewCluster;
+  readonly #digest = createHash('sha256');
+  /** The member decodes one of them while the other is filled. */
+  #buffers = [Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX), Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX)] as const;
+  #filled = 0;
+  #sending = Promise.resolve();
+  #offset = 0;
+  #dataBytes = 0;
+  #index: number | null = null;
+  /** Members of release 0.2.0 only accept base64. Null until the member was asked. */
+  #acceptsBytes: boolean | null = null;
+
+  constructor(member: MemberClient, cluster: NewCluster) {
+    this.#member = member;
+    this.#cluster = cluster;
+  }
+
+  /** Only the first part brings settings. This function keeps no reference to the state, so its memory is freed as it is sent. */
+  add(part: Part): Promise<void> {
+    this.#dataBytes += dataBytesOf(part);
+    this.#index ??= part.index;
+    return this.#addChunks(keyspaceChunks(part.state.frozenKeys(), true, part.slots));
+  }
+
+  async finish(): Promise<void> {
+    await this.#flush();
+    await this.#sending;
+    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, sha256: this.#digest.digest('hex') });
+  }
+
+  async #addChunks(chunks: Iterable<Buffer>): Promise<void> {
+    for (const chunk of chunks) {
+      for (let at = 0; at < chunk.length;) {
+        const copied = chunk.copy(this.#buffers[0], this.#filled, at);
+        at += copied;
+        this.#filled += copied;
+        if (this.#filled === RESTORE_STATE_BYTES_MAX) await this.#flush();
+      }
+    }
+  }
+
+  async #flush(): Promise<void> {
+    const [full, other] = this.#buffers;
+    const bytes = full.subarray(0, this.#filled);
+    this.#digest.update(bytes);
+    await this.#sending;
+    this.#acceptsBytes ??= await this.#askForBytes();
+    const { promise: written, resolve } = whenWritten();
+    this.#sending = this.#send(bytes, this.#offset, resolve).finally(resolve);
+    // The next call of `flush` or `finish` reports a failure.
+    this.#sending.catch(() => undefined);
+    [this.#buffers, this.#filled, this.#offset] = [[other, full], 0, this.#offset + bytes.length];
+    // Encoding blocks the event loop, so the bytes must be on their way first.
+    await written;
+  }
+
+  async #askForBytes(): Promise<boolean> {
+    try {
+      await this.#member.restoreState(
+        { memberId: this.#cluster.memberId, dataBytes: this.#dataBytes, offset: 0 },
+        Buffer.alloc(0),
+      );
+      return true;
+    } catch (error) {
+      if (refusalCodeOf(error) === 'not-found') return false;
+      throw error;
+    }
+  }
+
+  async #send(bytes: Buffer, offset: number, onWritten: () => void): Promise<void> {
+    const request = { memberId: this.#cluster.memberId, dataBytes: this.#dataBytes };
+    if (this.#acceptsBytes === true) return this.#member.restoreState({ ...request, offset }, bytes, onWritten);
+    for (let at = 0; at < bytes.length; at += RESTORE_DATA_BYTES) {
+      const text = bytes.toString('base64', at, at + RESTORE_DATA_BYTES);
+      await this.#member.post(ADMIN_PATHS.restoreData, { ...request, offset: offset + at, bytes: text });
+    }
+  }
+}
+
+function whenWritten(): { readonly promise: Promise<void>; readonly resolve: () => void } {
+  let resolve = (): void => undefined;
+  const promise = new Promise<void>((settle) => (resolve = settle));
+  return { promise, resolve };
+}
