@@ -10,7 +10,7 @@ import type { DeepReadonly, ValidationRule } from './schema.ts';
 /** These include what only the archiver or only other settings use, so that enabling a feature never causes a collision. */
 export const OWN_VOLUMES: readonly string[] = [
   ...['data', 'tls', 'client', 'admin', 'peer', 'acl', 'client-ca', 'etcd-client-ca'],
-  ...['archive', 'ca', 'keys', 's3', 's3-ca'],
+  ...['archive', 'ca', 'identity', 'keys', 's3', 's3-ca'],
 ];
 const OWN_CONTAINERS = ['node', 'archiver'];
 export const OWN_VARIABLE = /^(QUORATE_.*|NODE_OPTIONS|MALLOC_.*)$/;

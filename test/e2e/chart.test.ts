@@ -81,6 +81,19 @@ test.each([0, 2])('`replicas` still sets the number of operators: %d', (replicas
   expect(find(render(`replicas=${replicas}`), 'Deployment').spec).toMatchObject({ replicas });
 });
 
+test('every object and pod gets the common labels and annotations, which replace none of its own', () => {
+  const optional = ['metrics.monitors', 'metrics.alerts', 'metrics.dashboard', 'networkPolicy'].map(
+    (name) => `${name}.create=true`,
+  );
+  const manifests = render(
+    'commonLabels.team=a,commonLabels.app\\.kubernetes\\.io/name=b,commonAnnotations.owner=c',
+    ...optional,
+  );
+  const metadata = { labels: { team: 'a', 'app.kubernetes.io/name': 'quorate' }, annotations: { owner: 'c' } };
+  for (const manifest of manifests) expect(manifest).toMatchObject({ metadata });
+  expect(find(manifests, 'Deployment').spec).toMatchObject({ template: { metadata } });
+});
+
 test('the PodMonitor selects no archivers, which have no metrics', () => {
   expect(find(render('metrics.monitors.create=true'), 'PodMonitor').spec).toMatchObject({
     selector: { matchLabels: { 'app.kubernetes.io/component': 'storage' } },

@@ -2086,10 +2086,10 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: >-
                                       !(self in ['data', 'tls', 'client', 'admin', 'peer', 'acl', 'client-ca', 'etcd-client-ca',
-                                      'archive', 'ca', 'keys', 's3', 's3-ca'])
+                                      'archive', 'ca', 'identity', 'keys', 's3', 's3-ca'])
                                     message: >-
-                                      the names data, tls, client, admin, peer, acl, client-ca, etcd-client-ca, archive, ca, keys,
-                                      s3, s3-ca are reserved for the operator
+                                      the names data, tls, client, admin, peer, acl, client-ca, etcd-client-ca, archive, ca,
+                                      identity, keys, s3, s3-ca are reserved for the operator
                                     reason: FieldValueForbidden
                               configMap:
                                 description: A ConfigMap, as in a pod.

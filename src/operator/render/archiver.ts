@@ -12,6 +12,7 @@ import type { RenderedObject } from './applied.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { extendedLikeMembers } from './extensions.ts';
 import { archiverLabels, memberName, SECRET_KEYS, secretName } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { CONTAINER } from './pod-template.ts';
@@ -69,7 +70,7 @@ export function archiverDeployment(
           labels: { ...ownLabels, ...archiverLabels(name) },
           annotations: { ...annotations, [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
         },
-        spec: podOf(cluster, members, task),
+        spec: extendedLikeMembers(podOf(cluster, members, task), members.spec),
       },
     },
   );
