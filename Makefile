@@ -86,6 +86,7 @@ bench.shards = build
 bench.scale = build
 bench.failover = build
 suite.redis = build
+suite.release = release-tools
 suite.bullmq = build redis
 suite.apps = build python sidekiq
 suite.clients = build go

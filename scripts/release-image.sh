@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# release-image.sh VERSION FOLDER: writes the image of dist/quorate.cjs for all platforms into FOLDER, as an OCI layout. Needs
+# release-image.sh VERSION FOLDER BASE: writes the image of dist/quorate.cjs for all platforms into FOLDER, as an OCI layout. Needs
 # crane in the PATH, but no container engine: it adds the last stage of the Dockerfile as one layer on top of the base image.
-# NODE_IMAGE sets another base image.
+# It describes that image in the folder BASE. NODE_IMAGE sets another base image, and PLATFORMS other platforms.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-version=$1 folder=$2
+version=$1 folder=$2 described=$3
 base=${NODE_IMAGE:-$(sed -n 's/^ARG NODE_IMAGE=//p' Dockerfile)}
 work=$(mktemp -d)
 registry=
@@ -52,8 +52,16 @@ image=127.0.0.1:$port/quorate
 # crane prints a line for each blob, which is only useful if it fails.
 quietly() { "$@" 2>"$work/log" || { cat "$work/log" >&2 && return 1; }; }
 manifests=()
-for platform in linux/amd64 linux/arm64; do
-  manifest=$(quietly crane mutate "$base" --platform "$platform" --append "$work/layer.tar" "${config[@]}" --repo "$image")
+mkdir -p "$described"
+echo "$base" >"$described/name"
+quietly crane digest "$base" >"$described/digest"
+pinned=${base%@*}@$(cat "$described/digest")
+for platform in ${PLATFORMS:-linux/amd64 linux/arm64}; do
+  quietly crane config --platform "$platform" "$pinned" >"$described/config"
+  quietly crane export --platform "$platform" "$pinned" "$work/base.tar"
+  # A base without Debian has no such file.
+  { tar -xOf "$work/base.tar" --no-anchored var/lib/dpkg/status 2>/dev/null || :; echo; } >>"$described/packages"
+  manifest=$(quietly crane mutate "$pinned" --platform "$platform" --append "$work/layer.tar" "${config[@]}" --repo "$image")
   architecture=$(quietly crane config "$manifest" | node -p 'JSON.parse(require("node:fs").readFileSync(0, "utf8")).architecture')
   if [ "linux/$architecture" != "$platform" ]; then
     echo "$base has no image for $platform (got $architecture)" >&2
@@ -63,3 +71,9 @@ for platform in linux/amd64 linux/arm64; do
 done
 quietly crane index append "${manifests[@]}" --tag "$image:$version" >/dev/null
 quietly crane pull --format=oci "$image:$version" "$folder"
+# With this name, containerd and kind import the archive as the image that the chart asks for.
+node -e '
+  const fs = require("node:fs"), [file, name, tag] = process.argv.slice(1), index = JSON.parse(fs.readFileSync(file, "utf8"));
+  index.manifests[0].annotations = { "io.containerd.image.name": `${name}:${tag}`, "org.opencontainers.image.ref.name": tag };
+  fs.writeFileSync(file, JSON.stringify(index));
+' "$folder/index.json" "${REGISTRY:-docker.io/library}/quorate" "$version"

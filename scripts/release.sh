@@ -22,15 +22,23 @@ rm -rf "$folder"
 mkdir -p "$folder"
 
 node scripts/build.mjs
-cp dist/quorate.cjs dist/THIRD-PARTY-NOTICES "$folder/"
-cp dist/quorate.spdx.json "$folder/quorate-$version.spdx.json"
-scripts/release-image.sh "$version" "$work/image"
+cp dist/quorate.cjs dist/THIRD-PARTY-NOTICES LICENSE NOTICE examples/orders.yaml "$folder/"
+
+# The package is complete: installing it runs no script and downloads nothing.
+mkdir "$work/package"
+cp --parents package.json README.md LICENSE $(node -p 'require("./package.json").files.join(" ")') "$work/package"
+(cd "$work/package" && npm pkg delete scripts devDependencies overrides && npm pack --silent >/dev/null)
+mv "$work/package/quorate-$version.tgz" "$folder/quorate-$version-npm.tgz"
+
+scripts/release-image.sh "$version" "$work/image" "$work/base"
 tar --create --file "$folder/quorate-$version-image.tar" --directory "$work/image" .
 
 # By default, a chart from a registry installs the image next to it.
 cp -r charts/quorate "$work/quorate"
+cp LICENSE "$work/quorate/"
 [ -z "$registry" ] || sed -i "0,/^  repository: quorate$/s||  repository: $registry/quorate|" "$work/quorate/values.yaml"
 helm package "$work/quorate" --destination "$folder" >/dev/null
+node scripts/release-sbom.mjs "$version" "$folder" "$work/base"
 (cd "$folder" && sha256sum -- * >"$work/SHA256SUMS" && cp "$work/SHA256SUMS" .)
 echo "$folder:" && ls "$folder"
 

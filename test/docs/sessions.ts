@@ -168,6 +168,12 @@ export const SESSIONS: readonly Session[] = [
     test: 'test/unit/cli/plugin/advise.test.ts',
   },
   {
+    name: 'release files',
+    page: 'docs/guides/install.md',
+    headings: ['Install the files', 'Create a cluster', 'Upgrade from 0.2.0'],
+    test: 'test/suites/release/run.ts',
+  },
+  {
     name: 'the chart',
     page: 'charts/quorate/README.md',
     headings: ['The quorate chart', 'The CRDs', 'Deletion protection'],

@@ -1,7 +1,7 @@
 /** `make release`, and an installation from the registry on loopback that it pushed to. */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -68,6 +68,11 @@ async function pushBaseImage(): Promise<void> {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), path);
   }
+  mkdirSync(join(root, 'var/lib/dpkg'), { recursive: true });
+  writeFileSync(
+    join(root, 'var/lib/dpkg/status'),
+    'Package: libc6\nStatus: install ok installed\nArchitecture: all\nVersion: 1\n',
+  );
   await run('tar', '-cf', `${root}.tar`, '-C', root, '.');
   const manifests = [];
   for (const platform of PLATFORMS) {
@@ -121,15 +126,16 @@ test('the registry has the files of the release, with matching checksums', async
   const layout = JSON.parse(await run('tar', '-xOf', join(files, `quorate-${version}-image.tar`), './index.json')) as unknown;
   expect(field(layout, 'manifests.0.digest')).toBe(await run('crane', 'digest', image));
   const checked = await run('env', '-C', files, 'sha256sum', '--check', 'SHA256SUMS');
-  expect(checked.split('\n')).toHaveLength(5);
+  expect(checked.split('\n')).toHaveLength(readdirSync(files).length - 1);
 });
 
-test('the SBOM lists the bundled packages, and no tools', () => {
+test('the SBOM lists the files, the bundled packages and the base image, and no tools', () => {
   const { packages } = JSON.parse(readFileSync(join(files, `quorate-${version}.spdx.json`), 'utf8')) as {
     readonly packages: readonly { readonly name: string }[];
   };
   const names = packages.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['quorate', '@kubernetes/client-node', 'pino']));
+  expect(names).toEqual(expect.arrayContaining([`quorate-${version}-npm.tgz`, `${registry}/node:slim`, 'node', 'libc6']));
   expect(names).not.toContain('jest');
 });
 

@@ -38,6 +38,10 @@ await runNamed('suite', {
     about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
     load: () => import('./features/run.ts'),
   },
+  release: {
+    about: 'the files of `make release` on kind: installation, and the upgrade from 0.2.0: RELEASE=FOLDER CLUSTER=NAME',
+    load: () => import('./release/run.ts'),
+  },
   endurance: {
     about: 'an hour of restarts, kills and scaling under load on kind: ENDURANCE_ROUNDS=1',
     load: () => import('./endurance/run.ts'),

@@ -1,0 +1,171 @@
+/**
+ * Follows docs/guides/install.md on kind, in a folder that has only the files of a release. First they upgrade release 0.2.0 with
+ * a cluster that has data, then they are installed from scratch. It removes the operator and its CRDs, so the kind cluster must have no
+ * other user.
+ */
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { blocksOfSession, SESSIONS } from '../../docs/sessions.ts';
+import { buildRelease, RELEASES } from '../../releases/releases.ts';
+import { freePorts } from '../../support/ports.ts';
+import { table } from '../../support/report.ts';
+import type { Run } from '../../support/runner.ts';
+import { eventually } from '../../support/system.ts';
+import { VERSION } from '../../support/versions.ts';
+
+const OLD = '0.2.0';
+const KEYS = 2000;
+const CLUSTER = process.env['CLUSTER'] || 'quorate-release';
+const CACHE = process.env['KIND_NODE_CACHE'] || join(homedir(), '.cache/kind-node');
+const BASE_IMAGE = /^ARG NODE_IMAGE=(.*)$/m.exec(readFileSync('Dockerfile', 'utf8'))?.[1] ?? '';
+/** What test/e2e/kind/build.sh builds if that image can't be pulled. */
+const LOCAL_BASE_IMAGE = `kind-node/${BASE_IMAGE.replace('-slim', '')}`;
+
+type Shell = (script: string, cwd?: string) => Promise<string>;
+
+export async function main(run: Run): Promise<void> {
+  const work = mkdtempSync(join(tmpdir(), 'quorate-release-'));
+  run.defer(() => rmSync(work, { recursive: true, force: true }));
+  const env = {
+    ...process.env,
+    CLUSTER,
+    KUBECONFIG: join(CACHE, `${CLUSTER}.kubeconfig`),
+    PATH: [join(work, 'npm/bin'), join(CACHE, 'bin'), resolve('.cache/release-tools'), process.env['PATH']].join(':'),
+    npm_config_prefix: join(work, 'npm'),
+  };
+  const shell: Shell = async (script, cwd = work) =>
+    (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd, env, signal: run.signal })).stdout.trim();
+  const rows: (string | number)[][] = [];
+  const step = async (name: string, act: () => Promise<unknown>): Promise<void> => {
+    console.log(name);
+    const startedMs = performance.now();
+    await act();
+    rows.push([name, Math.round((performance.now() - startedMs) / 1000)]);
+  };
+
+  if (!process.env['CLUSTER']) run.defer(() => promisify(execFile)('test/e2e/kind/down.sh', [CLUSTER]));
+  await run.prepare('test/e2e/kind/up.sh', [CLUSTER, '3']);
+  const isLocalBase = (await shell(`docker images --quiet ${LOCAL_BASE_IMAGE}`)) !== '';
+  const files = resolve(process.env['RELEASE'] || join(work, 'release'));
+  if (!process.env['RELEASE']) await step('`make release`', () => makeRelease(run, shell, files, isLocalBase));
+  const blocks = SESSIONS.filter(({ name }) => name === 'release files').flatMap(blocksOfSession);
+  const follow = (heading: string): Promise<string> =>
+    shell(blocks.find((block) => block.heading === heading)?.text ?? 'false', files);
+  const podUids = (): Promise<string> =>
+    shell(`kubectl get pods -l quorate.io/cluster=orders -o jsonpath='{.items[*].metadata.uid}'`);
+  const data = Array.from({ length: KEYS }, (_, index) => `value-${index}`);
+  const checkData = async (): Promise<void> => {
+    for (const ordinal of [0, 1, 2]) {
+      const read = `kubectl quorate connect --member orders-shard-0-${ordinal} orders MGET key-{0..${KEYS - 1}}`;
+      assert.deepEqual((await shell(read)).split('\n'), data);
+    }
+  };
+
+  await step(`Release ${OLD} runs a cluster with ${KEYS} keys`, async () => {
+    await uninstall(shell);
+    const program = await installOldRelease(shell, join(work, 'old'), isLocalBase ? LOCAL_BASE_IMAGE : BASE_IMAGE);
+    await shell(`node ${program} connect orders MSET $(for i in {0..${KEYS - 1}}; do echo key-$i value-$i; done)`);
+  });
+  await step('The release files upgrade the operator, and no member restarts', async () => {
+    const before = await podUids();
+    await follow('Install the files');
+    // Only the new operator can report this generation, and it is Ready only if no pod is outdated.
+    await shell(`kubectl patch stc orders --type=merge -p '{"spec":{"inheritedMetadata":{"labels":{"upgraded":"yes"}}}}'`);
+    await eventually(
+      'the new operator',
+      async () => (await shell('kubectl get pods -l upgraded -o name | wc -l')) === '3',
+      120_000,
+    );
+    await untilReady(shell);
+    assert.equal(await podUids(), before);
+    assert.equal(await shell(`kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].restartCount}'`), '0 0 0');
+    await checkData();
+  });
+  await step(`The members are updated to ${VERSION}, and each has all keys`, async () => {
+    await follow('Upgrade from 0.2.0');
+    await untilReady(shell);
+    await checkData();
+  });
+  await step('The release files install from scratch', async () => {
+    await uninstall(shell);
+    await follow('Install the files');
+    assert.match(await follow('Create a cluster'), /OK$/);
+    await shell('helm test quorate --namespace quorate-system && quorate-dev --help');
+    await uninstall(shell);
+  });
+  await step('The checksums, the SBOM and the notices cover everything', () => checkInventory(shell, files));
+  run.report(table(['passed', 'seconds'], rows));
+}
+
+/** crane reads the base image from a registry, so a local one is served on loopback. */
+async function makeRelease(run: Run, shell: Shell, files: string, isLocalBase: boolean): Promise<void> {
+  let settings = '';
+  if (isLocalBase) {
+    const [port] = await freePorts(1);
+    const address = `127.0.0.1:${port}`;
+    const registry = spawn('.cache/release-tools/crane', ['registry', 'serve', '--address', address]);
+    run.defer(() => registry.kill());
+    await once(registry.stderr, 'data');
+    registry.stderr.resume();
+    await shell(`docker save -o base.tar ${LOCAL_BASE_IMAGE} && crane push base.tar ${address}/node:local`);
+    settings = `NODE_IMAGE=${address}/node:local PLATFORMS=linux/$(docker version --format '{{.Server.Arch}}')`;
+  }
+  await shell(`make -o install release VERSION=${VERSION} OUT=${files} REGISTRY= ${settings}`, '.');
+}
+
+/** Uses the chart, the example and the last stage of the Dockerfile of that commit. Returns the path of its program. */
+async function installOldRelease(shell: Shell, sources: string, baseImage: string): Promise<string> {
+  const program = buildRelease(OLD);
+  mkdirSync(sources);
+  await shell(`git archive ${RELEASES[OLD]} charts examples Dockerfile LICENSE NOTICE | tar -x -C ${sources}`, '.');
+  await shell(
+    `cp -r ${dirname(program)} dist
+    sed -i -e '/ AS build$/,/^RUN VERSION=/d' -e 's|--from=build ||; s|/build/||g' Dockerfile
+    docker build --build-arg NODE_IMAGE=${baseImage} --tag quorate:${OLD} .
+    kind load docker-image --name ${CLUSTER} --nodes "$(kind get nodes --name ${CLUSTER} | grep worker | paste -sd,)" quorate:${OLD}
+    helm install quorate charts/quorate --set image.tag=${OLD} --namespace quorate-system --create-namespace --wait
+    sed 's/^  version: .*/  version: ${OLD}/' examples/orders.yaml | kubectl apply -f -`,
+    sources,
+  );
+  await untilReady(shell);
+  return program;
+}
+
+function untilReady(shell: Shell): Promise<string> {
+  return shell(`generation=$(kubectl get stc orders -o jsonpath='{.metadata.generation}')
+    kubectl wait stc/orders --for=jsonpath='{.status.observedGeneration}'=$generation --timeout=300s
+    kubectl wait stc/orders --for=condition=Ready --timeout=300s`);
+}
+
+function uninstall(shell: Shell): Promise<string> {
+  return shell(`kubectl delete stc orders --ignore-not-found 2>/dev/null || :
+    kubectl delete pods,pvc,secrets -l quorate.io/cluster=orders
+    helm uninstall quorate --namespace quorate-system --ignore-not-found --wait
+    kubectl delete --ignore-not-found crd {storageclusters,storageshards,backups,scheduledbackups}.quorate.io`);
+}
+
+async function checkInventory(shell: Shell, files: string): Promise<void> {
+  const read = (name: string): string => readFileSync(join(files, name), 'utf8');
+  const sbomFile = `quorate-${VERSION}.spdx.json`;
+  const { packages } = JSON.parse(read(sbomFile)) as { packages: { name: string; checksums?: { checksumValue: string }[] }[] };
+  const [names, sums, notices] = [packages.map(({ name }) => name), read('SHA256SUMS'), read('THIRD-PARTY-NOTICES')];
+  for (const file of readdirSync(files).filter((name) => name !== 'SHA256SUMS')) {
+    const sum = file === sbomFile ? '' : packages.find(({ name }) => name === file)?.checksums?.[0]?.checksumValue;
+    assert.ok(sums.includes(`${sum}  ${file}\n`), `the SBOM and SHA256SUMS agree on ${file}`);
+  }
+  // esbuild names the source of each module in a comment.
+  const installed = await shell(
+    `grep -ohP '^// .*node_modules/\\K(@[^/]+/)?[^/]+' npm/lib/node_modules/quorate/dist/*.cjs | sort -u`,
+  );
+  for (const name of installed.split('\n'))
+    assert.ok(names.includes(name) && notices.includes(`\n${name} `), `the SBOM and the notices have ${name}`);
+  assert.ok(names.includes('node') && names.includes('libc6'), 'the SBOM has the base image');
+  await shell(
+    `cd npm/lib/node_modules/quorate; for file in LICENSE NOTICE dist/{THIRD-PARTY-NOTICES,quorate.cjs}; do cmp $file ${files}/$(basename $file); done`,
+  );
+}
