@@ -94,6 +94,11 @@ spec:
                   minimum: 1
                   maximum: 86400
                   format: int32
+                keep:
+                  description: >-
+                    If true, the backup is exempt from the recovery window, even after this resource is deleted. Not supported
+                    with several shards.
+                  type: boolean
               required:
                 - cluster
                 - schedule

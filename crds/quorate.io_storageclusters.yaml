@@ -1190,6 +1190,25 @@ spec:
                       minimum: 1
                       maximum: 300
                       format: int32
+                    drill:
+                      description: >-
+                        When the archiver restores everything from the storage as a test, without changing the cluster. The first
+                        drill starts at once.
+                      type: object
+                      properties:
+                        schedule:
+                          description: Cron expression with five fields, such as "0 3 * * *", or @hourly, @daily, @weekly or @monthly.
+                          type: string
+                          minLength: 1
+                          maxLength: 128
+                        timeZone:
+                          description: Time zone of the schedule, such as Europe/Berlin.
+                          type: string
+                          default: UTC
+                          minLength: 1
+                          maxLength: 64
+                      required:
+                        - schedule
                   required:
                     - storage
                 restoreFrom:
@@ -1347,6 +1366,58 @@ spec:
                   x-kubernetes-validations:
                     - rule: '!has(self.time) || !has(self.backup)'
                       message: set either restoreFrom.time or restoreFrom.backup, but not both
+                restoreInPlace:
+                  description: >-
+                    Replaces the data of this cluster with that of a time or a backup in spec.backup. Removing it cancels the
+                    restore, unless the members are already being deleted.
+                  type: object
+                  properties:
+                    time:
+                      description: >-
+                        Time to restore to, such as 2026-03-01T14:30:00Z. Without time and backup, everything in the archive is
+                        restored.
+                      type: string
+                      format: date-time
+                    backup:
+                      description: Name or ID of a backup to restore, without the writes after it.
+                      type: string
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    clusterId:
+                      description: ID of the cluster that wrote it. Only needed if several clusters in the archive match.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                    damagedObjects:
+                      description: >-
+                        What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that
+                        object.
+                      type: string
+                      enum:
+                        - Fail
+                        - Skip
+                    confirm:
+                      description: >-
+                        metadata.uid, a slash, and status.generation.number. The restore raises the generation, so a confirmation
+                        works only once.
+                      type: string
+                      maxLength: 128
+                    finalBackup:
+                      description: >-
+                        If false, the members are stopped without a final backup, and writes that are not archived yet are lost.
+                        Use it if there is no quorum.
+                      type: boolean
+                      default: true
+                    attempt:
+                      description: Change it to repeat a request that was refused.
+                      type: integer
+                      minimum: 0
+                      format: int64
+                  required:
+                    - confirm
+                  x-kubernetes-validations:
+                    - rule: '!has(self.time) || !has(self.backup)'
+                      message: set either restoreInPlace.time or restoreInPlace.backup, but not both
                 limits:
                   description: Limits of each member.
                   type: object
@@ -1971,6 +2042,13 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-list-type: atomic
+                        serviceAccountName:
+                          description: >-
+                            Service account of the pods; by default, the namespace's. Its token for the Kubernetes API is not
+                            mounted.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
                         priorityClassName:
                           description: PriorityClass of the pods.
                           type: string
@@ -3259,6 +3337,125 @@ spec:
                       format: date-time
                   required:
                     - state
+                restoreInPlace:
+                  description: Progress of spec.restoreInPlace. The operator records each state before it acts on it.
+                  type: object
+                  properties:
+                    state:
+                      description: >-
+                        Checking the archive; Frozen against writes for the final backup; Deleting the members; Restoring;
+                        Completed. Refused: the data is unchanged.
+                      type: string
+                      enum:
+                        - Checking
+                        - Frozen
+                        - Deleting
+                        - Restoring
+                        - Completed
+                        - Refused
+                    since:
+                      description: When the state last changed.
+                      type: string
+                      format: date-time
+                    message:
+                      description: What the restore is waiting for, or why it was refused.
+                      type: string
+                      maxLength: 1024
+                    request:
+                      description: Identifies the content of spec.restoreInPlace.
+                      type: string
+                      maxLength: 64
+                    confirm:
+                      description: Its confirmation.
+                      type: string
+                      maxLength: 128
+                    point:
+                      description: What is restored.
+                      type: object
+                      properties:
+                        time:
+                          description: >-
+                            Time to restore to, such as 2026-03-01T14:30:00Z. Without time and backup, everything in the archive
+                            is restored.
+                          type: string
+                          format: date-time
+                        backup:
+                          description: Name or ID of a backup to restore, without the writes after it.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        clusterId:
+                          description: ID of the cluster that wrote it. Only needed if several clusters in the archive match.
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                        damagedObjects:
+                          description: >-
+                            What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip
+                            that object.
+                          type: string
+                          enum:
+                            - Fail
+                            - Skip
+                    finalBackup:
+                      description: Name of the backup with the data from before the restore.
+                      type: string
+                      maxLength: 253
+                    finalBackupUid:
+                      description: Identifies the request for that backup.
+                      type: string
+                      maxLength: 64
+                    clusterId:
+                      description: ID of the cluster, which it keeps.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                    generation:
+                      description: Number of the generation that the restore starts.
+                      type: integer
+                      minimum: 2
+                      format: int64
+                  required:
+                    - state
+                    - request
+                    - confirm
+                    - point
+                restoreDrill:
+                  description: The restore drills of spec.backup.drill.
+                  type: object
+                  properties:
+                    result:
+                      description: Result of the last drill; absent before the first.
+                      type: string
+                      enum:
+                        - Passed
+                        - Failed
+                    message:
+                      description: Why it failed.
+                      type: string
+                      maxLength: 1024
+                    time:
+                      description: When it started.
+                      type: string
+                      format: date-time
+                    durationSeconds:
+                      description: How long it took to read and verify all data.
+                      type: integer
+                      minimum: 0
+                      format: int64
+                    restoredTime:
+                      description: Time that it restored the data to.
+                      type: string
+                      format: date-time
+                    keys:
+                      description: Number of restored keys, including etcd keys and S3 objects.
+                      type: integer
+                      minimum: 0
+                      format: int64
+                    nextTime:
+                      description: When the next drill is due. It is in the past while a drill runs.
+                      type: string
+                      format: date-time
                 binding:
                   description: The Secret with which applications connect as the default user. It follows the Service Binding specification.
                   type: object

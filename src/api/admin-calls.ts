@@ -32,6 +32,7 @@ export const ADMIN_PATHS = {
   restoreData: '/admin/restore-data',
   restoreState: '/admin/restore-state',
   restore: '/admin/restore',
+  freeze: '/admin/freeze',
   emptyShard: '/admin/empty-shard',
   /** These three are described in shards.ts. */
   directory: '/admin/directory',
@@ -236,6 +237,10 @@ export const emptyShardRequest = restoreRequest
   .pick({ memberId: true, clusterId: true, protocol: true })
   .extend({ generation, featureLevel: z.int().positive(), slots: directoryRequest.shape.slots });
 export type EmptyShardRequest = DeepReadonly<z.output<typeof emptyShardRequest>>;
+
+/** Sent to every member. While it is frozen, it rejects the writes of clients if it leads, also after a restart (S29). */
+export const freezeRequest = z.object({ isFrozen: z.boolean() });
+export type FreezeRequest = DeepReadonly<z.output<typeof freezeRequest>>;
 
 export const adminRefusal = z.object({
   /** A stable code such as `not-leader`; docs/reference/errors.md lists them all. */

@@ -99,6 +99,14 @@ export const storageSchema = field(
 );
 export type ArchiveStorage = DeepReadonly<z.output<typeof storageSchema>>;
 
+export const scheduleFields = {
+  schedule: field(
+    z.string().min(1).max(128),
+    'Cron expression with five fields, such as "0 3 * * *", or @hourly, @daily, @weekly or @monthly.',
+  ),
+  timeZone: field(z.string().min(1).max(64).default('UTC'), 'Time zone of the schedule, such as Europe/Berlin.'),
+};
+
 export const backupSettingsSchema = z.object({
   storage: storageSchema,
   recoveryWindow: field(
@@ -109,6 +117,10 @@ export const backupSettingsSchema = z.object({
     z.int().min(1).max(300).default(10),
     'Seconds between uploads of the log. If all members are lost, so are the writes since the last upload.',
     { format: 'int32' },
+  ),
+  drill: field(
+    z.object(scheduleFields).optional(),
+    'When the archiver restores everything from the storage as a test, without changing the cluster. The first drill starts at once.',
   ),
 });
 

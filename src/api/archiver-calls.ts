@@ -6,6 +6,10 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import * as z from 'zod';
 import { GAPS_MAX, recoverableSchema } from './archive-fields.ts';
 import { backupResultSchema } from './backup.ts';
+import { SHARDS_MAX } from './constants.ts';
+import { clusterId } from './identity.ts';
+import { objectName } from './schema.ts';
+import { restorePointSchema } from './restore-fields.ts';
 import type { DeepReadonly } from './schema.ts';
 import { boundedList, printableText } from './untrusted.ts';
 
@@ -21,12 +25,51 @@ export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the 
 export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
 
-export const archiverRequest = z.object({
+/** Asks for a restore from the storage that only checks the result. It runs once, and is reported for as long as it is requested. */
+const checkRequest = restorePointSchema.extend({
+  id: z.string().max(64),
+  /** Of the cluster that would get the data. */
+  shards: z.int().min(1).max(SHARDS_MAX),
+  /** A real restore will follow, so no file may expire, even after the check. */
+  keepsFiles: z.boolean().optional(),
+});
+export type CheckRequest = DeepReadonly<z.output<typeof checkRequest>>;
+
+const count = z.int().min(0).optional();
+const checkResult = z.object({
+  id: z.string().max(64),
+  problem: printableText.nullable(),
+  startedTime: z.iso.datetime(),
+  durationMs: z.int().min(0),
+  clusterId: clusterId().optional(),
+  /** The backup that the restore starts from. */
+  backupId: objectName().optional(),
+  restoredTime: z.iso.datetime().optional(),
+  keys: count,
+  /** These three are those of the largest shard. */
+  dataBytes: count,
+  objects: count,
+  contentBytes: count,
+});
+export type CheckResult = DeepReadonly<z.output<typeof checkResult>>;
+
+/** Each call replaces those of the previous one. */
+const standingRequests = z.object({ check: checkRequest.optional(), finalBackup: backupRequest.optional() });
+export type StandingRequests = DeepReadonly<z.output<typeof standingRequests>>;
+
+export const archiverRequest = standingRequests.extend({
+  /** Backups to exempt from retention, or to release. */
+  retention: z
+    .array(z.object({ uid: z.string().max(64), keep: z.boolean() }))
+    .max(WANTED_BACKUPS_MAX)
+    .optional(),
   /** Makes the signature of each answer unique. */
   atMs: z.number(),
   /** Replaces the previous list; null keeps it. */
   wanted: z.array(backupRequest).max(WANTED_BACKUPS_MAX).nullable(),
 });
+
+export type ArchiverRequest = DeepReadonly<z.output<typeof archiverRequest>>;
 
 const gap = recoverableSchema.shape.gaps.unwrap().element;
 
@@ -40,6 +83,8 @@ export const archiverReport = z.object({
   /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
   directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),
+  /** Null until the requested check has finished. Absent from archivers of 0.2.0. */
+  check: checkResult.nullable().optional(),
 });
 export type ArchiverReport = DeepReadonly<z.output<typeof archiverReport>>;
 

@@ -30,6 +30,7 @@ export function backupDefinition(): JsonObject {
       { name: 'Phase', type: 'string', jsonPath: '.status.phase' },
       { name: 'Time', type: 'string', jsonPath: '.status.time' },
       { name: 'Keys', type: 'integer', jsonPath: '.status.keys' },
+      { name: 'Kept', type: 'boolean', jsonPath: '.status.kept' },
     ],
   });
 }

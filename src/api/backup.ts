@@ -1,6 +1,6 @@
 /** The resources Backup and ScheduledBackup. Both use the archive that `spec.backup` of their StorageCluster names. */
 import * as z from 'zod';
-import { timeField } from './archive-fields.ts';
+import { scheduleFields, timeField } from './archive-fields.ts';
 import { CONDITION_STATUSES } from './conditions.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
@@ -18,6 +18,10 @@ const deadlineSeconds = field(
   z.int().min(1).max(86_400).default(3600),
   'Seconds after its creation at which an unfinished Backup fails. Until then, it is retried.',
   { format: 'int32' },
+);
+const keep = field(
+  z.boolean().optional(),
+  'If true, the backup is exempt from the recovery window, even after this resource is deleted. Not supported with several shards.',
 );
 const count = (description: string) => field(z.int().min(0).optional(), description, { format: 'int64' });
 
@@ -41,7 +45,7 @@ const commonStatus = {
   ),
 };
 
-export const backupSpecSchema = field(z.object({ cluster, deadlineSeconds }), 'The cluster to back up.');
+export const backupSpecSchema = field(z.object({ cluster, deadlineSeconds, keep }), 'The cluster to back up.');
 
 export const backupResultSchema = z.object({
   id: field(z.string().max(64).optional(), 'ID of the backup in the archive.'),
@@ -52,6 +56,10 @@ export const backupResultSchema = z.object({
   stateHash: field(z.string().max(16).optional(), 'State hash of the leader at this index, and of the restored data.'),
   keys: count('Number of keys, including etcd keys and S3 objects.'),
   bytes: count('Size of the snapshot before compression.'),
+  kept: field(
+    z.boolean().optional(),
+    'Whether the archive has marked it as exempt from the recovery window; absent if it cannot.',
+  ),
 });
 
 export const backupStatusSchema = field(
@@ -69,14 +77,11 @@ export const backupStatusSchema = field(
 export const scheduledBackupSpecSchema = field(
   z.object({
     cluster,
-    schedule: field(
-      z.string().min(1).max(128),
-      'Cron expression with five fields, such as "0 3 * * *", or @hourly, @daily, @weekly or @monthly.',
-    ),
-    timeZone: field(z.string().min(1).max(64).default('UTC'), 'Time zone of the schedule, such as Europe/Berlin.'),
+    ...scheduleFields,
     immediate: field(z.boolean().default(false), 'If true, the first Backup is created immediately.'),
     suspend: field(z.boolean().default(false), 'If true, no Backups are created.'),
     deadlineSeconds,
+    keep,
   }),
   'The cluster to back up, and when.',
 );

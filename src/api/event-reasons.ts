@@ -31,6 +31,8 @@ export const EVENT_REASONS = [
   'OperatorConflict',
   'OutageAnnounced',
   'ReplacingMember',
+  'RestoreRefused',
+  'RestoringInPlace',
   'RolledBack',
   'VolumeLost',
   'WritesDiscarded',

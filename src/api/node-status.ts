@@ -190,6 +190,8 @@ const nodeStatus = z.object({
   scrub: z.object({ passes: count, damagesFound: count, damaged: printableText.nullable() }).nullable().optional(),
   /** Set while a damaged log is restored from other members; until then, the member does not vote (S11). */
   healing: printableText.nullable().optional(),
+  /** It rejects the writes of clients, and all earlier ones have ended (S29). */
+  isFrozen: z.boolean().optional(),
   /** The latest since the process started, oldest first. */
   writeGaps: list(writeGap).optional(),
   /** Absent if the member has no certificate. */

@@ -41,6 +41,7 @@ function phaseOfProgress(reason: ConditionReason<'Progressing'>): StorageCluster
       return 'Scaling';
     case 'Updating':
     case 'SwitchingProtocol':
+    case 'Restoring':
       return 'Updating';
     case 'Deleting':
       return 'Deleting';

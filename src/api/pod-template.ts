@@ -123,6 +123,10 @@ export const podSpecSchema = z.object({
     "How the pods are spread over nodes and zones, as in a pod's spec. It replaces the operator's own constraints.",
     { listType: 'atomic' },
   ),
+  serviceAccountName: field(
+    z.string().min(1).max(253).optional(),
+    "Service account of the pods; by default, the namespace's. Its token for the Kubernetes API is not mounted.",
+  ),
   priorityClassName: field(z.string().min(1).max(253).optional(), 'PriorityClass of the pods.'),
   imagePullSecrets: field(
     z

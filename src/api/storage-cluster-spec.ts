@@ -19,6 +19,7 @@ import type { DeepReadonly, ValidationRule } from './schema.ts';
 import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTES_PER_DATA_BYTE } from './sizing.ts';
 import { siteRules, sitesField } from './site-fields.ts';
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
+import { restoreInPlaceField } from './restore-fields.ts';
 import { tlsSpec } from './tls.ts';
 import { passwordSecretRefField, previousPasswordSecondsField, usersField } from './user-fields.ts';
 import { autoscaleField } from './autoscale.ts';
@@ -313,6 +314,7 @@ export const storageClusterSpecSchema = field(
         restoreFromSchema.optional(),
         'Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.',
       ),
+      restoreInPlace: restoreInPlaceField,
       limits: field(
         z
           .object({

@@ -47,6 +47,8 @@ export interface StorageCluster {
   readonly status?: StorageClusterStatus | undefined;
   /** Not part of the resource. Set if this value stands for a shard other than 0: then `status` is that of its StorageShard. */
   readonly shard?: ShardReference | undefined;
+  /** Not part of the resource. Set while the members of all shards must reject writes (S29). */
+  readonly isFrozen?: true;
 }
 
 export interface ShardReference {
@@ -122,8 +124,18 @@ export function parseStorageCluster(value: unknown): Result<StorageCluster, stri
   if (parsed.data.status === undefined) return succeed(resource);
   const status = parseStatus(parsed.data.status);
   return status.ok
-    ? succeed({ ...resource, spec: autoscaledSpec(spec.value, status.value.autoscale), status: status.value })
+    ? succeed(duringRestore({ ...resource, spec: autoscaledSpec(spec.value, status.value.autoscale), status: status.value }))
     : status;
+}
+
+/** Once a restore in place has deleted the members, the cluster is created like a new one that restores its own archive. */
+function duringRestore(cluster: StorageCluster): StorageCluster {
+  const { metadata, spec, status } = cluster;
+  const { state, point } = status?.restoreInPlace ?? {};
+  if (state === 'Frozen' || state === 'Deleting') return { ...cluster, isFrozen: true };
+  if (state !== 'Restoring' || spec.backup === undefined) return cluster;
+  const restoreFrom = { storage: spec.backup.storage, cluster: metadata.name, ...point };
+  return { ...cluster, spec: { ...spec, adoptClusterId: undefined, restoreFrom } };
 }
 
 function reasonOf(root: string, error: z.ZodError): string {

@@ -53,6 +53,8 @@ export const CLUSTER_WIDE_STATUS = {
   backup: true,
   restore: true,
   sites: true,
+  restoreInPlace: true,
+  restoreDrill: true,
   binding: true,
   interfaces: true,
   users: true,

@@ -18,6 +18,7 @@ import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { addPromoteCommand } from './plugin/promote-command.ts';
 import { addRestartCommand } from './plugin/restart-command.ts';
 import { addRestoreCommand } from './plugin/restore-command.ts';
+import { addRestoreInPlaceCommand } from './plugin/restore-in-place-command.ts';
 import { addProbeCommand } from './probe-command.ts';
 import { addRecoverCommand } from './backup/recover-command.ts';
 import { addExportCommand } from './export-command.ts';
@@ -49,6 +50,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addRestartCommand(program, context);
   addBackupCommand(program, context);
   addRestoreCommand(program, context);
+  addRestoreInPlaceCommand(program, context);
   addExportCommand(program, context);
   addRecoverCommand(program, context);
   addAdviseCommand(program, context);

@@ -10,13 +10,15 @@ import { hasShards } from '../operator/render/shards.ts';
 import { observeCluster } from './look.ts';
 import { permissionText, MissingPermissionError } from './rights.ts';
 import { plannedView } from './view/explain-text.ts';
+import { drillText, restoreInPlaceText } from './view/restore-text.ts';
 import { plan } from '../operator/plan/plan.ts';
 import { LEASE_ASSUMPTION } from '../base/lease-assumption.ts';
 import { BUILD_VERSION } from '../base/build.ts';
 
 export async function explain(access: Access, stored: StoredStorageCluster, nowMs: number): Promise<ExplainView> {
   const status = clusterView(stored, nowMs);
-  const view = await explainPlan(access, stored, status, nowMs);
+  const planned = await explainPlan(access, stored, status, nowMs);
+  const view = { ...planned, notes: [...planned.notes, ...restoreNotes(status)] };
   const problem = unplannedProblem(status);
   if (problem === null) return view;
   return view.activity === null ? { ...view, activity: problem } : { ...view, notes: [...view.notes, problem.message] };
@@ -44,6 +46,7 @@ async function explainPlan(
   const { signal } = new AbortController();
   const operator = parsed.value.status?.operator;
   const operatorRunning = operator === undefined || (await isOperatorRunning(access.api, operator, nowMs, signal));
+  if (status.restoreInPlace?.state === 'Deleting') return recordedView(status, operatorRunning, [], []);
   if (hasShards(parsed.value))
     return recordedView(status, operatorRunning, [], ['the cluster has several shards; this is what the operator recorded']);
   try {
@@ -88,6 +91,13 @@ function recordedView(
     unseen,
     notes: [...status.notes, ...readNotes(status), ...notes],
   };
+}
+
+function restoreNotes({ restoreInPlace, restoreDrill }: ClusterView): readonly string[] {
+  return [
+    ...(restoreInPlace?.state === 'Refused' ? [`restore in place: ${restoreInPlaceText(restoreInPlace)}`] : []),
+    ...(restoreDrill?.result === 'Failed' ? [`restore drill: ${drillText(restoreDrill)}`] : []),
+  ];
 }
 
 /** Rule S22. */

@@ -55,6 +55,7 @@ import type { NodeConfig } from './node-config.ts';
 import type { ReplicaParts } from './replica.ts';
 import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
+import type { Freeze } from './writes/freeze.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { EvictionSettings } from '../store/eviction/settings.ts';
 import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
@@ -82,6 +83,7 @@ export interface RunningMemberParts {
   readonly folder: string;
   readonly ports: NodePorts;
   readonly admission: Admission;
+  readonly freeze: Freeze;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;

@@ -15,6 +15,7 @@ import type { DataFolder, MembershipRefusal } from '../disk/data-folder.ts';
 import type { LogDamage } from '../disk/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
+import { Freeze } from './writes/freeze.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
 import type { AdminRefusalReason } from './membership/admin-handler.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
@@ -67,6 +68,7 @@ export class StorageNode {
   readonly writeGaps: WriteGaps;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
+  readonly freeze = new Freeze();
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -125,6 +127,7 @@ export class StorageNode {
     await this.#runExclusively(async () => {
       const poison = await readPoison(this.ports.disk, CURRENT_FOLDER);
       this.#poison = poison.ok ? poison.value : null;
+      await this.freeze.load(this.ports.disk);
       const { fenced, membership, memberId } = this.#dataFolder.identity;
       this.#log.info(
         { event: 'data-folder-opened', memberId, name: this.config.name, clusterId: membership?.clusterId ?? null },
@@ -163,6 +166,13 @@ export class StorageNode {
       if (request.leader) this.#serving?.membership.setKnownLeader(request.leader);
       return succeed(null);
     });
+  }
+
+  async setFrozen(isFrozen: boolean): Promise<void> {
+    const { disk } = this.ports;
+    await this.#runExclusively(() => (isFrozen ? this.freeze.begin(disk) : this.freeze.end(disk)));
+    this.#serving?.commands.keepOrder();
+    if (isFrozen) this.freeze.settle(this.#serving?.leader);
   }
 
   /** Whether this member is empty and has this ID. A restore gives it a new ID, so a request can succeed only once. */
@@ -292,9 +302,9 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
-    const { config, ports, admission, subscriptions, spaceListeners } = this;
+    const { config, ports, admission, subscriptions, spaceListeners, freeze } = this;
     const target = new NodeService(this, 0);
-    const clients = { admission, subscriptions, spaceListeners, target };
+    const clients = { admission, subscriptions, spaceListeners, freeze, target };
     const parts = {
       config,
       catalog: this.catalog,

@@ -6,6 +6,8 @@ import type { ClusterKey } from './observe/objects.ts';
 import type { ActionType } from './plan/step.ts';
 import type { ReconcileMetrics } from './world.ts';
 import type { ArchiveStatus } from '../api/archive-fields.ts';
+import { isUnderWay } from '../api/restore-fields.ts';
+import type { RestoreDrillStatus } from '../api/restore-fields.ts';
 import type { ShardingStep } from './plan/sharding.ts';
 import { registerCounter, registerScraped } from '../system/metrics.ts';
 import type { MetricTable, Sample, ScrapedMetric } from '../system/metrics.ts';
@@ -30,6 +32,14 @@ function perArchive(read: (backup: ArchiveStatus) => number): Reader {
 }
 
 const sampleOf = (value: number | undefined): readonly Sample[] => (value === undefined ? [] : [[value]]);
+/** A hibernated cluster has no drills. */
+function perDrill(read: (drill: RestoreDrillStatus) => number | undefined): Reader {
+  return perCluster([], ({ backup, restoreDrill }) => {
+    const value = restoreDrill && backup?.state !== 'Stopped' ? read(restoreDrill) : undefined;
+    return value === undefined ? [] : [[value]];
+  });
+}
+
 const seconds = (time: string | undefined): number => (time === undefined ? 0 : Date.parse(time) / 1000);
 
 // prettier-ignore
@@ -53,6 +63,16 @@ export const CLUSTER_METRICS: MetricTable<ScrapedMetric<Clusters>> = {
     ...perArchive((backup) => seconds(backup.latestRecoverableTime)) },
   quorate_operator_archive_backup_timestamp_seconds: { kind: 'gauge', help: 'Time of the newest verified backup; 0 if unknown.',
     check: 'it is older than 26 hours', ...perArchive((backup) => seconds(backup.lastBackupTime)) },
+  quorate_operator_restore_drill_failed: { kind: 'gauge', help: '1 if the last restore drill failed, else 0.',
+    check: '1', ...perDrill(({ result }) => result && Number(result === 'Failed')) },
+  quorate_operator_restore_drill_duration_seconds: { kind: 'gauge', help: 'Duration of the last restore drill, if it passed.',
+    check: 'it is longer than an outage may last',
+    ...perDrill(({ result, durationSeconds }) => (result === 'Passed' ? durationSeconds : undefined)) },
+  quorate_operator_restore_drill_due_timestamp_seconds: { kind: 'gauge', help: 'When the next restore drill is due.',
+    check: 'it is hours in the past', ...perDrill(({ nextTime }) => (nextTime === undefined ? undefined : seconds(nextTime))) },
+  quorate_operator_restoring_in_place: { kind: 'gauge', help: '1 while a restore in place keeps clients from writing, else 0.',
+    check: '1 for longer than a restore takes',
+    ...perCluster([], ({ restoreInPlace: restore }) => [[Number(isUnderWay(restore) && restore.state !== 'Checking')]]) },
   quorate_operator_site_state: { kind: 'gauge', help: '1 for the role and the state of each cluster with `spec.sites`.',
     check: "the state isn't `Connected` or `ArchiveOnly`: see [standby](../guides/standby.md)",
     ...perCluster(['role', 'state'], ({ sites }) => (sites ? [[1, sites.role ?? 'Unknown', sites.state]] : [])) },

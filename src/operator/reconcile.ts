@@ -9,6 +9,7 @@ import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { StoredStorageCluster } from '../kubernetes/objects.ts';
 import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../base/error-message.ts';
+import { reconcileRestore } from './backups/reconcile-restore.ts';
 import { autoscale } from './execute/autoscale.ts';
 import { patchStatus } from './execute/status.ts';
 import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';
@@ -107,6 +108,7 @@ async function reconcileCluster(
       await writeUnobservedStatus(world, objects.cluster, { reason: 'UpgradeRequired', message }, signal);
       return { requeueAfterMs: IDLE_REQUEUE_MS };
     }
+    if (await reconcileRestore(world, cluster, objects.pods, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
     const planned = isSharded(cluster, objects.claims) ? null : await observeAndPlan(world, objects, cluster, signal);
     if (planned === null || sharesSlots(planned.observation)) return reconcileShards(world, objects, cluster, signal);
     if (await autoscale(world, cluster, [planned.observation], signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };

@@ -8,6 +8,7 @@ import type {
   ChunkRequest,
   KeepGarbageRequest,
   RestoreChunkRequest,
+  FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
@@ -325,6 +326,11 @@ export class NodeHttpBackend implements HttpBackend {
       return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
     const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state);
     return (await node.restore(request.memberId, state, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+  }
+
+  async freeze({ isFrozen }: FreezeRequest): Promise<AdminOutcome> {
+    await this.#parts.node.setFrozen(isFrozen);
+    return { ok: true, body: {} };
   }
 
   stop(): void {

@@ -19,6 +19,7 @@ import {
   chunkRequest,
   keepGarbageRequest,
   restoreChunkRequest,
+  freezeRequest,
   joinRequest,
   podDeletedRequest,
   raiseFeatureLevelRequest,
@@ -38,6 +39,7 @@ import type {
   ChunkRequest,
   KeepGarbageRequest,
   RestoreChunkRequest,
+  FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
@@ -104,6 +106,7 @@ export interface HttpBackend {
   site(request: SiteRequest): Promise<AdminOutcome>;
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
+  freeze(request: FreezeRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
@@ -250,6 +253,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
+  call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {
     backend.stop();
     return { ok: true, body: {} };

@@ -267,3 +267,13 @@ export async function readArchive({ shell }: ClusterReader): Promise<void> {
   expect(await shell.ask('kubectl quorate status orders')).toContain('recoverable');
   await shell.ask('kubectl delete stc restored');
 }
+
+/** Continues `readArchive`. */
+export async function readRestores({ shell }: ClusterReader): Promise<void> {
+  const [inPlace, ...others] = new Reading('restores').rest();
+  await shell.ask('kubectl quorate connect orders SET archived too-late');
+  await shell.run(inPlace!);
+  expect(await shell.ask('kubectl quorate connect orders GET archived')).toContain('yes');
+  for (const block of others) await shell.run(block);
+  expect(await shell.ask('kubectl quorate status orders')).toMatch(/Restore in place +Completed.*Restore drill +Passed/s);
+}

@@ -114,6 +114,12 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'restores',
+    page: 'docs/guides/restore.md',
+    headings: ['Restore in place', 'Keep a backup', 'Run restore drills'],
+    test: CLUSTER_PAGES,
+  },
+  {
     name: 'a store by hand',
     page: 'docs/guides/without-kubernetes.md',
     headings: ['Start a store', 'Add members on other machines'],

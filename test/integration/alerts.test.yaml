@@ -48,6 +48,37 @@ tests:
             exp_annotations:
               summary: shop/orders and its other site both take writes
               runbook_url: http://localhost:8642/runbooks#quoratetwoprimaries
+  - name: a drill fails, the next one hangs, and so does a restore
+    interval: 1m
+    input_series:
+      - { series: 'quorate_operator_restore_drill_failed{namespace="shop",cluster="orders"}', values: 0x9 1x240 }
+      - { series: 'quorate_operator_restore_drill_due_timestamp_seconds{namespace="shop",cluster="orders"}', values: 3600x250 }
+      - { series: 'quorate_operator_restoring_in_place{namespace="shop",cluster="orders"}', values: 0x9 1x240 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: QuorateRestoreDrillFailed }
+      - { eval_time: 230m, alertname: QuorateRestoreDrillOverdue }
+      - { eval_time: 35m, alertname: QuorateRestoreTakesLong }
+      - eval_time: 20m
+        alertname: QuorateRestoreDrillFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The restore drill of shop/orders has failed
+              runbook_url: http://localhost:8642/runbooks#quoraterestoredrillfailed
+      - eval_time: 245m
+        alertname: QuorateRestoreDrillOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The restore drill of shop/orders is overdue
+              runbook_url: http://localhost:8642/runbooks#quoraterestoredrilloverdue
+      - eval_time: 45m
+        alertname: QuorateRestoreTakesLong
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The restore of shop/orders has blocked writes for 30 minutes
+              runbook_url: http://localhost:8642/runbooks#quoraterestoretakeslong
   - name: a healthy cluster
     interval: 1m
     input_series:

@@ -10,6 +10,7 @@ import {
   readUsers,
   readInspectPage,
   readArchive,
+  readRestores,
 } from '../docs/cluster-pages.ts';
 import { field } from '../support/model-api.ts';
 import { readerWithOrders } from './world.ts';
@@ -39,6 +40,7 @@ test('docs/guides/recover.md: two of three volumes are lost', async () => {
 test('docs/guides/back-up.md: a backup is restored into a new cluster', async () => {
   const reader = await readerWithOrders('docs-copies');
   await readArchive(reader);
+  await readRestores(reader);
   await readCopies(reader);
 });
 

@@ -21,6 +21,7 @@ export interface Disk {
   clusterId: ClusterId | null;
   generation: Generation | null;
   bootstrap: BootstrapRequest | null;
+  isFrozen?: boolean;
 }
 
 export interface FakeNode {
@@ -142,6 +143,27 @@ export class FakeNodes {
     });
   }
 
+  /** Does what `quorate archive seed` does, if this member is running and empty. */
+  restore(id: string, cluster: string, number: number): boolean {
+    const node = this.nodeWith(id as MemberId);
+    if (node?.disk.clusterId !== null) return false;
+    const [clusterId, generation] = [cluster as ClusterId, { number, id }];
+    this.#rename(node.disk, { clusterId, generation });
+    const members: NodeMember[] = [{ id: node.disk.memberId, name: node.name, role: 'voter' }];
+    this.#begin({
+      clusterId,
+      generation,
+      index: 1,
+      term: 1,
+      members,
+      removed: [],
+      leader: null,
+      featureLevel: 1,
+      protocol: 'Raft',
+    });
+    return true;
+  }
+
   nodeWith(id: MemberId): FakeNode | null {
     const disk = this.#disks.get(id);
     const node = disk === undefined ? null : this.running.onDisk(disk);
@@ -224,6 +246,7 @@ export class FakeNodes {
       formerIds: disk.formerIds,
       state,
       halt: node.halt,
+      isFrozen: disk.isFrozen,
       ready: this.isReady(node),
       readyReason: '',
       version: node.version,
@@ -320,6 +343,11 @@ export class FakeNodes {
             return call(`${made.request.change.type} by`, host, (node) => this.#change(node.disk, made.request));
           case 'transfer-leadership':
             return call('transfer from', host, (node) => this.#transfer(node.disk, made.request.to));
+          case 'freeze':
+            return call(made.request.isFrozen ? 'freeze' : 'thaw', host, ({ disk }) => {
+              disk.isFrozen = made.request.isFrozen;
+              return null;
+            });
           case 'pod-gone':
             return call(`${made.request.id} is gone, reported to`, host, () => null);
           case 'raise-feature-level':

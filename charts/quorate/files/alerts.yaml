@@ -74,6 +74,27 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }} and its other site both take writes'
           runbook_url: http://localhost:8642/runbooks#quoratetwoprimaries
+      - alert: QuorateRestoreDrillFailed
+        expr: quorate_operator_restore_drill_failed == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The restore drill of {{ $labels.namespace }}/{{ $labels.cluster }} has failed'
+          runbook_url: http://localhost:8642/runbooks#quoraterestoredrillfailed
+      - alert: QuorateRestoreDrillOverdue
+        expr: quorate_operator_restore_drill_due_timestamp_seconds < time()
+        for: 3h
+        labels: { severity: warning }
+        annotations:
+          summary: 'The restore drill of {{ $labels.namespace }}/{{ $labels.cluster }} is overdue'
+          runbook_url: http://localhost:8642/runbooks#quoraterestoredrilloverdue
+      - alert: QuorateRestoreTakesLong
+        expr: quorate_operator_restoring_in_place == 1
+        for: 30m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The restore of {{ $labels.namespace }}/{{ $labels.cluster }} has blocked writes for 30 minutes'
+          runbook_url: http://localhost:8642/runbooks#quoraterestoretakeslong
       - alert: QuorateChunksLost
         expr: quorate_chunks_lost > 0 and quorate_raft_is_leader == 1
         for: 1m

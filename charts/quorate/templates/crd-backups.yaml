@@ -34,6 +34,9 @@ spec:
         - name: Keys
           type: integer
           jsonPath: .status.keys
+        - name: Kept
+          type: boolean
+          jsonPath: .status.kept
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -74,6 +77,11 @@ spec:
                   minimum: 1
                   maximum: 86400
                   format: int32
+                keep:
+                  description: >-
+                    If true, the backup is exempt from the recovery window, even after this resource is deleted. Not supported
+                    with several shards.
+                  type: boolean
               required:
                 - cluster
             status:
@@ -126,6 +134,9 @@ spec:
                   type: integer
                   minimum: 0
                   format: int64
+                kept:
+                  description: Whether the archive has marked it as exempt from the recovery window; absent if it cannot.
+                  type: boolean
                 observedGeneration:
                   description: metadata.generation of the spec that the operator last acted on.
                   type: integer

@@ -9,6 +9,7 @@
  *     chunks/…                            the content of objects (archived-chunks.ts)
  *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
  *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
+ *     used/<time>-<random>                the blobs of this backup, in case it is kept without the log after it
  *     ….damaged                           marks an object that failed verification
  *
  * With several shards, that is shard 0. The others are in its cluster's folder:
@@ -23,7 +24,7 @@ import { summarySchema } from './shard-summary.ts';
 import type { Summary } from './shard-summary.ts';
 import { ArchiveDamagedError, KeyMissingError, substore } from './store.ts';
 import type { ObjectStore } from './store.ts';
-import { expiredIn, folderOf, manifestSchema } from './timeline.ts';
+import { expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
@@ -33,7 +34,7 @@ const CALLS_RUNNING_MAX = 8;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
-  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused|used)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
 
 export interface ArchivedEntry {
   readonly timeMs: number;
@@ -57,6 +58,7 @@ export const segmentName = (folder: string, { throughMs, after, last, hasObjects
 const completeName = (folder: string, { throughMs, after, last }: Span): string =>
   `${folder}/complete/${throughMs}-${after}-${last}`;
 const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused/${backup.id}`;
+const usedName = (backup: SnapshotName): string => `${folderOf(backup)}/used/${backup.id}`;
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
 export const partName = (backup: SnapshotName, part: number): string => `${folderOf(backup)}/snapshots/${backup.id}.${part}`;
 const partNames = (backup: Manifest): readonly string[] =>
@@ -112,6 +114,11 @@ export class Archive {
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     this.#timelines = null;
+  }
+
+  /** The same archive, as a new process would find it. */
+  reopened(): Archive {
+    return new Archive(this.#store);
   }
 
   /** The archive of the further shards of a cluster. */
@@ -208,6 +215,29 @@ export class Archive {
     if (chunks.length > 0) await this.#put(unusedName(backup), Buffer.from(chunks.map((name) => name.slice(length)).join('\n')));
   }
 
+  /** Returns the number of blobs. */
+  async writeUsed(backup: SnapshotName, pages: Iterable<readonly { readonly id: string }[]>): Promise<number> {
+    const lines: Buffer[] = [];
+    let count = 0;
+    for (const page of pages) {
+      lines.push(Buffer.from(page.map(({ id }) => `${id}\n`).join('')));
+      count += page.length;
+    }
+    if (count > 0) await this.#put(usedName(backup), Buffer.concat(lines));
+    return count;
+  }
+
+  /** Exempts the backup of a request from retention, or releases it. One of several shards is useless without the logs of the others. */
+  async setKept(uid: string, keep: boolean): Promise<void> {
+    for (const backup of this.timelines.flatMap(({ backups }) => backups)) {
+      if (backup.whole || !backup.requests.some((request) => request.uid === uid && (request.keep === true) !== keep)) continue;
+      await this.writeManifest({
+        ...backup,
+        requests: backup.requests.map((request) => (request.uid === uid ? { ...request, keep } : request)),
+      });
+    }
+  }
+
   /** From now on, the segment or manifest counts as missing. It is kept as evidence until it expires. */
   async markDamaged(name: string, reason: string): Promise<void> {
     await this.#put(name + DAMAGED, Buffer.from(reason));
@@ -221,18 +251,21 @@ export class Archive {
       const namesOf = ({ backups, segments }: Pick<Timeline, 'backups' | 'segments'>): readonly string[] => [
         ...backups.map(manifestName),
         ...backups.flatMap(partNames),
-        ...backups.map(unusedName).filter((name) => this.#names.has(name)),
+        ...[...backups.map(unusedName), ...backups.map(usedName)].filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(timeline.folder, span)),
       ];
       for (const name of namesOf(timeline)) needed.add(name);
-      for (const name of namesOf(expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder)))
+      const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
+      const kept = expired.backups.filter(isKept);
+      for (const name of namesOf({ ...expired, backups: expired.backups.filter((backup) => !isKept(backup)) }))
         await this.#remove(name);
-      const { folder, backups, complete = [] } = this.timeline(timeline.folder);
+      const { folder, complete = [] } = timeline;
+      const backups = timeline.backups.filter((backup) => !expired.backups.includes(backup));
       for (const span of complete) {
         if (backups.some(({ index }) => index <= span.last)) needed.add(completeName(folder, span));
         else await this.#remove(completeName(folder, span));
       }
-      await this.#removeUnusedChunks(folder, backups);
+      await this.#removeUnusedChunks(folder, backups, kept);
     }
     if (!isBackedUp) return;
     const inUse = new Set(
@@ -247,27 +280,35 @@ export class Archive {
   /**
    * Removes the chunks that every backup lists as unused. A deleted blob is never stored again, so the list of the oldest backup would be
    * enough, but a hostile member could forge that backup.
+   * @param kept have expired, so they only need their own chunks
    */
-  async #removeUnusedChunks(folder: string, backups: readonly Manifest[]): Promise<void> {
-    const ids = new Set(backups.map(({ id }) => id));
+  async #removeUnusedChunks(folder: string, backups: readonly Manifest[], kept: readonly Manifest[]): Promise<void> {
+    const ids = new Set([...backups.map(({ id }) => id), ...kept.map(({ id }) => `kept ${id}`)]);
     // A new backup can't make more chunks removable; only an expired one can.
     if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
-    let unused: readonly string[] | null = null;
-    for (const backup of backups) {
-      const listed = await this.#readUnused(backup);
-      unused = (unused ?? this.chunks.names(`${folder}/`)).filter((name) => listed.has(name.slice(folder.length)));
+    let unused = this.chunks.names(`${folder}/`);
+    for (const backup of [...backups, ...kept]) {
       if (unused.length === 0) break;
+      const used = kept.includes(backup)
+        ? backup.blobs === 0
+          ? new Set<string>()
+          : await this.#readList(usedName(backup))
+        : null;
+      const listed = used ? null : await this.#readList(unusedName(backup));
+      unused = unused.filter((name) =>
+        used ? !used.has(parseChunkName(name)?.blob ?? '') : listed?.has(name.slice(folder.length)),
+      );
     }
-    await this.#removeChunks(unused ?? []);
+    await this.#removeChunks(unused);
     this.#sweptBackups.set(folder, [...ids]);
   }
 
-  /** If the list is damaged, its chunks stay until the backup expires. */
-  async #readUnused(backup: Manifest): Promise<ReadonlySet<string>> {
+  /** Null if it is missing or damaged. The chunks in question then stay until the backup is deleted. */
+  async #readList(name: string): Promise<ReadonlySet<string> | null> {
     try {
-      return new Set(this.#names.has(unusedName(backup)) ? (await this.read(unusedName(backup))).toString().split('\n') : []);
+      return this.#names.has(name) ? new Set((await this.read(name)).toString().split('\n')) : null;
     } catch (error) {
-      if (error instanceof ArchiveDamagedError) return new Set();
+      if (error instanceof ArchiveDamagedError) return null;
       throw error;
     }
   }

@@ -1,11 +1,12 @@
 /** Archives one cluster with separate loops, so that a long backup or a large object never interrupts the copying of the log. */
-import type { ArchiverReport, BackupRequest } from '../../api/archiver-calls.ts';
+import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { ShipperParts } from './log-shipper.ts';
 import { covers } from './periods.ts';
+import { RestoreChecker } from './restore-check.ts';
 import { folderOf, timeText } from './timeline.ts';
 import { Verifier } from './verifier.ts';
 import type { VerifierParts } from './verifier.ts';
@@ -32,13 +33,17 @@ export class Archiver {
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
   readonly #failures = new Map<Task | 'prune', { readonly sinceMs: number; readonly reason: string }>();
+  readonly #checker: RestoreChecker;
   #wanted: readonly BackupRequest[] = [];
+  #finalBackup: BackupRequest | undefined;
+  #retention: NonNullable<ArchiverRequest['retention']> = [];
   #prunedAtMs = -Infinity;
 
   constructor(parts: ArchiverParts) {
     this.#parts = parts;
     this.#shipper = new LogShipper(parts);
     this.#verifier = new Verifier(parts, this.#shipper);
+    this.#checker = new RestoreChecker(parts);
     this.#scrubber = new ChunkScrubber(parts, this.#verifier);
   }
 
@@ -54,8 +59,9 @@ export class Archiver {
     if (leader?.hasObjects === true) await this.#attempt('verify', () => this.#verifier.catchUp(folderOf(leader)));
   }
 
-  report(wanted: readonly BackupRequest[] | null): ArchiverReport {
-    this.#wanted = wanted ?? this.#wanted;
+  /** @param request absent for a probe */
+  report(request?: Omit<ArchiverRequest, 'atMs'>): ArchiverReport {
+    if (request) this.#accept(request);
     const { recoverable, ledger } = this.#verifier;
     const backups = this.#parts.archive.timelines
       .flatMap((timeline) => timeline.backups)
@@ -73,11 +79,25 @@ export class Archiver {
           time: timeText(timeMs),
           verifiedTime: timeText(verifiedAtMs),
         };
-        return requests.map(({ uid }) => ({ uid, ...result }));
+        return requests.map(({ uid, keep }) => ({ uid, ...result, kept: backup.whole ? undefined : keep === true }));
       });
     const problem = this.#problem(recoverable?.latestRecoverableTime);
     const isListed = this.#shipper.leader !== null && (!ledger.isLeading || ledger.cuts !== null);
-    return { task: 'archive', problem, recoverable, backups: isListed ? backups : undefined, directory: ledger.directory };
+    return {
+      task: 'archive',
+      problem,
+      recoverable,
+      backups: isListed ? backups : undefined,
+      directory: ledger.directory,
+      check: this.#checker.result,
+    };
+  }
+
+  #accept({ wanted, retention, check, finalBackup }: Omit<ArchiverRequest, 'atMs'>): void {
+    this.#wanted = wanted ?? this.#wanted;
+    this.#retention = retention ?? this.#retention;
+    this.#finalBackup = finalBackup;
+    this.#checker.ask(check);
   }
 
   #problem(verifiedTime: string | undefined): string | null {
@@ -95,12 +115,21 @@ export class Archiver {
 
   async #verify(): Promise<void> {
     const { archive, clock, recoveryWindowMs } = this.#parts;
+    // This needs no leader. The archiver of shard 0 checks all shards.
+    if (this.#checker.isDue && !this.#parts.shard) {
+      // There is only memory for one copy of the data.
+      this.#verifier.dropState();
+      await this.#checker.start();
+    }
     const { leader } = this.#shipper;
     if (!leader) return;
+    for (const { uid, keep } of this.#retention) await archive.setKept(uid, keep);
+    this.#retention = [];
     // First, because a full volume has no space for a backup.
     if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
       await this.#attempt('prune', async () => {
         await archive.refresh(leader.clusterId);
+        if (this.#checker.needsFiles) return;
         // One wrong clock must not delete backups.
         const startMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
         await archive.prune(folderOf(leader), startMs);
@@ -108,7 +137,7 @@ export class Archiver {
       });
       this.#prunedAtMs = clock.monotonicMs();
     }
-    await this.#verifier.run(folderOf(leader), this.#wanted);
+    await this.#verifier.run(folderOf(leader), [...this.#wanted, ...(this.#finalBackup ? [this.#finalBackup] : [])]);
   }
 
   async #repeat(task: Task, act: () => Promise<unknown>, signal: AbortSignal): Promise<void> {

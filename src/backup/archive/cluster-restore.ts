@@ -22,8 +22,8 @@ import { Cuts, historiesOf } from './cut.ts';
 import type { Piece } from './cut.ts';
 import { covers } from './periods.ts';
 import type { Replay } from './replay.ts';
-import { applyLog, chooseBackup, NOT_ALL_SHARDS, replayOf, restore } from './restore.ts';
-import type { RestoreTarget } from './restore.ts';
+import { applyLog, chooseBackup, dataOf, NOT_ALL_SHARDS, replayOf, restore } from './restore.ts';
+import type { RestoreProgress, RestoreTarget } from './restore.ts';
 import { endOf } from './shard-ledger.ts';
 import { commonSlots } from './shard-summary.ts';
 import type { Summary } from './shard-summary.ts';
@@ -201,6 +201,19 @@ function slotsByShard(
     joinRanges(ordered.slice(startOf(shard), startOf(shard + 1)).map((slot) => ({ first: slot, last: slot }))),
   );
   return { slots, isKept: false };
+}
+
+/** What a new shard gets, also if the old cluster had only one. @param cut that of `target` */
+export async function newShardData(
+  archive: Archive,
+  cut: Cut,
+  target: RestoreTarget,
+  { number, count }: { readonly number: number; readonly count: number },
+  progress?: RestoreProgress,
+): Promise<ShardData & { readonly timeMs: number }> {
+  if (count > 1 || cut.summaries.length > 0) return { ...(await shardDataOf(archive, cut, number, count)), timeMs: cut.timeMs };
+  const replay = await restore(archive, target, progress);
+  return { ...dataOf(archive, replay), timeMs: replay.throughMs };
 }
 
 /** What shard `number` of `count` new ones gets. All of them come to the same owners, without coordination. */

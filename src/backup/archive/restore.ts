@@ -125,10 +125,16 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
   if (archive.timelines.length === 0) throw new Error(`${archive.location} ${EMPTY_ARCHIVE}`);
   if (archive.timelines.every(({ backups }) => backups.length === 0))
     throw new Error(`${archive.location} has no verified backup, but files of damaged or unfinished ones`);
-  if (!chosen && target.backup !== undefined) throw fail(`backup ${target.backup} not found (${namesText(archive)})`);
-  if (!chosen) throw fail(target.timeMs === undefined ? 'nothing to restore' : `cannot restore to ${timeText(target.timeMs)}`);
+  if (!chosen && target.backup !== undefined)
+    throw fail(`backup ${target.backup} not found; check restoreFrom.backup (${namesText(archive)})`);
+  if (!chosen)
+    throw fail(
+      target.timeMs === undefined
+        ? 'nothing to restore'
+        : `cannot restore to ${timeText(target.timeMs)}: restoreFrom.time (--time) is outside the archive`,
+    );
   if (candidates.some(({ clusterId }) => clusterId !== chosen.clusterId))
-    throw fail('several clusters match, so set the cluster ID');
+    throw fail('several clusters match, so set the cluster ID in restoreFrom.clusterId (--cluster-id)');
   const later = last && laterClusterWithoutBackup(archive, chosen);
   if (later) throw fail(`cluster ${later} wrote last, but has no intact backup; to restore an earlier one, set its cluster ID`);
   if (target.backup === undefined && target.timeMs === undefined && hasUnreachableLog(archive, chosen)) {

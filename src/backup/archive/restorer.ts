@@ -6,13 +6,12 @@ import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import type { Archive } from './archive.ts';
 import { FAILING_AFTER_MS } from './archiver.ts';
-import { findCut, shardDataOf } from './cluster-restore.ts';
+import { findCut, newShardData } from './cluster-restore.ts';
 import { lostShardData } from './lost-shard.ts';
 import type { LostShard } from './lost-shard.ts';
 import type { ArchiveLog } from './log.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
-import { dataOf, restore } from './restore.ts';
 import type { RestoreProgress, RestoreTarget } from './restore.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
@@ -75,12 +74,9 @@ export class Restorer {
   }
 
   async #read(): Promise<ShardData & { readonly timeMs: number }> {
-    const { archive, target, lost, shard: { number, count } = { number: 0, count: 1 } } = this.#parts;
+    const { archive, target, lost, shard = { number: 0, count: 1 } } = this.#parts;
     if (lost) return lostShardData(archive, lost);
-    const cut = await findCut(archive, target);
-    if (count > 1 || cut.summaries.length > 0) return { ...(await shardDataOf(archive, cut, number, count)), timeMs: cut.timeMs };
-    const replay = await restore(archive, target, this.#progress);
-    return { ...dataOf(archive, replay), timeMs: replay.throughMs };
+    return newShardData(archive, await findCut(archive, target), target, shard, this.#progress);
   }
 
   /** Sends the content and the first part, and lets go of its memory. */

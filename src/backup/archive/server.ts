@@ -17,10 +17,10 @@ export interface OperatorCall {
 
 export async function serveReports(task: Pick<Archiver, 'report'>, token: () => string, address: Address): Promise<Server> {
   const isReady = (): boolean => {
-    const { problem, recoverable } = task.report(null);
+    const { problem, recoverable } = task.report();
     return problem === null && recoverable !== undefined;
   };
-  const answer = (request: unknown): object => task.report(archiverRequest.parse(request).wanted);
+  const answer = (request: unknown): object => task.report(archiverRequest.parse(request));
   return serveOperator({ path: ARCHIVER_PATH, isReady, answer }, token, address);
 }
 

@@ -13,13 +13,15 @@ export const manifestSchema = z.object({
   id: z.string(),
   clusterId: clusterId(),
   generation,
-  /** The Backup resources that asked for it. */
-  requests: z.array(z.object({ uid: z.string(), name: z.string() })),
+  /** The Backup resources that asked for it. If one of them keeps it, it doesn't expire. */
+  requests: z.array(z.object({ uid: z.string(), name: z.string(), keep: z.boolean().optional() })),
   index: z.int(),
   stateHash: z.string(),
   timeMs: z.int(),
   verifiedAtMs: z.int(),
   keys: z.int(),
+  /** How many blobs it refers to; absent in release 0.2.0. */
+  blobs: z.int().optional(),
   parts: z.int(),
   bytes: z.int(),
   /** With several shards: the time that its requests stand for, and the sums of all shards' backups. */
@@ -45,6 +47,10 @@ export interface Timeline {
   readonly segments: readonly Span[];
   /** The archive has all chunks of every state from `after` to `last`. */
   readonly complete?: readonly Span[];
+}
+
+export function isKept({ requests }: Manifest): boolean {
+  return requests.some(({ keep }) => keep === true);
 }
 
 export function folderOf(cluster: { readonly clusterId: string; readonly generation: Generation }): string {

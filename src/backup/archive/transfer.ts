@@ -43,7 +43,7 @@ export interface ChunkTransfer {
   readonly sent: Set<string>;
 }
 
-function dataBytesOf({ state, slots }: Part): number {
+export function dataBytesOf({ state, slots }: Part): number {
   let bytes = state.spaces.bytes;
   for (const database of state.frozenKeys().databases)
     for (const { first, last } of slots) for (let slot = first; slot <= last; slot += 1) bytes += database.bytesIn(slot);

@@ -18,7 +18,7 @@ import { Replay } from './replay.ts';
 import { ShardLedger } from './shard-ledger.ts';
 import type { LedgerParts } from './shard-ledger.ts';
 import { ArchiveDamagedError } from './store.ts';
-import { endsWithGap, folderOf, periodsOf, timeText } from './timeline.ts';
+import { endsWithGap, folderOf, isKept, periodsOf, timeText } from './timeline.ts';
 import type { Span } from './timeline.ts';
 
 /** These limit how much log a restore has to apply. The hour of slack lets a daily schedule come first. */
@@ -55,6 +55,11 @@ export class Verifier {
     return this.#replay;
   }
 
+  /** Frees the memory of the verified state. The next `run` restores it again. */
+  dropState(): void {
+    this.#replay = null;
+  }
+
   /** Returns an error that names the object and says what to do. */
   explain(cause: ChunkLostError, replay = this.#replay): Error {
     const object = replay ? blobText(replay.objects, cause.blob) : 'an object';
@@ -65,7 +70,11 @@ export class Verifier {
   get recoverable(): Recoverable | undefined {
     const { timelines } = this.#parts.archive;
     const periods = this.ledger.isLeading ? (this.ledger.cuts?.periods ?? []) : timelines.flatMap(periodsOf);
-    const [first, ...later] = periods.toSorted((left, right) => left.fromMs - right.fromMs);
+    // The time between a kept backup and the window is no gap.
+    const keptMs = new Set(timelines.flatMap(({ backups }) => backups.filter(isKept).map(({ timeMs }) => timeMs)));
+    const [first, ...later] = periods
+      .toSorted((left, right) => left.fromMs - right.fromMs)
+      .filter(({ fromMs, toMs }, at) => fromMs < toMs || !keptMs.has(fromMs) || at === periods.length - 1);
     if (!this.#verified || !first) return undefined;
     const gaps: { from: string; to: string }[] = [];
     let endMs = first.toMs;
@@ -196,7 +205,8 @@ export class Verifier {
     const keys = keysOfAllInterfaces(replay.state);
     const own = { timeMs: replay.throughMs, keys, bytes: replay.backup.bytes };
     const whole = this.ledger.wholeOf(requests, own);
-    await archive.writeManifest({ ...replay.backup, ...own, verifiedAtMs: clock.wallMs(), requests, whole });
+    const blobs = await archive.writeUsed(name, blobPages(replay.objects));
+    await archive.writeManifest({ ...replay.backup, ...own, blobs, verifiedAtMs: clock.wallMs(), requests, whole });
     [this.#isDamaged, this.#incomplete] = [false, null];
     this.#accept(this.#observed(replay));
     await this.ledger.write();

@@ -14,7 +14,7 @@ import type { Period } from '../../backup/archive/periods.ts';
 import { SHARDS_MAX } from '../../api/constants.ts';
 import { claimsInText } from '../../api/shards.ts';
 import { UsageError } from '../../system/command.ts';
-import { periodsOf, timeText } from '../../backup/archive/timeline.ts';
+import { isKept, periodsOf, timeText } from '../../backup/archive/timeline.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
 import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
@@ -53,6 +53,7 @@ export function addArchiveCommands(program: CommandUnknownOpts, context: Command
   addRunCommand(parent, context);
   addListCommand(parent, context);
   addExportCommand(parent, context);
+  addReleaseCommand(parent, context);
   addSeedCommand(parent, context);
 }
 
@@ -94,6 +95,7 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
         );
       const notes = [
         ...backup.requests.map(({ name }) => name),
+        ...(isKept(backup) ? ['(kept)'] : []),
         ...(whole === null || covers(whole, timeMs) ? [] : ['(lacks shards)']),
       ];
       return [`  Backup ${backup.id}`, timeText(timeMs), `${keys} keys${isPartial ? ' in shard 0' : ''}`, ...notes].join('  ');
@@ -112,6 +114,30 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
     ...(whole.length > 0 ? periodLines(whole) : ['  Nothing is recoverable']),
     ...shards,
   ];
+}
+
+function addReleaseCommand(parent: CommandUnknownOpts, context: CommandContext): void {
+  storageCommand(parent, 'release')
+    .description('let a kept backup expire like any other')
+    .requiredOption('--backup <NAME>', 'name or ID of the backup')
+    .action(async (location, { backup: wanted, ...options }) => {
+      const archive = await openArchive(location, options, context);
+      await archive.refresh(undefined, () => undefined);
+      const kept = archive.timelines.flatMap(({ backups }) => backups.filter(isKept));
+      const [backup, ...others] = kept.filter(
+        ({ id, requests }) => id === wanted || requests.some(({ name, keep }) => name === wanted && keep),
+      );
+      if (!backup)
+        throw new Error(
+          `--backup ${wanted} is not kept in ${archive.location}, or its key is missing; see \`quorate archive list\``,
+        );
+      if (others.length > 0)
+        throw new Error(
+          `--backup ${wanted} stands for several backups; use one of the IDs ${[backup, ...others].map(({ id }) => id).join(', ')}`,
+        );
+      for (const { uid, name } of backup.requests) if (wanted === backup.id || wanted === name) await archive.setKept(uid, false);
+      context.stdout.write(`released ${wanted}\n`);
+    });
 }
 
 function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): void {
@@ -185,6 +211,11 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
       'ID of the new cluster',
       parserOf(clusterId(), '1 to 63 letters, digits, ".", "_" or "-"'),
     )
+    .addOption(
+      new Option('--new-generation <NUMBER>', 'its generation, if the archive already has this cluster ID')
+        .argParser(parserOf(wholeNumber(2, Number.MAX_SAFE_INTEGER), '2 or more'))
+        .conflicts('generation'),
+    )
     .option(
       '--shards <COUNT>',
       'number of shards of the new cluster',
@@ -224,7 +255,7 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
     .addOption(PORT)
     .action(async (location, options) => {
       const log = openLog('info').child({ role: 'archiver' });
-      const { shard: number, shards: count, generation, alsoLost } = options;
+      const { shard: number, shards: count, generation, newGeneration = generation, alsoLost } = options;
       if (generation === undefined && number >= count)
         throw new UsageError(`--shard must be less than --shards (got ${number} and ${count})`);
       if (generation === undefined && number > 0) needed(options.time ?? options.backup, '--time or --backup', '--shard');
@@ -247,7 +278,7 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
           memberId: options.memberId,
           clusterId: options.newClusterId,
           protocol: options.protocol,
-          generation: generation === undefined ? undefined : { number: generation, id: options.memberId },
+          generation: newGeneration === undefined ? undefined : { number: newGeneration, id: options.memberId },
         },
         skipsDamaged: options.damagedObjects === 'Skip',
         clock: systemClock,

@@ -41,7 +41,7 @@ export function restoringCommand(parent: CommandUnknownOpts, name: string, locat
     .option('--cluster-id <ID>', 'cluster to restore, if the archive has several');
 }
 
-function timeMsOf(text: string): number {
+export function timeMsOf(text: string): number {
   if (z.iso.datetime({ offset: true }).safeParse(text).success) return Date.parse(text);
   throw new InvalidArgumentError('Expected a time with a zone, such as 2026-03-01T14:30:00Z.');
 }

@@ -1,4 +1,3 @@
-import { createInterface } from 'node:readline';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { FolderReport } from '../../backup/recovery/folder-report.ts';
 import type { ChoiceOptions, ChoiceRefusal, RecoveryChoice } from '../../backup/recovery/judge.ts';
@@ -12,6 +11,7 @@ import { withAccess } from '../../inspect/access.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from '../plugin/plugin-options.ts';
 import { remainingFolders } from '../../backup/recovery/remaining-folders.ts';
 import { remainingMembers } from '../../inspect/remaining-members.ts';
+import { ask } from '../ask.ts';
 import { wholeNumber } from '../option-values.ts';
 import { SHARDS_MAX } from '../../api/constants.ts';
 import type { RemainingMembers, InspectionResult } from '../../backup/recovery/remaining-folders.ts';
@@ -86,7 +86,9 @@ async function recover(survivors: RemainingMembers, options: RecoverOptions, con
   const verdict = inspect.verdict.value;
   print(verdictText(verdict));
   const { clusterId } = verdict.best.folder;
-  const typed = options.confirm ?? (options.json ? null : await ask(context, clusterId));
+  const typed =
+    options.confirm ??
+    (options.json ? null : await ask(context, `To recover from the best member, type the cluster ID (${clusterId}).`));
   if (typed === null) {
     printJson(null);
     print(`\nNothing was changed. To recover, add --confirm ${clusterId}\n`);
@@ -96,23 +98,6 @@ async function recover(survivors: RemainingMembers, options: RecoverOptions, con
   const recovered = await survivors.recover(verdict, options);
   printJson(recovered);
   print(recoveredText(recovered, survivors.next));
-}
-
-/** Null without a terminal, and after an empty line, Ctrl-D or Ctrl-C. */
-async function ask({ stdin, stdout }: CommandContext, clusterId: string): Promise<string | null> {
-  if (stdin.isTTY !== true || stdout.isTTY !== true) return null;
-  const terminal = createInterface({ input: stdin, output: stdout });
-  try {
-    const question = `\nTo recover from the best member, type the cluster ID (${clusterId}). To cancel, press Enter: `;
-    const typed = await new Promise<string>((resolve) => {
-      // After Ctrl-D or Ctrl-C, `question` never calls back.
-      terminal.once('close', () => resolve(''));
-      terminal.question(question, resolve);
-    });
-    return typed.trim() === '' ? null : typed.trim();
-  } finally {
-    terminal.close();
-  }
 }
 
 function recoveredText({ name, memberId, generation, last, keys, s3, asideFolder }: Recovered, next: string): string {

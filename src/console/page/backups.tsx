@@ -1,6 +1,7 @@
 import type { BackupStatus } from '../../api/backup.ts';
 import { bytesText } from '../../inspect/view/bytes.ts';
 import type { ClusterView } from '../../inspect/view/cluster-view.ts';
+import { drillText, restoreInPlaceText } from '../../inspect/view/restore-text.ts';
 import { countText } from '../../inspect/view/time.ts';
 import type { BackupRow, ScheduleRow, Views } from '../views.ts';
 import { Badge, Card, Empty, Facts, Failed, Loaded, Notes, Table, Time } from './parts.tsx';
@@ -21,6 +22,7 @@ const BACKUP_COLUMNS: readonly Column<BackupRow>[] = [
   ['Name', Name],
   ['Phase', ({ phase = 'Pending' }) => <Badge text={phase} />],
   ['Data as of', ({ time }) => time],
+  ['Kept', ({ kept }) => (kept === true ? 'until released' : null)],
   ['Verified', ({ verifiedTime }) => <Time at={verifiedTime} />],
   ['Keys', ({ keys }) => (keys === undefined ? null : countText(keys)), 'number'],
   ['Size', ({ bytes }) => (bytes === undefined ? null : bytesText(bytes)), 'number'],
@@ -45,7 +47,7 @@ export function Backups({ place, cluster }: { readonly place: Place; readonly cl
     <Loaded query={useQuery('backups', place, REFRESH_MS.slow)}>
       {({ archive, backups, schedules }) => (
         <>
-          <Archive archive={archive} isStale={cluster.stale} />
+          <Archive archive={archive} cluster={cluster} />
           <Card title="Backups" hint="A backup is completed once it has been restored and compared">
             {backups.ok ? (
               <Table rows={backups.value} columns={BACKUP_COLUMNS}>
@@ -70,13 +72,16 @@ export function Backups({ place, cluster }: { readonly place: Place; readonly cl
   );
 }
 
-function Archive({ archive, isStale }: Pick<Views['backups'], 'archive'> & { readonly isStale: boolean }) {
+function Archive({ archive, cluster }: Pick<Views['backups'], 'archive'> & { readonly cluster: ClusterView }) {
+  const { stale: isStale, restoreDrill, restoreInPlace } = cluster;
   if (archive === undefined) return <Notes notes={['This cluster reports no archive. Set `spec.backup` to back it up.']} />;
   const facts = {
     Archive: <Badge text={isStale ? 'Unknown' : archive.state} />,
     'Recoverable from': archive.earliestRecoverableTime,
     'Recoverable until': archive.latestRecoverableTime,
     'Last verified': <Time at={archive.lastVerifiedTime} />,
+    ...(restoreDrill && { 'Restore drill': drillText(restoreDrill) }),
+    ...(restoreInPlace && { 'Restore in place': restoreInPlaceText(restoreInPlace) }),
   };
   return (
     <>

@@ -56,6 +56,8 @@ export interface ClusterView {
   readonly backup?: StorageClusterStatus['backup'];
   readonly sites?: StorageClusterStatus['sites'];
   readonly restore?: StorageClusterStatus['restore'];
+  readonly restoreInPlace?: StorageClusterStatus['restoreInPlace'];
+  readonly restoreDrill?: StorageClusterStatus['restoreDrill'];
   readonly tls?: StorageClusterStatus['tls'];
   readonly users?: StorageClusterStatus['users'];
   readonly endpoints?: StorageClusterStatus['endpoints'];
@@ -98,6 +100,8 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     }),
     endpoints: status.endpoints,
     restore: status.restore,
+    restoreInPlace: status.restoreInPlace,
+    restoreDrill: status.restoreDrill,
     ...(status.sharding && { sharding: isStale ? { shards: status.sharding.shards } : status.sharding }),
     ...(!isStale && { crossSlotWarning: status.crossSlotWarning }),
     clusterId: status.clusterId ?? null,

@@ -5,6 +5,7 @@ import type { BlockView, ClusterView, ConditionView, MemberView } from './cluste
 import { columns, tree } from './layout.ts';
 import type { Branch, Cell } from './layout.ts';
 import type { Meaning, Paint } from './paint.ts';
+import { drillText, restoreInPlaceText } from './restore-text.ts';
 import { since, counted } from './time.ts';
 import { bytesText } from './bytes.ts';
 
@@ -30,7 +31,9 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
     ...(view.tls ? [tlsBranch(view.tls)] : []),
     ...(view.users?.length ? [usersBranch(view.users, paint)] : []),
     ...(view.restore?.state === 'Completed' ? [{ text: `Restored  to ${view.restore.time ?? 'an unknown time'}` }] : []),
+    ...(view.restoreInPlace ? [{ text: `Restore in place  ${restoreInPlaceText(view.restoreInPlace)}` }] : []),
     ...(view.backup ? [backupBranch(view.backup, paint, nowMs)] : []),
+    ...(view.restoreDrill ? [drillBranch(view.restoreDrill, paint)] : []),
     ...(view.sites ? [sitesBranch(view.sites, paint)] : []),
     ...(view.blockedBy.length === 0
       ? []
@@ -105,6 +108,10 @@ function sitesBranch(sites: NonNullable<ClusterView['sites']>, paint: Paint): Br
   ];
   const meaning = state === 'Connected' || state === 'ArchiveOnly' ? 'good' : 'warning';
   return { text: `Site  ${role}, ${paint(meaning, state)}`, branches: lines.flatMap((text) => (text === false ? [] : { text })) };
+}
+
+function drillBranch(drill: NonNullable<ClusterView['restoreDrill']>, paint: Paint): Branch {
+  return { text: `Restore drill  ${drill.result === 'Failed' ? paint('bad', drillText(drill)) : drillText(drill)}` };
 }
 
 function leaves(rows: readonly (readonly Cell[])[], paint: Paint, empty = ''): readonly Branch[] {

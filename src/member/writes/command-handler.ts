@@ -12,6 +12,8 @@ import type { MemberId } from '../../base/ids.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { ForwardTable } from './forward-table.ts';
+import { FROZEN, isClientWrite } from './freeze.ts';
+import type { Freeze } from './freeze.ts';
 import { AnswerAssembler, receiveForwardRequests, forwardRequestFrame } from './forwarding.ts';
 import type { ForwardedRequest } from './forwarding.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
@@ -40,6 +42,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #limits: NodeLimits;
   readonly #forwards: ForwardTable;
   readonly #admission: Admission;
+  readonly #freeze: Freeze;
   readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
   #arrived: WaitingOperation[] = [];
@@ -56,11 +59,16 @@ export class CommandHandler implements ReplicaComponent {
   #mayOvertake = false;
 
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
-  constructor(leader: Leader, { replica, numbers, ports, limits, admission, watchdog }: LeaderParts, firstFeatureLevel: number) {
+  constructor(
+    leader: Leader,
+    { replica, numbers, ports, limits, admission, freeze, watchdog }: LeaderParts,
+    firstFeatureLevel: number,
+  ) {
     this.#watchdog = watchdog;
     this.#replica = replica;
     this.#leader = leader;
     this.#admission = admission;
+    this.#freeze = freeze;
     this.#clock = ports.clock;
     this.#limits = limits;
     this.#firstFeatureLevel = firstFeatureLevel;
@@ -202,7 +210,7 @@ export class CommandHandler implements ReplicaComponent {
     if (!leader.isReady) return;
     const writes = [...this.#writes, ...this.#arrived];
     [this.#writes, this.#arrived] = [[], []];
-    const ahead = this.#replica.timeAhead();
+    const [ahead, { rejectsWrites }] = [this.#replica.timeAhead(), this.#freeze];
     const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
     for (const [position, write] of writes.entries()) {
       const { operation, done } = write;
@@ -213,13 +221,13 @@ export class CommandHandler implements ReplicaComponent {
         return;
       }
       // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
-      const reply = ahead && earlyDeadlineError(operation, ahead);
+      const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
       if (reply) done({ type: 'replied', reply });
       else if (this.#diskFull && addsData(operation, this.#replica.state.catalog))
         done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
       else leader.execute(write);
     }
-    this.#mayOvertake = !ahead && !this.#diskFull && this.#arrived.length === 0;
+    this.#mayOvertake = !ahead && !rejectsWrites && !this.#diskFull && this.#arrived.length === 0;
   }
 
   /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */

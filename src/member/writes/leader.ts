@@ -22,6 +22,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import { DataLimit } from './data-limit.ts';
+import type { Freeze } from './freeze.ts';
 import { keptBytes, operationBytes } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import type { RequestNumbers } from './request-numbers.ts';
@@ -37,6 +38,7 @@ export interface LeaderParts {
   /** As configured for this member. */
   readonly eviction: EvictionSettings;
   readonly admission: Admission;
+  readonly freeze: Freeze;
   readonly watchdog: Watchdog;
   readonly log: Log;
 }

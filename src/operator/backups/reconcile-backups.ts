@@ -14,7 +14,7 @@ import { adminToken } from '../observe/admin-token.ts';
 import type { ArchiverClient } from '../observe/archiver.ts';
 import type { ClusterKey } from '../observe/objects.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../reconcile-plan.ts';
-import { backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
+import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
 import { reconcileArchiver } from './reconcile-archiver.ts';
@@ -48,7 +48,8 @@ export async function reconcileBackups(
   if (backups.length > 0) await updateBackups(world, source, backups, signal);
   const obstacle = source.ok ? null : { message: source.reason, isExpected: cluster.ok && cluster.value.spec.hibernate };
   for (const schedule of schedules) await updateSchedule(world, schedule, backups, obstacle, signal);
-  if (source.ok && backups.some(isUnfinished)) return { requeueAfterMs: BUSY_REQUEUE_MS };
+  if (source.ok && backups.some((backup) => isUnfinished(backup) || awaitsRetention(backup)))
+    return { requeueAfterMs: BUSY_REQUEUE_MS };
   return { requeueAfterMs: isSettled && schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };
 }
 
@@ -66,6 +67,7 @@ async function updateBackups(
   signal: AbortSignal,
 ): Promise<void> {
   const wanted = backups.filter(isUnfinished).map(({ metadata: { uid, name } }) => ({ uid, name }));
+  const retention = backups.filter(awaitsRetention).map(({ metadata: { uid }, spec }) => ({ uid, keep: spec.keep === true }));
   const ask = async (cluster: StorageCluster) => {
     const pods = world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
     return world.archivers.report(
@@ -73,6 +75,7 @@ async function updateBackups(
       pods,
       await adminToken(world.api, cluster.metadata, signal),
       wanted.slice(0, WANTED_BACKUPS_MAX),
+      retention.slice(0, WANTED_BACKUPS_MAX),
     );
   };
   const answer = source.ok ? await ask(source.value) : source;
@@ -89,7 +92,7 @@ async function updateSchedule(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace = '', uid } = schedule.metadata;
-  const { cluster, deadlineSeconds } = schedule.spec;
+  const { cluster, deadlineSeconds, keep } = schedule.spec;
   const own = backups.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid) === true);
   const { create, remove, status } = planSchedule(schedule, own, obstacle, world.clock.wallMs());
   if (create !== null) {
@@ -99,7 +102,7 @@ async function updateSchedule(
       apiVersion: API_VERSION,
       kind: BACKUPS.kind,
       metadata: { name: create, namespace, labels, ownerReferences },
-      spec: { cluster, deadlineSeconds },
+      spec: { cluster, deadlineSeconds, keep },
     };
     await world.api.create(BACKUPS, backup, { signal }).catch(ignoreOutdated);
   }

@@ -197,6 +197,8 @@ class Execution {
         return this.#call(step.leader, { type: 'transfer-leadership', request: { to: step.id } });
       case 'raise-feature-level':
         return this.#call(step.leader, { type: 'raise-feature-level', request: { level: step.level } });
+      case 'freeze-node':
+        return this.#call(step.member, { type: 'freeze', request: { isFrozen: step.isFrozen } });
       case 'evict-pod':
         return this.#world.api.evict(this.#key(step.member), { uid: step.uid }, { signal: this.#signal });
       case 'delete-broken-pod':

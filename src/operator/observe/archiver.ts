@@ -8,7 +8,7 @@ import {
   SIGNATURE_HEADER,
   signatureOf,
 } from '../../api/archiver-calls.ts';
-import type { ArchiverReport, BackupRequest } from '../../api/archiver-calls.ts';
+import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
 import { LINK_PATHS, linkReport } from '../../api/site-calls.ts';
 import type { LinkOrders, LinkReport } from '../../api/site-calls.ts';
 import { ANNOTATIONS, PORTS } from '../../api/storage-cluster.ts';
@@ -22,6 +22,7 @@ import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render/archiver.ts';
 import { LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
+import { standingRequests } from '../status/restore-drill.ts';
 import { podObservation } from './objects.ts';
 
 const CALL_MS = 2000;
@@ -53,13 +54,14 @@ export class ArchiverClient {
     pods: readonly Pod[],
     token: string | null,
     wanted: readonly BackupRequest[] | null,
+    retention?: ArchiverRequest['retention'],
   ): Promise<Result<ArchiverReport, string>> {
     return this.#ask(cluster, pods, token, {
       noun: 'archiver',
       deployment: archiverName(cluster.metadata.name),
       settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster)],
       path: ARCHIVER_PATH,
-      body: { wanted },
+      body: { wanted, retention, ...standingRequests(cluster, this.#clock.wallMs()) },
       parse: (answer) => archiverReport.parse(answer),
     });
   }

@@ -39,6 +39,7 @@ const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
   join: ADMIN_PATHS.join,
   'change-configuration': ADMIN_PATHS.changeConfiguration,
   'transfer-leadership': ADMIN_PATHS.transferLeadership,
+  freeze: ADMIN_PATHS.freeze,
   'raise-feature-level': ADMIN_PATHS.raiseFeatureLevel,
   'pod-gone': ADMIN_PATHS.podGone,
   directory: ADMIN_PATHS.directory,

@@ -6,6 +6,7 @@ import type {
   AdminRefusal,
   ChangeConfigurationRequest,
   BootstrapRequest,
+  FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
@@ -55,6 +56,7 @@ export type AdminCall =
   | { readonly type: 'transfer-leadership'; readonly request: TransferLeadershipRequest }
   | { readonly type: 'raise-feature-level'; readonly request: RaiseFeatureLevelRequest }
   | { readonly type: 'pod-gone'; readonly request: PodDeletedRequest }
+  | { readonly type: 'freeze'; readonly request: FreezeRequest }
   | ShardCall;
 
 export interface NodeClient {

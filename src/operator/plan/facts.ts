@@ -104,8 +104,8 @@ function targetOf(
 }
 
 /** The id with which a group is created or adopted. */
-export function ownClusterId({ shard, spec, metadata }: StorageCluster): string {
-  return shard?.clusterId ?? spec.adoptClusterId ?? metadata.uid;
+export function ownClusterId({ shard, spec, metadata, status }: StorageCluster): string {
+  return shard?.clusterId ?? status?.restoreInPlace?.clusterId ?? spec.adoptClusterId ?? metadata.uid;
 }
 
 function identityOf(cluster: StorageCluster): Identity | null {

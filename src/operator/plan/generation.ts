@@ -44,7 +44,9 @@ export function planGeneration(facts: Facts): Proposal {
  * Volumes of the older generation may hold writes that the recovery lost, so they are kept until the user deletes them. This
  * happens before status names the new generation: a member that does not answer cannot report its generation later.
  */
-export function retainOlderVolumes({ observation }: Facts): readonly Step[] {
+export function retainOlderVolumes({ observation, cluster }: Facts): readonly Step[] {
+  // A restore in place has already replaced all volumes.
+  if (cluster.status?.restoreInPlace?.state === 'Restoring') return [];
   const { leader, members } = observation;
   const generation = leader?.status.generation ?? null;
   if (leader === null || generation === null || generation.number <= FIRST_GENERATION.number) return [];

@@ -28,6 +28,7 @@ import { distinctGates, gate, proposal } from './proposal.ts';
 import { planReplacements, planRequests, planReleases } from './replacing.ts';
 import { planRoles } from './roles.ts';
 import { planRestoring } from './restoring.ts';
+import { planFreeze } from './restore-in-place.ts';
 import { planRolling } from './rolling.ts';
 import { planScaleIn } from './scaling.ts';
 import { isExclusive, writesStatefulSet } from './step.ts';
@@ -98,6 +99,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
   return [
     ...growth,
     planGeneration(facts),
+    planFreeze(facts),
     planBrokenPods(facts, nowMs),
     planRequests(facts),
     planDeadMembers(facts, nowMs),

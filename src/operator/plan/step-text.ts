@@ -39,6 +39,8 @@ export function stepText(step: Action): string {
       return `tell ${step.member} to create the cluster with the other members`;
     case 'join-node':
       return `tell ${step.member} to join the cluster${step.leader === null ? '' : ` led by ${step.leader.name}`}`;
+    case 'freeze-node':
+      return `tell ${step.member} to ${step.isFrozen ? 'reject' : 'accept'} writes`;
     case 'add-learner':
       return `add ${step.member} as a learner`;
     case 'promote':

@@ -107,6 +107,7 @@ export type Action =
       readonly expectedIndex: number;
     }
   | { readonly type: 'transfer-leadership'; readonly leader: string; readonly member: string; readonly id: MemberId }
+  | { readonly type: 'freeze-node'; readonly member: string; readonly isFrozen: boolean }
   | { readonly type: 'evict-pod'; readonly member: string; readonly uid: string }
   | { readonly type: 'delete-broken-pod'; readonly member: string; readonly uid: string }
   | {
@@ -191,6 +192,7 @@ export function isDisruptive(step: Action): boolean {
     case 'record-identity':
     case 'bootstrap-node':
     case 'join-node':
+    case 'freeze-node':
     case 'add-learner':
     case 'promote':
     case 'switch-protocol':

@@ -108,7 +108,8 @@ function taskOf(cluster: StorageCluster): Task | null {
     const flags = {
       address: addressOf(memberName(cluster, 0)),
       'member-id': status.restore.memberId,
-      'new-cluster-id': uid,
+      'new-cluster-id': status.restoreInPlace?.clusterId ?? uid,
+      'new-generation': status.restoreInPlace?.generation,
       protocol: spec.replication.protocol,
       'cluster-id': restoreFrom.clusterId,
       time: restoreFrom.time,

@@ -57,6 +57,7 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
         topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
         ...optional('tolerations', spec.tolerations),
         ...optional('nodeSelector', spec.nodeSelector),
+        ...optional('serviceAccountName', spec.serviceAccountName),
         ...optional('priorityClassName', spec.priorityClassName),
         ...optional('imagePullSecrets', spec.imagePullSecrets),
         containers: [container(cluster, settings)],

@@ -6,6 +6,7 @@ import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
 import type { Plan } from '../plan/plan.ts';
+import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
 import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
@@ -16,11 +17,18 @@ export const ARCHIVER_SILENT_MS_MAX = 120_000;
 const ARCHIVER_STARTING_MS_MAX = 3_600_000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 
-export type ArchiveStatuses = Pick<StorageClusterStatus, 'backup' | 'restore'>;
+export type ArchiveStatuses = Pick<StorageClusterStatus, 'backup' | 'restore' | 'restoreInPlace' | 'restoreDrill'>;
 
 export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): ArchiveStatuses {
   const restore = restoreStatus(facts, plan, nowMs);
-  return { ...(facts.cluster.spec.backup && { backup: backupStatus(facts, nowMs) }), ...(restore && { restore }) };
+  const restoreDrill = drillStatus(facts.cluster, reportOf(facts, 'archive').report, nowMs);
+  const restoreInPlace = facts.cluster.status?.restoreInPlace;
+  return {
+    ...(facts.cluster.spec.backup && { backup: backupStatus(facts, nowMs) }),
+    ...(restore && { restore }),
+    ...(restoreInPlace && { restoreInPlace }),
+    ...(restoreDrill && { restoreDrill }),
+  };
 }
 
 /** For the conditions Ready and Degraded. */

@@ -34,17 +34,42 @@ export function backupStatusOf(
   const result = archived?.find(({ uid }) => uid === metadata.uid);
   if (result)
     return {
-      ...is('Completed', 'Ready', 'The backup was restored from the archive and verified.'),
+      ...is('Completed', ...retentionOf(spec.keep === true, result.kept)),
       ...backupResultSchema.parse(result),
+      kept: result.kept,
     };
   // The archiver of a new cluster with the same name knows nothing about the backups of the old one.
   if (status.phase === 'Completed' && archived && status.clusterId === clusterId)
-    return is('Expired', 'Ready', 'The backup is no longer in the archive.');
+    return {
+      ...is('Expired', status.kept === true ? 'Stalled' : 'Ready', 'The backup is no longer in the archive.'),
+      kept: undefined,
+    };
+  if (awaitsRetention(backup)) {
+    const message = archived
+      ? 'spec.keep has no effect, because an earlier cluster took this backup. Its archive never expires.'
+      : 'Waiting for the archiver to apply spec.keep.';
+    return { ...is('Completed', archived ? 'Stalled' : 'Reconciling', message), ...(archived && { kept: undefined }) };
+  }
   if (!isUnfinished(backup)) return { ...status, observedGeneration: metadata.generation };
   const reason = answer.ok ? (answer.value.problem ?? 'the archiver is taking and verifying the backup') : answer.reason;
   if (nowMs - createdAtMs(backup) >= spec.deadlineSeconds * 1000)
     return is('Failed', 'Stalled', `Not completed within ${spec.deadlineSeconds} s: ${reason}`);
   return is(archived ? 'Running' : 'Pending', 'Reconciling', reason);
+}
+
+/** @param kept undefined if the archiver can't keep this backup */
+function retentionOf(keep: boolean, kept: boolean | undefined): readonly [ConditionType, string] {
+  if (keep === (kept === true)) return ['Ready', 'The backup was restored from the archive and verified.'];
+  if (kept !== undefined) return ['Reconciling', `The archiver is about to ${keep ? 'keep' : 'release'} the backup.`];
+  return [
+    'Stalled',
+    'spec.keep needs a cluster with one shard, and version 0.3.0 or newer. This backup expires like any other; export it instead.',
+  ];
+}
+
+/** Whether the archiver has yet to apply `spec.keep`. */
+export function awaitsRetention({ spec, status }: Backup): boolean {
+  return status?.phase === 'Completed' && status.kept !== undefined && status.kept !== (spec.keep === true);
 }
 
 export interface SchedulePlan {
@@ -76,7 +101,7 @@ export function planSchedule(
     remove: [...inPhase('Expired'), ...inPhase('Failed').slice(0, -FAILED_BACKUPS_KEPT)],
     status: { ...history, ...conditionsOf(schedule, type, reason, message, nowMs) },
   });
-  const next = nextTimeMs(schedule, lastScheduleTime === undefined ? createdAtMs(schedule) : Date.parse(lastScheduleTime));
+  const next = nextTimeMs(spec, lastScheduleTime === undefined ? createdAtMs(schedule) : Date.parse(lastScheduleTime));
   if (!next.ok) return is('Stalled', 'InvalidSchedule', next.reason);
   if (spec.suspend) return is('Ready', 'Suspended', 'spec.suspend is set.');
   if (obstacle)
@@ -86,7 +111,7 @@ export function planSchedule(
   let dueMs = spec.immediate && lastScheduleTime === undefined ? createdAtMs(schedule) : next.value;
   // If the clock of the API server is behind ours, the newest Backup seems older than the time that it was due.
   if (newest?.metadata.name === nameAt(schedule, dueMs)) {
-    const following = nextTimeMs(schedule, dueMs);
+    const following = nextTimeMs(spec, dueMs);
     dueMs = following.ok ? following.value : dueMs;
   }
   const last = backups.findLast((backup) => !isUnfinished(backup));
@@ -106,16 +131,21 @@ function nameAt({ metadata }: ScheduledBackup, dueMs: number): string {
   return `${metadata.name}-${timestampOf(dueMs).replaceAll(/\D/g, '')}`;
 }
 
-function nextTimeMs({ spec: { schedule, timeZone } }: ScheduledBackup, afterMs: number): Result<number, string> {
+/** @param path of the object with these fields */
+export function nextTimeMs(
+  { schedule, timeZone }: Pick<ScheduledBackup['spec'], 'schedule' | 'timeZone'>,
+  afterMs: number,
+  path = 'spec',
+): Result<number, string> {
   if (!/^(@[a-z]+|[^\s:]+(\s+[^\s:]+){4})$/.test(schedule.trim()))
-    return refuse(`spec.schedule must have five fields, such as "0 3 * * *" (got "${schedule}")`);
-  if (!isTimeZone(timeZone)) return refuse(`spec.timeZone must be a name such as Europe/Berlin (got "${timeZone}")`);
+    return refuse(`${path}.schedule must have five fields, such as "0 3 * * *" (got "${schedule}")`);
+  if (!isTimeZone(timeZone)) return refuse(`${path}.timeZone must be a name such as Europe/Berlin (got "${timeZone}")`);
   try {
     // As in a CronJob, `5/15` means every 15 from 5 on.
     const next = new Cron(schedule, { timezone: timeZone, sloppyRanges: true }).nextRun(new Date(afterMs));
-    return next === null ? refuse(`spec.schedule "${schedule}" never occurs`) : succeed(next.getTime());
+    return next === null ? refuse(`${path}.schedule "${schedule}" never occurs`) : succeed(next.getTime());
   } catch (error) {
-    return refuse(`spec.schedule is invalid: ${errorMessage(error)}`);
+    return refuse(`${path}.schedule is invalid: ${errorMessage(error)}`);
   }
 }
 

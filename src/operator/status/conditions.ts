@@ -10,6 +10,7 @@ import type {
   StorageClusterCondition,
 } from '../../api/storage-cluster.ts';
 import type { SitesStatus } from '../../api/site-fields.ts';
+import { isUnderWay } from '../../api/restore-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
 import { memberName } from '../render/names.ts';
 import { mayHibernate, membersLosingVolumes } from '../plan/claim-deletion.ts';
@@ -22,6 +23,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Gate } from '../plan/proposal.ts';
 import { outdatedMembers } from '../plan/outdated.ts';
 import { hasExistingData } from '../plan/past.ts';
+import { progressText } from '../plan/restore-in-place.ts';
 import { convergence } from './convergence.ts';
 import { lackingText, lostText } from './interfaces.ts';
 import type { Outcome } from './outcome.ts';
@@ -162,6 +164,8 @@ function readiness(snapshot: Snapshot, quorum: Finding<'QuorumAvailable'>, nowMs
     return { status: 'False', reason: 'InitialMembersLost', message: `${initialMembers.message} ${initialMembers.unblock}` };
   const failure = archiveFailure(snapshot.archive);
   if (failure?.reason === 'RestoreFailed') return { status: 'False', ...failure };
+  const { restoreInPlace } = snapshot.archive;
+  if (isUnderWay(restoreInPlace)) return { status: 'False', reason: 'Restoring', message: progressText(restoreInPlace) };
   if (quorum.reason === 'NotCreated') {
     return {
       status: 'False',

@@ -184,17 +184,17 @@ test('failing storage is reported, and the log is uploaded without a gap when it
   const aborter = new AbortController();
   const running = archiver.run(aborter.signal);
   try {
-    await eventually('a backup', () => archiver.report(null).recoverable !== undefined);
+    await eventually('a backup', () => archiver.report().recoverable !== undefined);
     isFull = true;
     await set(cluster, 'meanwhile');
-    await eventually('the problem is reported', () => archiver.report(null).problem === 'no space');
+    await eventually('the problem is reported', () => archiver.report().problem === 'no space');
     isFull = false;
-    await eventually('the problem is gone', () => archiver.report(null).problem === null);
+    await eventually('the problem is gone', () => archiver.report().problem === null);
   } finally {
     aborter.abort();
     await running;
   }
-  expect([archiver.report(null).recoverable?.gaps, await keysAt(cluster)]).toEqual([[], ['meanwhile']]);
+  expect([archiver.report().recoverable?.gaps, await keysAt(cluster)]).toEqual([[], ['meanwhile']]);
 });
 
 test('an empty member accepts complete data once, with any protocol and without blocked commands', async () => {

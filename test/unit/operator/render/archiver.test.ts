@@ -76,3 +76,10 @@ test('with webIdentity, the archiver gets a token for STS, and the variables tha
   const serviceAccountToken = { audience: 'sts.amazonaws.com', expirationSeconds: 3600, path: 'token' };
   expect(field(pod, 'volumes')).toContainEqual({ name: 'identity', projected: { sources: [{ serviceAccountToken }] } });
 });
+
+test('the archiver has the service account of the members, unless it has its own', () => {
+  const { cluster } = healthy(3, { backup: { storage: { s3 } }, podTemplate: { spec: { serviceAccountName: 'orders' } } });
+  const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
+  const pods = [members.spec, field(archiverDeployment(cluster, members, null), 'spec.template.spec')];
+  expect(pods.map((pod) => field(pod, 'serviceAccountName'))).toEqual(['orders', 'orders']);
+});

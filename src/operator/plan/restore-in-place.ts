@@ -1,0 +1,162 @@
+/**
+ * The states of a restore in place (S29). Until `Deleting` is recorded, the data is unchanged, and every problem ends in `Refused`. That
+ * is final: a request that could wait, such as one for tomorrow's time, would surprise everyone when it starts.
+ */
+import type { ArchiverReport, CheckResult } from '../../api/archiver-calls.ts';
+import { interfacesOf } from '../../api/interfaces.ts';
+import { confirmationOf, isUnderWay, restorePointSchema } from '../../api/restore-fields.ts';
+import type { RestoreInPlace, RestoreInPlaceStatus, RestorePoint } from '../../api/restore-fields.ts';
+import { dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import type { Result } from '../../base/result.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
+import { hashOf } from '../render/applied.ts';
+import { truncate } from '../status/text.ts';
+import type { Facts } from './facts.ts';
+import { answerOf } from './observation.ts';
+import { proposal } from './proposal.ts';
+import type { Proposal } from './proposal.ts';
+import type { Step } from './step.ts';
+
+/** How long writes may be rejected for the final backup. */
+export const FROZEN_MS_MAX = 3_600_000;
+const MESSAGE_CHARACTERS_MAX = 1024;
+const WITHOUT_FINAL_BACKUP = 'to restore without the last writes, set restoreInPlace.finalBackup to false (--no-final-backup)';
+export const CANNOT_CHECK = 'the archiver cannot check a restore; set spec.version to 0.3.0 or newer';
+
+export interface Evidence {
+  readonly report: Result<ArchiverReport, string>;
+  /** The terms of the leaders of all shards if these are frozen, or what is missing. Read after the report. */
+  readonly frozenTerms: Result<string, string>;
+}
+
+export function requestIdOf(request: RestoreInPlace): string {
+  return hashOf(request);
+}
+
+export function withState(
+  restore: RestoreInPlaceStatus,
+  state: RestoreInPlaceStatus['state'],
+  message: string | null,
+  nowMs: number,
+): RestoreInPlaceStatus {
+  const since = restore.state === state && restore.since !== undefined ? restore.since : timestampOf(nowMs);
+  return { ...restore, state, since, message: message === null ? undefined : truncate(message, MESSAGE_CHARACTERS_MAX) };
+}
+
+/** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
+export function followRequest(cluster: StorageCluster, nowMs: number): RestoreInPlaceStatus | undefined {
+  const [request, restore] = [cluster.spec.restoreInPlace, cluster.status?.restoreInPlace];
+  if (restore?.state === 'Deleting') return restore;
+  if (restore?.state === 'Restoring') return whileRestoring(cluster, restore, nowMs);
+  if (restore?.state === 'Completed' && (request === undefined || request.confirm === restore.confirm)) return restore;
+  if (request === undefined) return undefined;
+  const begun = {
+    state: 'Checking',
+    request: requestIdOf(request),
+    confirm: request.confirm,
+    point: restorePointSchema.parse(request),
+  } as const;
+  const current =
+    restore?.request === begun.request
+      ? restore
+      : withState(begun, 'Checking', 'restoring the data in the archiver first', nowMs);
+  const obstacle = isUnderWay(current) ? obstacleOf(cluster, request) : null;
+  return obstacle === null ? current : withState(current, 'Refused', obstacle, nowMs);
+}
+
+function obstacleOf({ metadata, spec, status }: StorageCluster, { confirm }: RestoreInPlace): string | null {
+  const expected = confirmationOf(metadata.uid, status?.generation);
+  if (confirm !== expected)
+    return `restoreInPlace.confirm is not meant for this cluster and generation (got ${confirm}); remove restoreInPlace${expected === null ? '' : `, or confirm with ${expected}`}`;
+  if (spec.backup === undefined) return 'restoreInPlace needs the archive of spec.backup';
+  if (spec.sites !== undefined) return 'the other site would not follow the restored data; remove spec.sites first';
+  return spec.hibernate ? 'the archiver does not run while spec.hibernate is set' : null;
+}
+
+function whileRestoring({ spec, status }: StorageCluster, restore: RestoreInPlaceStatus, nowMs: number): RestoreInPlaceStatus {
+  if (status?.restore?.state === 'Completed') return withState(restore, 'Completed', null, nowMs);
+  const request = spec.restoreInPlace;
+  const isCorrected =
+    status?.restore?.state === 'Failing' && request?.confirm === restore.confirm && requestIdOf(request) !== restore.request;
+  const point = isCorrected && { ...restorePointSchema.parse(request), clusterId: request.clusterId ?? restore.point.clusterId };
+  const message =
+    spec.backup === undefined
+      ? 'spec.backup was removed, but it has the data; add it again'
+      : 'restoring the archive into new members';
+  return withState(point ? { ...restore, point, request: requestIdOf(request) } : restore, 'Restoring', message, nowMs);
+}
+
+/** The state after `Checking` or `Frozen`. */
+export function followEvidence(
+  cluster: StorageCluster,
+  restore: RestoreInPlaceStatus,
+  evidence: Evidence,
+  nowMs: number,
+): RestoreInPlaceStatus {
+  const { report, frozenTerms } = evidence;
+  const is = (state: RestoreInPlaceStatus['state'], message: string): RestoreInPlaceStatus =>
+    withState(restore, state, message, nowMs);
+  if (restore.state === 'Frozen' && nowMs - Date.parse(restore.since ?? '') >= FROZEN_MS_MAX)
+    return is('Refused', `no final backup within an hour (${restore.message ?? ''}); ${WITHOUT_FINAL_BACKUP}`);
+  if (!report.ok) return is(cluster.status?.backup?.state === 'Failing' ? 'Refused' : restore.state, report.reason);
+  const { check, problem, backups = [] } = report.value;
+  if (check === undefined) return is('Refused', CANNOT_CHECK);
+  // An archiver that has restarted checks again, because it may have deleted expired files before it got the request.
+  if (check?.id !== restore.request) return is(restore.state, 'restoring the data in the archiver first');
+  const misfit = check.problem?.replaceAll('restoreFrom.', 'restoreInPlace.') ?? misfitOf(cluster, check);
+  if (misfit !== null) return is('Refused', misfit);
+  if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, restore, check, nowMs);
+  if (problem !== null) return is('Refused', `the last writes cannot be archived: ${problem}; ${WITHOUT_FINAL_BACKUP}`);
+  if (restore.state === 'Checking' || !frozenTerms.ok)
+    return is('Frozen', frozenTerms.ok ? 'rejecting writes' : frozenTerms.reason);
+  // A leader that was elected meanwhile may have accepted writes before it was frozen, so each term needs its own backup.
+  const finalBackupUid = hashOf([restore.request, restore.since, frozenTerms.value]);
+  if (backups.some(({ uid }) => uid === finalBackupUid)) return deleting(cluster, restore, check, nowMs);
+  const finalBackup = `before-restore-${(restore.since ?? '').replaceAll(/\D/g, '')}`;
+  return { ...is('Frozen', `rejecting writes, and taking the backup ${finalBackup}`), finalBackup, finalBackupUid };
+}
+
+/** The new members would reject such data, but only after the old ones are gone. */
+function misfitOf({ spec }: StorageCluster, { dataBytes = 0, objects = 0, contentBytes = 0 }: CheckResult): string | null {
+  const dataBytesMax = dataBytesMaxOf(spec);
+  if (dataBytes > dataBytesMax)
+    return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise the memory limit or spec.limits.dataBytesMax`;
+  if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';
+  const fits = contentBytes <= (quantityToInteger(spec.storage.size) ?? Infinity);
+  return fits ? null : `a member would get ${contentBytes} bytes of S3 objects; raise spec.storage.size (${spec.storage.size})`;
+}
+
+function deleting(
+  { status }: StorageCluster,
+  restore: RestoreInPlaceStatus,
+  check: CheckResult,
+  nowMs: number,
+): RestoreInPlaceStatus {
+  // By the time of the restore, a name could stand for a newer backup.
+  const point = { ...restore.point, clusterId: check.clusterId, backup: restore.point.backup && check.backupId };
+  const generation = (status?.generation?.number ?? 1) + 1;
+  return withState({ ...restore, point, clusterId: status?.clusterId, generation }, 'Deleting', 'stopping the members', nowMs);
+}
+
+/** A freeze is on the member's volume. So it is also removed if the volume was adopted, or status was erased. */
+export function planFreeze({ cluster, observation }: Facts): Proposal {
+  const isFrozen = cluster.isFrozen === true;
+  const because = isFrozen ? 'the final backup must have all writes' : 'no restore in place is waiting for a final backup';
+  const steps = observation.members.flatMap((member): readonly Step[] => {
+    const status = answerOf(member);
+    const isToBeTold = status?.state === 'member' && (status.isFrozen === true) !== isFrozen;
+    return isToBeTold ? [{ type: 'freeze-node', member: member.name, isFrozen, because }] : [];
+  });
+  const restore = cluster.status?.restoreInPlace;
+  return proposal({ steps, activity: isUnderWay(restore) ? { reason: 'Restoring', message: progressText(restore) } : null });
+}
+
+export function pointText({ time, backup }: Pick<RestorePoint, 'time' | 'backup'>): string {
+  if (backup !== undefined) return `the backup ${backup}`;
+  return time === undefined ? 'the latest data in the archive' : `the data of ${time}`;
+}
+
+export function progressText({ point, message = '' }: RestoreInPlaceStatus): string {
+  return `restoring ${pointText(point)} in place: ${message}`;
+}

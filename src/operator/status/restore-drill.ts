@@ -1,0 +1,53 @@
+/** `status.restoreDrill`, and what the archiver is asked to do for drills and for a restore in place. */
+import type { ArchiverReport, CheckRequest, StandingRequests } from '../../api/archiver-calls.ts';
+import type { RestoreDrillStatus } from '../../api/restore-fields.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
+import { CANNOT_CHECK } from '../plan/restore-in-place.ts';
+import { nextTimeMs } from './backups.ts';
+import { truncate } from './text.ts';
+
+/** A failed drill is repeated after this time, so that its alert ends soon after the repair. */
+export const DRILL_RETRY_MS = 3_600_000;
+const MESSAGE_CHARACTERS_MAX = 1024;
+
+/** They follow from the resource alone, so every call to the archiver repeats them, and either side can restart. */
+export function standingRequests({ spec, status = {} }: StorageCluster, nowMs: number): StandingRequests {
+  const { restoreInPlace: restore, restoreDrill, backup } = status;
+  if (restore && ['Checking', 'Frozen', 'Deleting'].includes(restore.state)) {
+    const { finalBackupUid: uid, finalBackup: name = '' } = restore;
+    const check: CheckRequest = { id: restore.request, ...restore.point, shards: spec.shards, keepsFiles: true };
+    return { check, ...(restore.state === 'Frozen' && uid !== undefined && { finalBackup: { uid, name } }) };
+  }
+  const id = spec.backup?.drill && backup?.lastBackupTime !== undefined ? restoreDrill?.nextTime : undefined;
+  return id !== undefined && Date.parse(id) <= nowMs ? { check: { id, shards: spec.shards } } : {};
+}
+
+export function drillStatus(
+  { spec, status }: StorageCluster,
+  report: ArchiverReport | undefined,
+  nowMs: number,
+): RestoreDrillStatus | undefined {
+  const drill = spec.backup?.drill;
+  if (drill === undefined) return undefined;
+  const last = lastDrill(status?.restoreDrill ?? {}, report);
+  const endMs = last.time === undefined ? nowMs : Date.parse(last.time) + 1000 * (last.durationSeconds ?? 0);
+  const next = nextTimeMs(drill, endMs, 'spec.backup.drill');
+  if (!next.ok) return { result: 'Failed', message: truncate(next.reason, MESSAGE_CHARACTERS_MAX) };
+  if (report && report.check === undefined) return { result: 'Failed', message: CANNOT_CHECK };
+  if (last.time === undefined) return { nextTime: last.nextTime ?? timestampOf(nowMs) };
+  return { ...last, nextTime: timestampOf(Math.min(next.value, last.result === 'Failed' ? endMs + DRILL_RETRY_MS : Infinity)) };
+}
+
+function lastDrill(before: RestoreDrillStatus, report: ArchiverReport | undefined): RestoreDrillStatus {
+  const check = report?.check;
+  if (!check || check.id !== before.nextTime) return before;
+  const { id, problem, startedTime, durationMs, restoredTime, keys } = check;
+  // The ID of a drill is its due time, so the next one must be later, whatever the archiver's clock says.
+  const timing = {
+    time: timestampOf(Math.max(Date.parse(id), Date.parse(startedTime))),
+    durationSeconds: Math.ceil(durationMs / 1000),
+  };
+  if (problem !== null) return { result: 'Failed', message: truncate(problem, MESSAGE_CHARACTERS_MAX), ...timing };
+  return { result: 'Passed', ...timing, restoredTime, keys };
+}
