@@ -1821,7 +1821,7 @@ spec:
                     - peer
                   x-kubernetes-validations:
                     - rule: '!has(self.peer.address) || has(self.keySecret)'
-                      message: peer.address needs keySecret
+                      message: peer.address needs keySecret, the Secret with the key of both sites
                       fieldPath: .keySecret
                 podTemplate:
                   description: Changes to the operator's template for the members' pods.

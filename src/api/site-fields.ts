@@ -65,7 +65,7 @@ export const sitesField = field(
     rules: [
       {
         rule: '!has(self.peer.address) || has(self.keySecret)',
-        message: 'peer.address needs keySecret',
+        message: 'peer.address needs keySecret, the Secret with the key of both sites',
         fieldPath: '.keySecret',
       },
     ],

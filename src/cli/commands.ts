@@ -28,6 +28,7 @@ import { createProgram } from './run.ts';
 import { addRemoveMemberCommand, addServeCommand } from './serve-command.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { addViewCommands } from './plugin/view-commands.ts';
+import { addLinkCommand } from './backup/link-command.ts';
 import { addSnapshotCommands } from './backup/snapshot-commands.ts';
 
 /** As `kubectl quorate`, the program has the same commands, but lists only those for a cluster in Kubernetes. */
@@ -76,6 +77,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addRemoveMemberCommand(program, context);
   addNodeCommand(program, context);
   addOperatorCommand(program, context);
+  addLinkCommand(program, context);
   addConsoleServerCommand(program, context);
   return program;
 }

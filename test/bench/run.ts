@@ -23,6 +23,10 @@ await runNamed('bench', {
     about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
     load: () => import('./hit-ratio.ts'),
   },
+  standby: {
+    about: 'the lag of a standby, and its cost for the primary: ROUNDS=5 RATE=2000',
+    load: () => import('./standby.ts'),
+  },
   memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
   keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
   operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },

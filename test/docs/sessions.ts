@@ -120,6 +120,12 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'a standby',
+    page: 'docs/guides/standby.md',
+    headings: ['Connect two sites', 'Switch over', 'Promote after a disaster', 'Bring the old primary back'],
+    test: 'test/docs/standby-page.ts',
+  },
+  {
     name: 'a store by hand',
     page: 'docs/guides/without-kubernetes.md',
     headings: ['Start a store', 'Add members on other machines'],

@@ -49,6 +49,8 @@ export interface LocalClusterOptions {
   /** Members are called `<prefix><number>`, counted from `firstNumber`. */
   readonly namePrefix?: string;
   readonly firstNumber?: number;
+  /** `local-test` by default. */
+  readonly clusterId?: string;
   /** The bundle to run. Tests can start single members from another build. */
   readonly program: string;
   readonly limits?: Readonly<Record<string, number>>;
@@ -208,7 +210,8 @@ export class LocalCluster {
     for (const member of this.members) {
       const own = all.filter((_, index) => this.members[index]?.shard === member.shard);
       const members = own.map(({ memberId, name }) => ({ id: memberId, name }));
-      const clusterId = member.shard === 0 ? 'local-test' : `local-test-${member.shard}`;
+      const { clusterId: first = 'local-test' } = this.#options;
+      const clusterId = member.shard === 0 ? first : `${first}-${member.shard}`;
       const body = { clusterId, generation: { number: 1, id: '0'.repeat(16) }, epoch: 1, members };
       const answer = await this.admin(member, ADMIN_PATHS.bootstrap, body);
       assert(answer.status === 200, `bootstrap of ${member.name}: ${JSON.stringify(answer.body)}`);

@@ -121,6 +121,15 @@ export class Archive {
     return new Archive(this.#store);
   }
 
+  /** Adds the segments that were written since the last listing. Their names begin with a time. */
+  async refreshLog(folder: string): Promise<void> {
+    const last = this.timeline(folder).segments.at(-1);
+    const names = await this.#store.list(`${folder}/log/`, last && `${folder}/log/${last.throughMs}`);
+    const added = names.filter((name) => OBJECT_NAME.test(name) && !this.#names.has(name));
+    for (const name of added) this.#names.add(name);
+    if (added.length > 0) this.#timelines = null;
+  }
+
   /** The archive of the further shards of a cluster. */
   shardsOf(clusterId: string): Archive {
     return new Archive(substore(this.#store, `${clusterId}/shards/`));

@@ -34,7 +34,7 @@ export class Replay {
   /** The blobs that the last segment has stored, including those that it has deleted again. */
   newBlobs: Blob[] = [];
   /** Called after each entry. */
-  onEntry: (() => void) | null = null;
+  onEntry: ((entry: ArchivedEntry) => void) | null = null;
   readonly #log: ReadAhead<Span, readonly ArchivedEntry[]>;
 
   private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
@@ -108,7 +108,7 @@ export class Replay {
         if (payload.length > 0) this.#applyEntry(payload);
         checkFeatureLevel(this.state);
         compareHash(this.state, this.index, stateHash);
-        this.onEntry?.();
+        this.onEntry?.({ timeMs, stateHash, payload });
         this.logBytes += payload.length;
         if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;
         pausedAtBytes = this.logBytes;

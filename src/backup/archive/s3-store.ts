@@ -80,11 +80,12 @@ export class S3Store implements ObjectStore {
     await this.#call('DELETE', `/${this.#prefix}${name}`);
   }
 
-  async list(folder = ''): Promise<readonly string[]> {
+  async list(folder = '', after?: string): Promise<readonly string[]> {
     const names: string[] = [];
     const query = new URLSearchParams({
       'list-type': '2',
       prefix: this.#prefix + folder,
+      ...(after !== undefined && { 'start-after': this.#prefix + after }),
       'max-keys': String(this.#options.pageSize ?? 1000),
     });
     for (;;) {

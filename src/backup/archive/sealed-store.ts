@@ -27,7 +27,7 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
   return {
     location: store.location,
     keyId: () => keys().map(idOf)[0]?.toString('hex'),
-    list: (folder) => store.list(folder),
+    list: (folder, after) => store.list(folder, after),
     remove: (name) => store.remove(name),
     async put(name, bytes, isCompressible = true) {
       const [key] = keys();

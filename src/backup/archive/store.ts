@@ -14,8 +14,8 @@ export interface ObjectStore {
   put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
   /** Null if the object doesn't exist. */
   get(name: string): Promise<Buffer | null>;
-  /** All names in a folder such as `a/b/`, in no order. A store may return others, too. */
-  list(folder?: string): Promise<readonly string[]>;
+  /** All names in a folder such as `a/b/`, in no order; with `after`, those that sort after it. A store may return others, too. */
+  list(folder?: string, after?: string): Promise<readonly string[]>;
   /** Succeeds if the object doesn't exist. */
   remove(name: string): Promise<void>;
 }
@@ -72,8 +72,8 @@ export function substore(store: ObjectStore, folder: string): ObjectStore {
     keyId: () => store.keyId?.(),
     put: (name, bytes, isCompressible) => store.put(folder + name, bytes, isCompressible),
     get: (name) => store.get(folder + name),
-    list: async (below = '') =>
-      (await store.list(folder + below))
+    list: async (below = '', after) =>
+      (await store.list(folder + below, after && folder + after))
         .filter((name) => name.startsWith(folder + below))
         .map((name) => name.slice(folder.length)),
     remove: (name) => store.remove(folder + name),

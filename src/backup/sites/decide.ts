@@ -90,6 +90,9 @@ export function decide(situation: Situation): Decision {
   if (obstacle !== null) return wait('Failing', `this cluster cannot be one of two sites, because ${obstacle}`);
   if (typeof peer !== 'string' && peer.site === site)
     return wait('Failing', `the other site is also named ${site}; check spec.sites.self and spec.sites.peer`);
+  // With the record of the primary, this cluster would take writes, too.
+  if (typeof peer !== 'string' && peer.state.cluster.id === own.state.cluster.id)
+    return wait('Failing', 'the other site has the same cluster ID; check spec.sites.peer and spec.adoptClusterId');
   if (record === null) return firstRole(situation);
   return isPrimary(own.state) ? asPrimary(situation, record) : asStandby(situation, record);
 }

@@ -1,10 +1,8 @@
 /** `quorate archive`: `list` and `export` only read an archive; `run` and `seed` are the programs of an archiver's pod. */
 import { rename, writeFile } from 'node:fs/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { readFileSync } from 'node:fs';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
-import type * as z from 'zod';
 import type { Archive } from '../../backup/archive/archive.ts';
 import { restoreWhole } from '../../backup/archive/cluster-restore.ts';
 import type { WholeState } from '../../backup/archive/cluster-restore.ts';
@@ -24,7 +22,6 @@ import { DAMAGED_OBJECTS, RECOVERY_WINDOW } from '../../api/archive-fields.ts';
 import { clusterId, memberId } from '../../api/identity.ts';
 import { variableOf, wholeNumber } from '../../api/settings.ts';
 import { Archiver } from '../../backup/archive/archiver.ts';
-import { MemberClient } from '../../backup/archive/member-client.ts';
 import { Restorer } from '../../backup/archive/restorer.ts';
 import { ALL_ADDRESSES } from '../../base/address-book.ts';
 import { PROTOCOL_NAMES } from '../../base/protocol-name.ts';
@@ -32,16 +29,13 @@ import { systemClock } from '../../system/clock.ts';
 import { systemRandom } from '../../system/random.ts';
 import { addressesFrom } from '../address-book-file.ts';
 import { openLog, stopOnSignal } from '../process.ts';
-import { outputFile, parseAddress, readToken } from '../option-values.ts';
+import { outputFile, readToken } from '../option-values.ts';
+import { CA_FILE, memberAt, parserOf, PORT, TOKEN_FILE } from './member-options.ts';
+import type { ConnectionOptions } from './member-options.ts';
 import { requireNoObjects } from '../../backup/snapshot-file.ts';
 import { WITHOUT_OBJECTS } from './snapshot-commands.ts';
 
 const HOUR_MS = 3_600_000;
-const TOKEN_FILE = new Option('--token-file <FILE>', 'file with the admin token of the cluster').makeOptionMandatory();
-const CA_FILE = new Option('--cacert <FILE>', 'connect to members with TLS, and trust these certificates');
-const PORT = new Option('--port <PORT>', 'serve /healthz and /readyz, on QUORATE_HOST or all addresses').argParser(
-  parserOf(wholeNumber(0, 65_535), 'a port'),
-);
 
 const SHARD_NUMBER = parserOf(wholeNumber(0, SHARDS_MAX - 1), `0 to ${SHARDS_MAX - 1}`);
 
@@ -159,12 +153,6 @@ async function* savedSnapshot({ backup, state, index, throughMs }: WholeState): 
   yield encodeOrigin({ ...backup, takenFrom: 'archive', version: BUILD_VERSION, takenAtMs: throughMs });
   const base = { index, term: 1, configuration: { index: 0, members: [], removed: [] } };
   yield* encodeSnapshot({ base, featureLevel: state.featureLevel }, state.chunks());
-}
-
-interface ConnectionOptions {
-  readonly tokenFile: string;
-  readonly cacert?: string;
-  readonly port?: number;
 }
 
 function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): void {
@@ -293,14 +281,6 @@ function needed<Value>(value: Value | undefined, flag: string, neededBy: string)
   return value;
 }
 
-function memberAt(address: string, { tokenFile, cacert }: ConnectionOptions, { env }: CommandContext): MemberClient {
-  return new MemberClient(parseAddress(address), {
-    token: () => readToken(tokenFile),
-    authorities: cacert === undefined ? null : () => readFileSync(cacert, 'utf8'),
-    addresses: addressesFrom(env),
-  });
-}
-
 /** With a port, the process outlives its task, so that the operator can read the result. */
 async function serve(
   task: Archiver | Restorer,
@@ -325,12 +305,4 @@ async function serve(
 function windowMsOf(text: string): number {
   if (RECOVERY_WINDOW.test(text)) return Number.parseInt(text) * (text.endsWith('d') ? 24 : 1) * HOUR_MS;
   throw new InvalidArgumentError('Expected hours or days, such as 36h or 30d.');
-}
-
-function parserOf<Value>(schema: z.ZodType<Value>, expected: string): (text: string) => Value {
-  return (text) => {
-    const parsed = schema.safeParse(text);
-    if (parsed.success) return parsed.data;
-    throw new InvalidArgumentError(`Expected ${expected}.`);
-  };
 }

@@ -1,38 +1,27 @@
-/**
- * The archiver of a cluster: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. Only this pod gets the
- * credentials and keys of the archive. It holds a copy of the data, so it has the image, resources and placement of a member.
- */
+/** The archiver of a cluster: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
-import { environmentOfMemory, LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
+import { LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
-import { present } from '../../base/assert.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
-import { identityEnvironment, identityMounts } from './archiver-identity.ts';
-import type { Mount } from './archiver-identity.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { extendedLikeMembers } from './extensions.ts';
-import { archiverLabels, memberName, SECRET_KEYS, secretName } from './names.ts';
+import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses } from './companion.ts';
+import type { Companion, Flags } from './companion.ts';
+import { archiverLabels, memberName } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
-import { CONTAINER } from './pod-template.ts';
 import { restoreSourceOf } from './restore-source.ts';
-import { memberHost, tlsSecretName } from './tls.ts';
 import { hasShards } from './shards.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
-
-const SECRETS_PATH = '/etc/quorate';
-const VOLUME_PATH = '/archive';
-const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
 
 interface Task {
   readonly command: 'run' | 'seed';
   readonly storage: ArchiveStorage;
   /** The cluster whose archive it is. */
   readonly source: { readonly namespace: string; readonly name: string };
-  readonly flags: Readonly<Record<string, string | number | readonly string[] | undefined>>;
+  readonly flags: Flags;
 }
 
 export function archiverName(cluster: string): string {
@@ -56,8 +45,6 @@ export function archiverDeployment(
   const task = taskOf(cluster);
   if (task === null) return null;
   const { name } = cluster.metadata;
-  const { labels = {}, annotations } = members.metadata ?? {};
-  const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
   return renderedObject(
     cluster,
     { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name) },
@@ -65,13 +52,7 @@ export function archiverDeployment(
       replicas: 1,
       strategy: strategyOf(task, current),
       selector: { matchLabels: archiverLabels(name) },
-      template: {
-        metadata: {
-          labels: { ...ownLabels, ...archiverLabels(name) },
-          annotations: { ...annotations, [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
-        },
-        spec: extendedLikeMembers(podOf(cluster, members, task), members.spec),
-      },
+      template: companionTemplate(cluster, members, companionOf(cluster, task)),
     },
   );
 }
@@ -102,11 +83,10 @@ function taskOf(cluster: StorageCluster): Task | null {
   const { namespace, uid } = metadata;
   if (hasShards(cluster)) return null;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
-  const addressOf = (member: string): string => `${memberHost(metadata, member)}:${PORTS.http}`;
   if (spec.hibernate && status.replicas === 0) return null;
   if (restoreFrom !== undefined && status.restore?.memberId !== undefined) {
     const flags = {
-      address: addressOf(memberName(cluster, 0)),
+      address: memberAddress(cluster, memberName(cluster, 0)),
       'member-id': status.restore.memberId,
       'new-cluster-id': status.restoreInPlace?.clusterId ?? uid,
       'new-generation': status.restoreInPlace?.generation,
@@ -120,101 +100,19 @@ function taskOf(cluster: StorageCluster): Task | null {
     return { command: 'seed', storage: restoreFrom.storage, source, flags };
   }
   if (backup === undefined || status.configuration === undefined) return null;
-  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => memberName(cluster, ordinal));
-  const address = [...new Set([...wanted, ...status.configuration.members.map((member) => member.name)])].map(addressOf);
+  const address = memberAddresses(cluster);
   const flags = { address, 'recovery-window': backup.recoveryWindow, 'log-interval': backup.logIntervalSeconds };
   return { command: 'run', storage: backup.storage, source: metadata, flags };
 }
 
-function argumentsOf({ spec }: StorageCluster, { command, storage, source, flags }: Task): readonly string[] {
-  const { s3, prefix, encryptionSecret } = storage;
-  const location = [s3 ? `s3://${s3.bucket}` : VOLUME_PATH, prefix ?? [], source.namespace, source.name].flat().join('/');
-  const all: Task['flags'] = {
-    ...flags,
-    port: PORTS.http,
-    cacert: spec.tls.http === 'Disabled' ? undefined : `${SECRETS_PATH}/ca/ca.crt`,
-    'token-file': `${SECRETS_PATH}/admin/${SECRET_KEYS.admin}`,
-    ...(s3 && { endpoint: s3.endpoint, region: s3.region }),
-    credentials: s3?.credentialsSecret === undefined ? undefined : `${SECRETS_PATH}/s3`,
-    keys: encryptionSecret === undefined ? undefined : `${SECRETS_PATH}/keys`,
-  };
-  const options = Object.entries(all).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
-  return ['archive', command, location, ...options];
-}
-
-function podOf(cluster: StorageCluster, members: PodTemplateSpec, task: Task): JsonObject {
-  const pod = present(members.spec, 'a pod template has a spec');
-  const { securityContext, tolerations, nodeSelector, priorityClassName, imagePullSecrets } = pod;
-  const member = present(
-    pod.containers.find(({ name }) => name === CONTAINER),
-    'a member has its container',
-  );
-  const mounts = mountsOf(cluster, task);
-  const environment = {
-    ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
-    ...(task.storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
-    ...identityEnvironment(task.storage),
-  };
+function companionOf(cluster: StorageCluster, { command, storage, source, flags }: Task): Companion {
+  const podAffinity = storage.volume && besideArchiver(archiverLabels(source.name));
   return {
-    serviceAccountName: task.storage.serviceAccountName ?? pod.serviceAccountName,
-    automountServiceAccountToken: false,
-    enableServiceLinks: false,
-    securityContext,
-    tolerations,
-    nodeSelector,
-    priorityClassName,
-    imagePullSecrets,
-    affinity: { nodeAffinity: pod.affinity?.nodeAffinity, podAffinity: task.storage.volume && besideSource(task) },
-    containers: [
-      {
-        name: LABEL_VALUES.componentArchiver,
-        image: member.image,
-        imagePullPolicy: member.imagePullPolicy,
-        args: argumentsOf(cluster, task),
-        env: [...Object.entries(environment).map(([name, value]) => ({ name, value })), ...proxyEnvironment(task)],
-        ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }],
-        resources: member.resources,
-        livenessProbe: member.livenessProbe,
-        readinessProbe: member.readinessProbe,
-        securityContext: member.securityContext,
-        volumeMounts: mounts.map(({ name, mountPath, readOnly }) => ({ name, mountPath, readOnly })),
-      },
-    ],
-    volumes: mounts.map(({ name, source }) => ({ name, ...source })),
+    container: LABEL_VALUES.componentArchiver,
+    labels: archiverLabels(cluster.metadata.name),
+    annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
+    command: ['archive', command, archiveLocation(storage, source)],
+    flags,
+    archive: { storage, isReadOnly: command === 'seed', podAffinity },
   };
-}
-
-/** Only these keys: with others, whoever can write the Secret could run code in the archiver. */
-function proxyEnvironment({ storage }: Task): readonly JsonObject[] {
-  const name = storage.s3?.proxySecret;
-  if (name === undefined) return [];
-  return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
-}
-
-function mountsOf({ metadata, spec }: StorageCluster, { storage, command }: Task): readonly Mount[] {
-  const { s3, volume, encryptionSecret } = storage;
-  const secrets = {
-    admin: secretName(metadata.name, 'admin'),
-    ca: spec.tls.http === 'Disabled' ? undefined : tlsSecretName(metadata.name, 'ca'),
-    s3: s3?.credentialsSecret,
-    's3-ca': s3?.caSecret,
-    keys: encryptionSecret,
-  };
-  const mounts = Object.entries(secrets)
-    .filter(([, secret]) => secret !== undefined)
-    .map(([name, secret]): Mount => ({
-      name,
-      mountPath: `${SECRETS_PATH}/${name}`,
-      readOnly: true,
-      source: { secret: { secretName: secret, defaultMode: 0o440 } },
-    }));
-  const readOnly = command === 'seed' ? true : undefined;
-  if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  return [...mounts, ...identityMounts(storage)];
-}
-
-/** If the archiver of the source still runs, its volume may only be available on its node. */
-function besideSource({ source }: Task): JsonObject {
-  const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: archiverLabels(source.name) } };
-  return { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
 }

@@ -10,6 +10,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
+import { extendedLikeMembers } from './extensions.ts';
 import { memberName, SECRET_KEYS, secretName } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
@@ -60,7 +61,7 @@ export function companionTemplate(cluster: StorageCluster, members: PodTemplateS
   const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
   return {
     metadata: { labels: { ...ownLabels, ...companion.labels }, annotations: { ...annotations, ...companion.annotations } },
-    spec: podOf(cluster, members, companion),
+    spec: extendedLikeMembers(podOf(cluster, members, companion), members.spec),
   };
 }
 
