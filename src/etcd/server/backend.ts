@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Header } from '../messages/messages.ts';
 import { decode, encode } from '../messages/protobuf.ts';
 import type { Draft } from '../messages/schema.ts';
-import { EtcdError, NO_LEADER, NO_SPACE, REQUEST_TOO_LARGE, UNKNOWN_OUTCOME } from '../store/errors.ts';
+import { CODES, EtcdError, NO_LEADER, NO_SPACE, REQUEST_TOO_LARGE, UNKNOWN_OUTCOME } from '../store/errors.ts';
 import { REQUEST_BYTES_MAX } from '../store/limits.ts';
 import { Operation, Outcome } from '../store/machine.ts';
 import { StoreView } from '../store/store.ts';
@@ -70,6 +70,8 @@ export class Backend {
       const result = await this.spaces.write('etcd', payload);
       if (result.type === 'unknown') throw UNKNOWN_OUTCOME;
       if (result.type === 'refused' && result.code === 'OOM') throw NO_SPACE;
+      if (result.type === 'refused' && result.code === 'READONLY')
+        throw new EtcdError(CODES.failedPrecondition, `quorate: ${result.message}`);
       if (result.type === 'refused') continue;
       const outcome = decode(Outcome, result.reply);
       this.#written = Math.max(this.#written, outcome.revision);

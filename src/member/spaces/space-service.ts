@@ -9,10 +9,10 @@ import type { StorageNode } from '../storage-node.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 
-/** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. */
+/** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. `READONLY`: the cluster takes no writes now. */
 export interface SpaceRefusal {
   readonly type: 'refused';
-  readonly code: 'LOADING' | 'OOM';
+  readonly code: 'LOADING' | 'OOM' | 'READONLY';
   readonly message: string;
 }
 
@@ -52,7 +52,8 @@ export class SpaceService {
     if (outcome.type === 'refused') return refusal(outcome.message, outcome.code === 'OOM' ? 'OOM' : 'LOADING');
     const { reply } = outcome;
     if (reply.type === 'bulk') return { type: 'replied', reply: asBuffer(reply.bytes) };
-    return refusal(reply.type === 'error' ? reply.message : 'unexpected reply');
+    const message = reply.type === 'error' ? reply.message : 'unexpected reply';
+    return refusal(message, message.startsWith('READONLY ') ? 'READONLY' : 'LOADING');
   }
 
   /** Runs `read` on tables that contain every write that was acknowledged before this call. Don't keep the view. */

@@ -1,0 +1,71 @@
+/** The decisions that test/simulation/sites doesn't reach. */
+import { expect, test } from '@jest/globals';
+import type { SiteState } from '../../../../src/api/site-calls.ts';
+import { decide } from '../../../../src/backup/sites/decide.ts';
+import type { Situation } from '../../../../src/backup/sites/decide.ts';
+
+const EAST = { id: 'east', generation: '1-0' };
+const RECORD = { history: 'h', epoch: 0, site: 'east', cluster: EAST };
+const PRIMARY: SiteState = {
+  ...{ cluster: EAST, record: RECORD, stateHash: 'later', link: { term: 1, count: 20 }, timeMs: 5000 },
+  ...{ isEmpty: false, dataBytes: 100, featureLevel: 2, obstacle: null },
+};
+const STANDBY: SiteState = {
+  ...PRIMARY,
+  cluster: { id: 'west', generation: '1-0' },
+  stateHash: 'earlier',
+  link: { term: 1, count: 10 },
+};
+
+function decided(own: SiteState, other: Partial<SiteState>, changes: Partial<Situation> = {}) {
+  const site = own.cluster.id;
+  const decision = decide({
+    ...{
+      site,
+      orders: { primary: 'east' },
+      page: null,
+      isDirect: true,
+      promotingMs: 0,
+      throughMs: 1,
+      nowMs: 9000,
+      newHistory: 'new',
+    },
+    own: { state: own, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } },
+    peer: { site: site === 'east' ? 'west' : 'east', state: { ...PRIMARY, ...other }, wants: 'nothing', lagMs: null },
+    ...changes,
+  });
+  return decision.type === 'wait'
+    ? `${decision.state}: ${decision.message}`
+    : decision.type === 'record'
+      ? decision.record
+      : decision.type;
+}
+
+test.each<[string, Partial<SiteState>, RegExp]>([
+  ['a later state of its history', {}, /^copy/],
+  ['an earlier state', { link: { term: 1, count: 9 } }, /^Diverged/],
+  ['another history', { record: { ...RECORD, history: 'other' } }, /^Diverged/],
+  ['a recovered cluster', { cluster: { ...EAST, generation: '2-a' } }, /^Disconnected/],
+  ['another standby', { cluster: { id: 'north', generation: '1-0' } }, /^Disconnected/],
+  ['too much data', { dataBytes: 2000 }, /^Failing.*spec.limits.dataBytesMax/],
+  ['a later feature level', { featureLevel: 3 }, /^Failing.*spec.version/],
+  ['shards', { obstacle: 'it has several shards' }, /^Failing.*several shards/],
+  ['its own cluster ID', { cluster: STANDBY.cluster }, /^Failing.*spec.adoptClusterId/],
+])('a standby without entries finds %s', (_, other, expected) => {
+  expect(decided(STANDBY, other)).toMatch(expected);
+});
+
+test('a site that reaches itself, or one of the same name, changes nothing', () => {
+  expect(decided(STANDBY, {}, { site: 'east' })).toMatch(/^Failing.*spec.sites.self/);
+});
+
+test('a recovered primary begins a new history, so that its standby keeps what the recovery lost', () => {
+  const cluster = { ...EAST, generation: '2-a' };
+  expect(decided({ ...PRIMARY, cluster }, STANDBY)).toEqual({ ...RECORD, history: 'new', cluster });
+});
+
+test('the archive of a lost primary is no second primary, unless it has writes after the promotion', () => {
+  const promoted = { ...STANDBY, record: { history: 'new', epoch: 6000, site: 'west', cluster: STANDBY.cluster } };
+  const stateAt = (timeMs: number) => decided(promoted, { timeMs }, { isDirect: false, orders: { primary: 'west' } });
+  expect([stateAt(5000), stateAt(7000)]).toEqual([expect.stringMatching(/^ArchiveOnly/), expect.stringMatching(/^TwoPrimaries/)]);
+});
