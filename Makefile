@@ -80,6 +80,7 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 # What each benchmark and each suite needs. Their data needs a real disk, which /tmp often isn't.
 bench.redis = build redis go
 bench.protocols = build go
+bench.restore = build
 bench.memory = build redis
 bench.hit-ratio = build newer-servers
 bench.shards = build

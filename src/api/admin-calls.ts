@@ -225,7 +225,10 @@ export const restoreRequest = z.object({
   memberId: memberId(),
   clusterId: clusterId(),
   index: z.int().min(0),
-  sha256: z.string(),
+  /** Of the data from `restoreData`. */
+  sha256: z.string().optional(),
+  /** Of the data from `restoreState`. SHA-256 would take a fifth of the CPU time of a restore. */
+  crc32: z.int().optional(),
   protocol,
   /** Set if the member replaces a lost shard, whose cluster ID it keeps. */
   generation: generation.optional(),

@@ -290,7 +290,7 @@ export class NodeHttpBackend implements HttpBackend {
     return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
   }
 
-  async restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome> {
+  async restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { dataBytesMax } = node.config.limits;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
@@ -304,7 +304,7 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async restore(request: RestoreRequest): Promise<AdminOutcome> {
-    const state = this.#upload.finish(request.sha256);
+    const state = this.#upload.finish(request);
     if (!state.ok) return notRestorable(state.reason);
     // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
     const objects = state.value.spaces.view('objects');
@@ -319,7 +319,7 @@ export class NodeHttpBackend implements HttpBackend {
     return this.#install({ ...request, index: 0 }, emptyShardState(this.#parts.node.config.shard, request));
   }
 
-  async #install(request: Omit<RestoreRequest, 'sha256'>, state: StateMachine): Promise<AdminOutcome> {
+  async #install(request: RestoreRequest, state: StateMachine): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { number = node.config.shard } = state.shard ?? {};
     if (number !== node.config.shard)

@@ -108,7 +108,8 @@ export interface HttpBackend {
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
-  restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
+  /** @param bytes as text, in base64 */
+  restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
   saveSnapshot(): Promise<SnapshotOutcome>;
@@ -249,7 +250,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
   call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
-  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, Buffer.from(body.bytes, 'base64')));
+  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, body.bytes));
   call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));

@@ -3,6 +3,7 @@
  * objects arrive earlier (chunk-calls.ts).
  */
 import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import type { EmptyShardRequest, RestoreRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { Keyspace } from '../store/keyspace.ts';
@@ -26,12 +27,15 @@ export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; on
 export class RestoreUpload {
   #restorer = new KeyspaceReader(CATALOG, true);
   #digest = createHash('sha256');
+  #crc32 = 0;
   #offset = 0;
 
-  add(offset: number, chunk: Buffer): Result<null, string> {
+  add(offset: number, bytes: Buffer | string): Result<null, string> {
     if (offset === 0) this.#reset();
     if (offset !== this.#offset) return refuse(`expected the data at offset ${this.#offset} (got ${offset})`);
-    this.#digest.update(chunk);
+    const chunk = typeof bytes === 'string' ? Buffer.from(bytes, 'base64') : bytes;
+    if (typeof bytes === 'string') this.#digest.update(chunk);
+    if (chunk.length > 0) this.#crc32 = crc32(chunk, this.#crc32);
     this.#offset += chunk.length;
     return this.#decode(() => {
       this.#restorer.push(chunk);
@@ -39,8 +43,8 @@ export class RestoreUpload {
     });
   }
 
-  finish(sha256: string): Result<StateMachine, string> {
-    const isIntact = this.#digest.digest('hex') === sha256;
+  finish(sums: Pick<RestoreRequest, 'sha256' | 'crc32'>): Result<StateMachine, string> {
+    const isIntact = sums.crc32 === this.#crc32 || sums.sha256 === this.#digest.digest('hex');
     const state = isIntact
       ? this.#decode(() => new StateMachine(this.#restorer.finish()))
       : refuse('the checksum of the received data does not match');
@@ -62,7 +66,7 @@ export class RestoreUpload {
   #reset(): void {
     this.#restorer = new KeyspaceReader(CATALOG, true);
     this.#digest = createHash('sha256');
-    this.#offset = 0;
+    this.#crc32 = this.#offset = 0;
   }
 }
 
@@ -77,7 +81,7 @@ export function emptyShardState(number: number, { featureLevel, slots }: EmptySh
 export async function installRestored(
   { disk, clock, random }: NodePorts,
   name: string,
-  request: Omit<RestoreRequest, 'sha256'>,
+  request: RestoreRequest,
   state: StateMachine,
 ): Promise<DataFolder> {
   const memberId = generateMemberId(random);

@@ -1,6 +1,7 @@
 /**
  * Restores an archive in a folder into an empty member, at two sizes. `quorate archive seed` and the member are real processes. The archive
  * has a backup, and a log with a tenth as much. The time runs from the start of the command until the member has synced its data.
+ * Sizes count the bytes of keys and values.
  */
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -8,6 +9,7 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
+import { environmentOfMemory } from '../../src/api/sizing.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import { archiverOf } from '../support/local-archiver.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
@@ -65,7 +67,7 @@ async function measure(run: Run, mib: number, valueBytes: number): Promise<Row> 
   ];
   const seed = spawn(process.execPath, words, {
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, QUORATE_HOST: '127.0.0.1' },
+    env: { ...process.env, ...environmentOfMemory(options.memoryLimit), QUORATE_HOST: '127.0.0.1' },
   });
   run.defer(() => void seed.kill());
   const line = String(await once(seed.stdout, 'data'));
@@ -77,7 +79,7 @@ async function measure(run: Run, mib: number, valueBytes: number): Promise<Row> 
   assert(status?.keys === keys, 'the restore has every key');
   seed.kill();
   await Promise.all([source.stop(), target.stop()]);
-  const megabytes = status.dataBytes / 1e6;
+  const megabytes = (keys * (valueBytes + `key:${keys}`.length)) / 1e6;
   const rates = [seconds, cpuSeconds.reduce((sum, each) => sum + each)].map((time) => (megabytes / time).toFixed(0));
   return [
     `${valueBytes} bytes`,

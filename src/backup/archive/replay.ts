@@ -149,19 +149,24 @@ async function reportingDamage<Value>(name: string, read: () => Promise<Value>):
 
 /** The parts as a file that can be read once, from start to end. */
 function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSavedSnapshot>[0] {
-  let unread = Buffer.alloc(0);
+  let unread: Buffer = Buffer.alloc(0);
   const parts = Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
   const ahead = new ReadAhead((name: string) => archive.read(name));
   return {
     size: async () => backup.bytes,
     async read(_offset, length) {
-      while (unread.length < length && parts.length > 0) {
-        ahead.expect(parts.slice(0, READS_RUNNING_MAX));
-        unread = Buffer.concat([unread, await ahead.take(parts.shift() ?? '')]);
+      const pieces: Buffer[] = [];
+      for (let left = length; left > 0 && (unread.length > 0 || parts.length > 0);) {
+        if (unread.length === 0) {
+          ahead.expect(parts.slice(0, READS_RUNNING_MAX));
+          unread = await ahead.take(parts.shift() ?? '');
+        }
+        const piece = unread.subarray(0, left);
+        pieces.push(piece);
+        unread = unread.subarray(piece.length);
+        left -= piece.length;
       }
-      const bytes = unread.subarray(0, length);
-      unread = unread.subarray(length);
-      return bytes;
+      return pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
     },
   };
 }

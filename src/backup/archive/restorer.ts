@@ -98,7 +98,7 @@ export class Restorer {
       for (const read of further) await read().then((part) => upload.add(part));
       await upload.finish();
       this.#failure = null;
-      log.info({ event: 'restored', time: this.#restoredTime }, 'restored the archive');
+      log.info({ event: 'restored', restoredTime: this.#restoredTime }, 'restored the archive');
       return true;
     } catch (error) {
       this.#isRejected = refusalCodeOf(error) !== undefined;

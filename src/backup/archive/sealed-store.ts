@@ -20,6 +20,7 @@ const KEY_ID_BYTES = 8;
 const SALT_BYTES = 32;
 const TAG_BYTES = 16;
 const HEADER_BYTES = ENCRYPTED.length + KEY_ID_BYTES + SALT_BYTES;
+const OUTPUT_BYTES_MAX = 8 * 1024 * 1024;
 const OBJECT_BYTES_MAX = 256 * 1024 * 1024;
 
 /** @param keys called for each object, so that keys can be rotated; the first one encrypts, and none means no encryption */
@@ -38,13 +39,19 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
     async get(name) {
       const sealed = await store.get(name);
       if (sealed === null) return null;
-      return promisify(gunzip)(unseal(name, sealed, keys()), { maxOutputLength: OBJECT_BYTES_MAX, chunkSize: 256 * 1024 }).catch(
-        (cause: unknown) => {
-          throw new ArchiveDamagedError(name, 'its checksum does not match', { cause });
-        },
-      );
+      const compressed = unseal(name, sealed, keys());
+      const options = { maxOutputLength: OBJECT_BYTES_MAX, chunkSize: outputBytesOf(compressed) };
+      return promisify(gunzip)(compressed, options).catch((cause: unknown) => {
+        throw new ArchiveDamagedError(name, 'its checksum does not match', { cause });
+      });
     },
   };
+}
+
+/** gzip ends with the length of the content. With room for all of it, the pieces needn't be joined. It may be damaged, so it has a limit. */
+function outputBytesOf(compressed: Buffer): number {
+  const length = compressed.length < 4 ? 0 : compressed.readUInt32LE(compressed.length - 4);
+  return Math.min(length, OUTPUT_BYTES_MAX) + constants.Z_MIN_CHUNK;
 }
 
 function idOf(key: Buffer): Buffer {

@@ -1,5 +1,6 @@
 /** Sends restored data to an empty member: first the content of objects, then the state. */
 import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import { ADMIN_PATHS, RESTORE_DATA_BYTES, RESTORE_STATE_BYTES_MAX } from '../../api/admin-calls.ts';
 import type { RestoreRequest } from '../../api/admin-calls.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
@@ -92,6 +93,7 @@ export class StateUpload {
   #buffers = [Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX), Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX)] as const;
   #filled = 0;
   #sending = Promise.resolve();
+  #crc32 = 0;
   #offset = 0;
   #dataBytes = 0;
   #index: number | null = null;
@@ -113,7 +115,8 @@ export class StateUpload {
   async finish(): Promise<void> {
     await this.#flush();
     await this.#sending;
-    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, sha256: this.#digest.digest('hex') });
+    const sum = this.#acceptsBytes === true ? { crc32: this.#crc32 } : { sha256: this.#digest.digest('hex') };
+    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, ...sum });
   }
 
   async #addChunks(chunks: Iterable<Buffer>): Promise<void> {
@@ -130,9 +133,10 @@ export class StateUpload {
   async #flush(): Promise<void> {
     const [full, other] = this.#buffers;
     const bytes = full.subarray(0, this.#filled);
-    this.#digest.update(bytes);
-    await this.#sending;
     this.#acceptsBytes ??= await this.#askForBytes();
+    if (!this.#acceptsBytes) this.#digest.update(bytes);
+    else if (bytes.length > 0) this.#crc32 = crc32(bytes, this.#crc32);
+    await this.#sending;
     const { promise: written, resolve } = whenWritten();
     this.#sending = this.#send(bytes, this.#offset, resolve).finally(resolve);
     // The next call of `flush` or `finish` reports a failure.

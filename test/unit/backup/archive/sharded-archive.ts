@@ -273,7 +273,7 @@ export class ShardedArchive {
       restoreChunk: async ({ blob }: Chunk) => void blobs.push(blob),
       restoreState: async ({ offset }, bytes) => void upload.add(offset, bytes),
       async post(path, body) {
-        const state = path === ADMIN_PATHS.restore ? upload.finish((body as RestoreRequest).sha256) : null;
+        const state = path === ADMIN_PATHS.restore ? upload.finish(body as RestoreRequest) : null;
         if (state?.ok === false) throw new Error(state.reason);
         if (state) states.push(state.value);
       },
