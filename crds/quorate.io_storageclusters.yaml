@@ -95,7 +95,7 @@ spec:
                   description: >-
                     Number of shards. Each is a group of spec.replicas members that holds a part of the keys. If you change it,
                     the operator moves keys while the cluster stays available. With more than one shard, commands and transactions
-                    whose keys are in different slots fail with CROSSSLOT, and backups are not possible.
+                    whose keys are in different slots fail with CROSSSLOT.
                   type: integer
                   default: 1
                   minimum: 1
@@ -2658,19 +2658,6 @@ spec:
                           message: a sidecar must not have the name of an init container
                           fieldPath: .sidecars
               x-kubernetes-validations:
-                - rule: self.shards == 1 || !has(self.backup) && !has(self.restoreFrom)
-                  message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
-                  reason: FieldValueForbidden
-                  fieldPath: .shards
-                - rule: >-
-                    !has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1 || !has(self.backup)
-                    && !has(self.restoreFrom)
-                  message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
-                  reason: FieldValueForbidden
-                  fieldPath: .autoscale.shardsMax
-                - rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled'
-                  message: auth.passwordSecretRef requires auth.enabled
-                  fieldPath: .auth.passwordSecretRef
                 - rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled'
                   message: 'users require auth.enabled: without it, every client has all permissions'
                   fieldPath: .users
@@ -3011,6 +2998,62 @@ spec:
                           - target
                           - slots
                           - phase
+                      x-kubernetes-list-type: atomic
+                    restores:
+                      description: The shards that are being restored from an archive.
+                      type: array
+                      maxItems: 1000
+                      items:
+                        type: object
+                        properties:
+                          shard:
+                            description: Number of the shard.
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          memberId:
+                            description: ID of the empty member that receives the data.
+                            type: string
+                            minLength: 16
+                            maxLength: 16
+                          newClusterId:
+                            description: Cluster ID of the shard.
+                            type: string
+                            maxLength: 63
+                          clusterId:
+                            description: ID of the cluster that wrote the archive.
+                            type: string
+                            maxLength: 63
+                          time:
+                            description: 'In a restored cluster: the time that all shards are restored to.'
+                            type: string
+                            format: date-time
+                          shards:
+                            description: 'In a restored cluster: the number of shards that share the data.'
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          generation:
+                            description: 'For a lost shard: the generation that it starts.'
+                            type: integer
+                            minimum: 0
+                            format: int32
+                          owners:
+                            description: 'For a lost shard: the slots of the running shards.'
+                            type: string
+                          alsoLost:
+                            description: 'For a lost shard: the other lost shards.'
+                            type: array
+                            maxItems: 1000
+                            items:
+                              type: integer
+                              minimum: 0
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - shard
+                          - memberId
+                          - newClusterId
+                          - clusterId
                       x-kubernetes-list-type: atomic
                     disrupted:
                       description: The shards that may restart or remove healthy members now. The others wait (spec.disruptionsMax).
@@ -3903,10 +3946,6 @@ spec:
                 StorageCluster instead
               reason: FieldValueForbidden
               fieldPath: .spec.restoreFrom
-            - rule: '!has(self.spec.backup) || has(oldSelf.spec.backup) || !has(self.status) || !has(self.status.sharding)'
-              message: spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is Ready
-              reason: FieldValueForbidden
-              fieldPath: .spec.backup
             - rule: >-
                 !isQuantity(self.spec.storage.size) || !isQuantity(oldSelf.spec.storage.size) ||
                 quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || has(self.status) &&

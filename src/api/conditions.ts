@@ -171,6 +171,8 @@ export const BLOCKING_GATES = [
   'ShardRoom',
   /** S26: a shard that should be removed still has content of objects. */
   'ShardObjects',
+  /** A shard is being restored from the archive, or has lost all its volumes. */
+  'ShardRestore',
 ] as const;
 export type BlockingGate = (typeof BLOCKING_GATES)[number];
 

@@ -53,6 +53,11 @@ export const ANNOTATIONS = {
   /** On a StorageCluster: the IDs of members that may be removed even if this loses objects (S26), separated by commas. */
   acceptObjectLoss: 'quorate.io/accept-object-loss',
   /**
+   * On a StorageCluster: shards that have lost all their volumes, separated by commas, each as `<cluster ID>/<generation>=restore` or
+   * `=give-up`.
+   */
+  lostShards: 'quorate.io/lost-shards',
+  /**
    * On a pod: `hands-off` or `no-leadership`. On a StorageCluster: members separated by commas, each as `<name>` (hands-off) or
    * `<name>=<mode>`.
    */

@@ -33,12 +33,6 @@ const rootRules: readonly ValidationRule[] = [
     fieldPath: '.spec.restoreFrom',
   },
   {
-    rule: '!has(self.spec.backup) || has(oldSelf.spec.backup) || !has(self.status) || !has(self.status.sharding)',
-    message: 'spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is Ready',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.spec.backup',
-  },
-  {
     rule: `!isQuantity(self.spec.storage.size) || !isQuantity(oldSelf.spec.storage.size) || ${fitsInto('oldSelf.spec.storage.size')} || has(self.status) && has(self.status.members) && (self.status.members.all(m, !has(m.volumeSize)) || self.status.members.exists(m, has(m.volumeSize) && isQuantity(m.volumeSize) && ${fitsInto('m.volumeSize')}))`,
     message: 'storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can only grow',
     reason: 'FieldValueForbidden',

@@ -39,6 +39,7 @@ export const EVENT_REASONS = [
   // Shards.
   'AddShard',
   'RemoveShard',
+  'GiveUpShard',
   'MoveSlots',
   'CancelMove',
   'CrossSlotCommands',

@@ -134,23 +134,6 @@ const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYT
 
 const specRules: readonly ValidationRule[] = [
   {
-    rule: 'self.shards == 1 || !has(self.backup) && !has(self.restoreFrom)',
-    message: 'shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.shards',
-  },
-  {
-    rule: '!has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1 || !has(self.backup) && !has(self.restoreFrom)',
-    message: 'autoscale.shardsMax must be 1 with backup or restoreFrom: an archive holds only the keys of one shard',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.autoscale.shardsMax',
-  },
-  {
-    rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled',
-    message: 'auth.passwordSecretRef requires auth.enabled',
-    fieldPath: '.auth.passwordSecretRef',
-  },
-  {
     rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled',
     message: 'users require auth.enabled: without it, every client has all permissions',
     fieldPath: '.users',

@@ -47,6 +47,12 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'backups of shards',
+    page: 'docs/guides/shard-backups.md',
+    headings: ['Archive all shards', 'Restore into any number of shards', 'Replace a lost shard'],
+    test: 'test/docs/shard-backup-page.ts',
+  },
+  {
     name: 'upgrading',
     page: 'docs/guides/upgrade.md',
     headings: ['Upgrade the members', 'Restart all members'],

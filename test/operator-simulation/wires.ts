@@ -314,6 +314,8 @@ function deliver(backend: NodeHttpBackend, { type, request }: MemberCall): Promi
       return backend.freeze(request);
     case 'pod-gone':
       return backend.podDeleted(request);
+    case 'empty-shard':
+      return backend.emptyShard(request);
     case 'directory':
       return backend.storeDirectory(request);
     case 'move-slots':

@@ -352,6 +352,8 @@ export class FakeNodes {
             return call(`${made.request.id} is gone, reported to`, host, () => null);
           case 'raise-feature-level':
             return call(`level ${made.request.level} by`, host, (node) => this.#raise(node.disk, made.request.level));
+          case 'empty-shard':
+            return call('empty shard on', host, () => 'not-restorable');
           case 'directory':
           case 'move-slots':
           case 'cancel-move':

@@ -18,7 +18,7 @@ import { keyspaceChunks, KeyspaceReader } from '../../store/snapshot.ts';
 import { Spaces } from '../../store/spaces/spaces.ts';
 import { StateMachine } from '../../store/state-machine.ts';
 import type { Archive, LockedBackup } from './archive.ts';
-import { Cuts, historiesOf } from './cut.ts';
+import { Cuts, historiesOf, holdingsOf } from './cut.ts';
 import type { Piece } from './cut.ts';
 import { covers } from './periods.ts';
 import type { Replay } from './replay.ts';
@@ -45,6 +45,8 @@ export interface Cut {
   readonly hasContentElsewhere: boolean;
   /** Empty if the cluster had not had several shards by then. */
   readonly summaries: readonly Summary[];
+  /** Above all epochs in the archive, which a cluster that is restored in place continues. 1 if there are none. */
+  readonly epoch: number;
 }
 
 /** Fails rather than leave out a shard. */
@@ -60,12 +62,13 @@ export async function findCut(archive: Archive, target: RestoreTarget): Promise<
     (summaries.length > 0 ? latestMs(archive, summaries, cuts) : periodsOf(archive.timeline(folderOf(backup))).at(-1)?.toMs) ??
     0;
   const pieces = cuts.piecesAt(timeMs);
-  if (pieces) return { backup, timeMs, pieces, summaries, hasContentElsewhere: cuts.hasContentAt(timeMs) };
+  const epoch = summaries.length === 0 ? 1 : (holdingsOf(summaries)[0]?.epoch ?? 0) + 2;
+  if (pieces) return { backup, timeMs, pieces, summaries, epoch, hasContentElsewhere: cuts.hasContentAt(timeMs) };
   // The state itself shows whether shard 0 was alone before its summary begins.
   if (historiesOf(summaries, 0).some(({ periods }) => (periods[0]?.fromMs ?? Infinity) <= timeMs))
     throw cannotRestore(archive, summaries, cuts, timeMs);
   const whole = { shard: 0, folder: folderOf(backup), slots: [ALL_SLOTS], timeMs, lastIndex: null };
-  return { backup, timeMs, pieces: [whole], summaries: [], hasContentElsewhere: false };
+  return { backup, timeMs, pieces: [whole], summaries: [], epoch, hasContentElsewhere: false };
 }
 
 /** The times that shard 0 covers say nothing about the cluster, so the error for a time must not name them. */
@@ -211,7 +214,7 @@ export async function newShardData(
   { number, count }: { readonly number: number; readonly count: number },
   progress?: RestoreProgress,
 ): Promise<ShardData & { readonly timeMs: number }> {
-  if (count > 1 || cut.summaries.length > 0) return { ...(await shardDataOf(archive, cut, number, count)), timeMs: cut.timeMs };
+  if (count > 1 || cut.epoch > 1) return { ...(await shardDataOf(archive, cut, number, count)), timeMs: cut.timeMs };
   const replay = await restore(archive, target, progress);
   return { ...dataOf(archive, replay), timeMs: replay.throughMs };
 }
@@ -226,7 +229,10 @@ export async function shardDataOf(archive: Archive, cut: Cut, number: number, co
     .map((piece) => ({ ...piece, slots: commonSlots(piece.slots, slots[number] ?? []) }))
     .filter((piece, at) => countSlots(piece.slots) > 0 || (at === 0 && needsNames));
   const piece = present(base, 'every shard gets slots');
-  const claims = slots.flatMap((ranges, shard) => ranges.map((range): SlotClaim => ({ ...range, shard, epoch: 1 })));
+  // The others may find other epochs in the archive, so each shard only knows its own.
+  const claims = slots.flatMap((ranges, shard) =>
+    ranges.map((range): SlotClaim => ({ ...range, shard, epoch: shard === number ? cut.epoch : 1 })),
+  );
   const replay = await archives.replay(piece);
   // Without content in other shards, only some new shards read the names. So all content stays in shard 0, unless all of them do.
   const spreads = cut.hasContentElsewhere || cut.pieces.length === 1;
@@ -237,7 +243,7 @@ export async function shardDataOf(archive: Archive, cut: Cut, number: number, co
   const origins = new Map(blobs.map(({ copy, shard }) => [copy, shard]));
   const id = restoredDirectoryId({ shards: count, timeMs, clusterId: backup.clusterId });
   const first = partOf(replay, piece.slots, (keyspace) => {
-    keyspace.shard = count === 1 ? null : ShardState.restored(number, id, claims);
+    keyspace.shard = ShardState.restored(number, id, claims);
     if (number > 0) keyspace.spaces = new Spaces();
     placeBlobs(objectsOf(keyspace), number, placed);
   });

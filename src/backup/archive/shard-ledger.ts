@@ -88,7 +88,9 @@ export class ShardLedger {
     const sighting = { shard, hasObjects, index, timeMs: isLogged ? state.timeMs : throughMs, isLogged };
     this.#last = sighting;
     if (!this.isActive && shard?.isSharded !== true) return;
-    if (!this.isActive && isLogged) this.#unshardedUntilMs = sighting.timeMs - 1;
+    // A snapshot doesn't show since when there are several shards, so then only the earlier timelines count.
+    const timelineStartMs = this.#parts.archive.timeline(folderOf(backup)).backups[0]?.timeMs ?? 0;
+    if (!this.isActive) this.#unshardedUntilMs = (isLogged ? sighting.timeMs : timelineStartMs) - 1;
     const history = this.#histories.get(folderOf(backup)) ?? emptyHistory(folderOf(backup));
     if (index > history.index) this.#histories.set(history.folder, withSighting(history, sighting));
   }

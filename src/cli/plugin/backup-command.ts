@@ -45,7 +45,7 @@ Example:
         if ((parsed.ok && hasShards(parsed.value)) || sharesSlots({ leader }))
           throw new CommandError(
             EXIT_FAILED,
-            `${name} has several shards, and a backup holds only the keys of one; set spec.shards to 1 first`,
+            `${name} has several shards, and this command saves only one; set spec.backup, and create a Backup`,
           );
         const pod = pods.find(({ metadata }) => metadata.name === leader?.member.name);
         if (pod === undefined)

@@ -35,7 +35,7 @@ export interface ShardsView {
   readonly warnings: readonly string[];
 }
 
-const GATES_OF_SHARDS: ReadonlySet<string> = new Set(['SlotOwner', 'SlotMove', 'ShardRoom', 'ShardObjects']);
+const GATES_OF_SHARDS: ReadonlySet<string> = new Set(['SlotOwner', 'SlotMove', 'ShardRoom', 'ShardObjects', 'ShardRestore']);
 
 export function shardRow(shard: number, leader: ConfirmedLeader | null): ShardRow {
   const report = leader?.status.shard ?? null;

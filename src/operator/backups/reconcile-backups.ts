@@ -56,7 +56,6 @@ export async function reconcileBackups(
 function archived(cluster: StorageCluster): Result<StorageCluster, string> {
   const { metadata, spec } = cluster;
   if (spec.backup === undefined) return refuse(`StorageCluster ${metadata.name} has no archive; set its spec.backup`);
-  if (hasShards(cluster)) return refuse(SHARDS_NOT_ARCHIVED);
   return spec.hibernate ? refuse(`StorageCluster ${metadata.name} is hibernated`) : succeed(cluster);
 }
 
@@ -70,13 +69,15 @@ async function updateBackups(
   const retention = backups.filter(awaitsRetention).map(({ metadata: { uid }, spec }) => ({ uid, keep: spec.keep === true }));
   const ask = async (cluster: StorageCluster) => {
     const pods = world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
-    return world.archivers.report(
+    const report = await world.archivers.report(
       cluster,
       pods,
       await adminToken(world.api, cluster.metadata, signal),
       wanted.slice(0, WANTED_BACKUPS_MAX),
       retention.slice(0, WANTED_BACKUPS_MAX),
     );
+    const isPartial = report.ok && report.value.task === 'archive' && report.value.directory === undefined && hasShards(cluster);
+    return isPartial ? refuse(SHARDS_NOT_ARCHIVED) : report;
   };
   const answer = source.ok ? await ask(source.value) : source;
   const clusterId = source.ok ? source.value.status?.clusterId : undefined;

@@ -48,7 +48,7 @@ export class ArchiverClient {
     this.#addresses = addresses;
   }
 
-  /** The reason says why there is no report. */
+  /** The reason says why there is no report. `cluster.shard` selects the archiver of a further shard. */
   async report(
     cluster: StorageCluster,
     pods: readonly Pod[],
@@ -58,7 +58,7 @@ export class ArchiverClient {
   ): Promise<Result<ArchiverReport, string>> {
     return this.#ask(cluster, pods, token, {
       noun: 'archiver',
-      deployment: archiverName(cluster.metadata.name),
+      deployment: archiverName(cluster.metadata.name, cluster.shard?.number),
       settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster)],
       path: ARCHIVER_PATH,
       body: { wanted, retention, ...standingRequests(cluster, this.#clock.wallMs()) },

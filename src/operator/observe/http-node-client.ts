@@ -42,6 +42,7 @@ const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
   freeze: ADMIN_PATHS.freeze,
   'raise-feature-level': ADMIN_PATHS.raiseFeatureLevel,
   'pod-gone': ADMIN_PATHS.podGone,
+  'empty-shard': ADMIN_PATHS.emptyShard,
   directory: ADMIN_PATHS.directory,
   'move-slots': ADMIN_PATHS.moveSlots,
   'cancel-move': ADMIN_PATHS.cancelMove,

@@ -6,6 +6,7 @@ import type {
   AdminRefusal,
   ChangeConfigurationRequest,
   BootstrapRequest,
+  EmptyShardRequest,
   FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
@@ -57,6 +58,7 @@ export type AdminCall =
   | { readonly type: 'raise-feature-level'; readonly request: RaiseFeatureLevelRequest }
   | { readonly type: 'pod-gone'; readonly request: PodDeletedRequest }
   | { readonly type: 'freeze'; readonly request: FreezeRequest }
+  | { readonly type: 'empty-shard'; readonly request: EmptyShardRequest }
   | ShardCall;
 
 export interface NodeClient {

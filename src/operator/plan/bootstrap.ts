@@ -191,6 +191,10 @@ function planNew(facts: Facts): Proposal {
   if (awaited.length > 0) {
     return proposal({ activity: { reason: 'Bootstrapping', message: `waiting for ${awaited.join('; ')}` } });
   }
+  if (observation.otherShards?.awaitsRestore === true)
+    return proposal({
+      activity: { reason: 'Bootstrapping', message: 'waiting for its part of the archive, if shard 0 was restored' },
+    });
   const source = restoreSourceOf(cluster);
   if (source !== undefined && !isFirstInstall(facts)) {
     // The user may have changed the spec to fix a failed restore, and no rolling update runs before the cluster exists.

@@ -4,10 +4,11 @@
  */
 import { MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { ConfigurationStatus, StorageCluster } from '../../api/storage-cluster.ts';
+import type { ShardReport } from '../../api/shards.ts';
 import { sameGeneration } from '../../base/ids.ts';
 import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
 import { isAsynchronous } from '../../base/protocol-name.ts';
-import { ordinalOf } from '../render/names.ts';
+import { ordinalOf, shardNumber } from '../render/names.ts';
 import { maintenanceOf, requestedReplacements } from './annotations.ts';
 import type { MaintenanceMode } from './annotations.ts';
 import { answerOf } from './observation.ts';
@@ -164,6 +165,12 @@ export function takesPart(member: MemberObservation): boolean {
 /** The running and caught-up voters of the committed configuration, not counting this one (S8). */
 export function marginWithout(facts: Facts, id: MemberId): number {
   return facts.caughtUp.size - (facts.caughtUp.has(id) ? 1 : 0);
+}
+
+/** Null without a confirmed leader, and if its version has no shards. */
+export function reportOf({ cluster, leader }: Facts): ShardReport | null {
+  const report = leader?.status.shard ?? null;
+  return report?.number === shardNumber(cluster) ? report : null;
 }
 
 export function votersOf(configuration: ConfigurationStatus): ConfigurationStatus['members'] {

@@ -45,6 +45,8 @@ export interface OtherShards {
   readonly rolledBack: number | null;
   /** This shard must not raise its feature level above this one (S16). */
   readonly featureLevelMax: number;
+  /** If this shard doesn't exist yet, it may have to be restored from an archive. */
+  readonly awaitsRestore?: boolean;
   /** Only for shard 0, whose plan changes the certificates and users that all shards share. */
   readonly members: readonly MemberObservation[];
 }

@@ -3,21 +3,24 @@
  * keeps no state. Only the turns are recorded, in `status.sharding.disrupted`.
  */
 import { DISRUPTIONS_MAX } from '../../api/sharding-fields.ts';
-import type { MoveStatus } from '../../api/sharding-fields.ts';
-import type { ShardReport } from '../../api/shards.ts';
+import type { MoveStatus, ShardRestoreStatus } from '../../api/sharding-fields.ts';
+import type { RestorePoint } from '../../api/shards.ts';
 import { dataBytesMaxOf } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { planShards } from './slot-moves.ts';
 import type { ShardCall, ShardObservation, ShardPlan } from './slot-moves.ts';
 import { countSlots, slotsText } from '../../base/slots.ts';
 import { shardNamed, shardNumber, statefulSetName } from '../render/names.ts';
+import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import { nameTaken } from './children.ts';
-import { votersOf } from './facts.ts';
+import { reportOf, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { isFullyScaled, isSteady } from './outdated.ts';
 import type { Plan } from './plan.ts';
 import { gate } from './proposal.ts';
 import type { Activity, Gate } from './proposal.ts';
+import { planShardRestores } from './shard-restores.ts';
+import type { EmptyShardCall } from './shard-restores.ts';
 import { isExclusive } from './step.ts';
 
 /** Maximum number of shards that one reconcile adds, or deletes. */
@@ -41,11 +44,11 @@ export interface ShardingObservation {
   readonly unowned: readonly number[];
   /** Shards whose name another StorageShard has, with whether Kubernetes is about to delete it. */
   readonly taken: ReadonlyMap<number, { readonly isLeaving: boolean }>;
-  readonly hasArchiver: boolean;
 }
 
 export type ShardingStep =
   | ShardCall
+  | EmptyShardCall
   /** `clusterId` null: the executor chooses a new one. */
   | { readonly type: 'add-shard'; readonly shard: number; readonly clusterId: string | null; readonly because: string }
   /** `remove-shard` records the decision, and `delete-shard` is repeated until nothing of the shard is left. */
@@ -57,6 +60,10 @@ export interface ShardingPlan {
   /** The shards that have a turn once this is in status. */
   readonly disrupted: readonly number[];
   readonly moves: readonly MoveStatus[];
+  readonly restores: readonly ShardRestoreStatus[];
+  /** Set until all shards of a restored cluster have their data. */
+  readonly restorePoint: RestorePoint | null;
+  readonly restoreProblem: string | null;
   readonly slotsLeft: number | null;
   /** Every slot belongs to a shard with a leader. */
   readonly isCovered: boolean;
@@ -76,11 +83,24 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const disrupted = turnsOf(seen, running);
   // A turn that ends still counts, because its end is not recorded yet.
   const busy = new Set([...disrupted, ...(status?.sharding?.disrupted ?? [])]);
-  const observations = shards.map((shard) => shardObservationOf(shard, busy));
-  const movesMax = seen.hasArchiver ? 0 : Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
-  const slots = planShards(observations, { shards: spec.shards, movesMax });
-  const missing = missingShards(seen);
-  const steps = isActive ? [...slots.calls, ...shardChanges(seen, missing, slots)] : [];
+  const unarchived = shards.filter((shard) => awaitsFirstBackup(seen, shard)).map(numberOf);
+  const observations = shards
+    .map((shard) => shardObservationOf(shard, busy))
+    .map((shard) => (unarchived.includes(shard.number) ? { ...shard, members: [], report: null } : shard));
+  const movesMax = Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
+  const restoring = planShardRestores(
+    cluster,
+    shards.map(({ facts }) => facts),
+    seen.lost.size === 0,
+  );
+  const planned = planShards(observations, { shards: spec.shards, movesMax });
+  const lingering = shards
+    .filter((shard) => planned.removable.includes(numberOf(shard)) && awaitsLastEntries(seen, shard))
+    .map(numberOf);
+  const removable = planned.removable.filter((number) => !lingering.includes(number));
+  const slots = restoring.point === null ? { ...planned, removable } : { ...planned, calls: [], removable: [] };
+  const missing = missingShards(seen, restoring.point?.shards ?? 0);
+  const steps = isActive ? [...slots.calls, ...restoring.calls, ...shardChanges(seen, missing, slots)] : [];
   const moves = [...running, ...steps.flatMap(startedMove)].slice(0, DISRUPTIONS_MAX);
   const isCovered = slots.unclaimed.length === 0;
   // The shards are asked at different times, so slots that are just changing hands can seem to have no owner.
@@ -92,23 +112,27 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
     steps,
     disrupted,
     moves,
+    restores: restoring.restores,
+    restorePoint: restoring.point,
+    restoreProblem: restoring.problem,
     slotsLeft: slots.slotsLeft,
     isCovered,
     lacksOwner,
     isDone,
-    blockedBy: isActive ? [...takenGates(seen, missing), ...slotGates(seen, observations, slots, moves, lacksOwner)] : [],
+    blockedBy: isActive
+      ? [
+          ...restoring.blockedBy,
+          ...archiverGates(seen, [...unarchived, ...lingering]),
+          ...takenGates(seen, missing),
+          ...slotGates(seen, observations, slots, moves, lacksOwner),
+        ]
+      : [],
     activity: message === null ? null : { reason: 'Resharding', message },
   };
 }
 
 export function numberOf({ facts }: PlannedShard): number {
   return shardNumber(facts.cluster);
-}
-
-/** Null without a confirmed leader, and if its version has no shards. */
-export function reportOf({ cluster, leader }: Facts): ShardReport | null {
-  const report = leader?.status.shard ?? null;
-  return report?.number === shardNumber(cluster) ? report : null;
 }
 
 /** All members are healthy, and none is about to be disrupted. */
@@ -148,6 +172,37 @@ function shardObservationOf(shard: PlannedShard, busy: ReadonlySet<number>): Sha
   };
 }
 
+/** Archiving that fails must not keep a cluster from growing or shrinking. */
+function isArchiving({ spec, status }: StorageCluster): boolean {
+  return spec.backup !== undefined && status?.backup?.state !== 'Failing';
+}
+
+/** The archiver of release 0.2.0 would report times that lack the other shards. */
+function hasOldArchiver({ cluster }: ShardingObservation): boolean {
+  return cluster.spec.backup !== undefined && cluster.status?.backup?.message === SHARDS_NOT_ARCHIVED;
+}
+
+/** A new shard gets no data before its archive begins, or the recoverable window would have a gap. */
+function awaitsFirstBackup(seen: ShardingObservation, shard: PlannedShard): boolean {
+  const [number, { archiver }] = [numberOf(shard), shard.facts.observation];
+  if (number === 0 || number >= seen.cluster.spec.shards || reportOf(shard.facts)?.directory !== null) return false;
+  return (
+    hasOldArchiver(seen) || (isArchiving(seen.cluster) && (archiver?.ok !== true || archiver.value.recoverable === undefined))
+  );
+}
+
+/** The last directory follows the last slot and the last blob. */
+function awaitsLastEntries({ cluster }: ShardingObservation, { facts }: PlannedShard): boolean {
+  const [report, { archiver }] = [reportOf(facts), facts.observation];
+  return isArchiving(cluster) && report !== null && (archiver?.ok !== true || archiver.value.directory !== report.directory);
+}
+
+function archiverGates(seen: ShardingObservation, numbers: readonly number[]): readonly Gate[] {
+  if (numbers.length === 0) return [];
+  const unblock = hasOldArchiver(seen) ? 'Update spec.version or spec.image.' : 'Waiting for the archiver. See status.backup.';
+  return [gate('SlotMove', null, `The archive does not cover ${shardsText(numbers)} yet.`, unblock)];
+}
+
 function runningMove(shard: PlannedShard): readonly MoveStatus[] {
   const outgoing = reportOf(shard.facts)?.outgoing ?? null;
   if (outgoing === null) return [];
@@ -162,9 +217,9 @@ function startedMove(step: ShardingStep): readonly MoveStatus[] {
 }
 
 /** Shards that need a StorageShard. Those with volumes come first, even if the spec doesn't want them: they may own slots. */
-function missingShards({ cluster, shards, removing, lost }: ShardingObservation): readonly number[] {
+function missingShards({ cluster, shards, removing, lost }: ShardingObservation, restored: number): readonly number[] {
   const existing = new Set([...shards.map(numberOf), ...removing]);
-  const wanted = Array.from({ length: cluster.spec.shards }, (_, number) => number);
+  const wanted = Array.from({ length: Math.max(cluster.spec.shards, restored) }, (_, number) => number);
   return [...new Set([...lost.keys(), ...wanted])].filter((number) => !existing.has(number));
 }
 
@@ -269,11 +324,7 @@ function objectsGate(shards: ShardPlan['withObjects']): Gate {
 }
 
 /** Why no move starts although slots have to move. */
-function idleGates({ cluster, hasArchiver }: ShardingObservation, observations: readonly ShardObservation[]): readonly Gate[] {
-  if (hasArchiver) {
-    const message = 'No slots are moved while the archiver runs, because its backups would lack their keys.';
-    return [gate('SlotMove', null, message, 'Waiting until its pod has terminated.')];
-  }
+function idleGates({ cluster }: ShardingObservation, observations: readonly ShardObservation[]): readonly Gate[] {
   if (cluster.status?.sharding?.disrupted !== undefined) {
     const unblock = 'Waiting for the shards in status.sharding.disrupted. To change more at once, raise spec.disruptionsMax.';
     return [gate('ShardTurn', null, 'Slots have to move, but members are being restarted or removed.', unblock)];

@@ -1,5 +1,9 @@
-/** The archiver of a cluster: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. */
+/**
+ * The archiver of a shard: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. `cluster.shard`
+ * selects a further shard, while the spec and the status are those of the whole cluster.
+ */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
+import type { ShardRestoreStatus } from '../../api/sharding-fields.ts';
 import { LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
@@ -8,10 +12,10 @@ import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
-import { archiverLabels, memberName } from './names.ts';
+import { archiverLabels, memberName, ordinalOf, shardNumber } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { restoreSourceOf } from './restore-source.ts';
-import { hasShards } from './shards.ts';
+import type { RestoreSource } from './restore-source.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
@@ -24,12 +28,12 @@ interface Task {
   readonly flags: Flags;
 }
 
-export function archiverName(cluster: string): string {
-  return `${cluster}-archiver`;
+export function archiverName(cluster: string, shard = 0): string {
+  return shard === 0 ? `${cluster}-archiver` : `${cluster}-archiver-${shard}`;
 }
 
-export function archiveSettingsHash({ metadata, spec }: StorageCluster): string {
-  return hashOf([metadata.uid, spec.backup, spec.restoreFrom]);
+export function archiveSettingsHash({ metadata, spec, shard }: StorageCluster): string {
+  return hashOf([metadata.uid, spec.backup, spec.restoreFrom, ...(shard ? [shard.number] : [])]);
 }
 
 /**
@@ -44,14 +48,14 @@ export function archiverDeployment(
 ): RenderedObject | null {
   const task = taskOf(cluster);
   if (task === null) return null;
-  const { name } = cluster.metadata;
+  const [{ name }, shard] = [cluster.metadata, shardNumber(cluster)];
   return renderedObject(
     cluster,
-    { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name) },
+    { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name, shard) },
     {
       replicas: 1,
       strategy: strategyOf(task, current),
-      selector: { matchLabels: archiverLabels(name) },
+      selector: { matchLabels: archiverLabels(name, shard) },
       template: companionTemplate(cluster, members, companionOf(cluster, task)),
     },
   );
@@ -72,25 +76,28 @@ function strategyOf(task: Task, current: Deployment | null): JsonObject {
 
 /** Admits the operator, even if the namespace denies connections by default. */
 export function archiverPolicy(cluster: StorageCluster): RenderedObject {
-  const { name } = cluster.metadata;
+  const [{ name }, shard] = [cluster.metadata, shardNumber(cluster)];
   const ingress = [ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring)];
-  const spec = { podSelector: { matchLabels: archiverLabels(name) }, policyTypes: ['Ingress'], ingress };
-  return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name) }, spec);
+  const spec = { podSelector: { matchLabels: archiverLabels(name, shard) }, policyTypes: ['Ingress'], ingress };
+  return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }
 
 function taskOf(cluster: StorageCluster): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
-  if (hasShards(cluster)) return null;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
   if (spec.hibernate && status.replicas === 0) return null;
-  if (restoreFrom !== undefined && status.restore?.memberId !== undefined) {
+  const shard = shardNumber(cluster);
+  const order = status.sharding?.restores?.find((each) => each.shard === shard);
+  if (order !== undefined) return shardRestoreOf(cluster, order, memberAddress(cluster, memberName(cluster, 0)));
+  if (shard === 0 && restoreFrom !== undefined && status.restore?.memberId !== undefined) {
     const flags = {
       address: memberAddress(cluster, memberName(cluster, 0)),
       'member-id': status.restore.memberId,
       'new-cluster-id': status.restoreInPlace?.clusterId ?? uid,
       'new-generation': status.restoreInPlace?.generation,
       protocol: spec.replication.protocol,
+      shards: spec.shards > 1 ? spec.shards : undefined,
       'cluster-id': restoreFrom.clusterId,
       time: restoreFrom.time,
       backup: restoreFrom.backup,
@@ -100,16 +107,54 @@ function taskOf(cluster: StorageCluster): Task | null {
     return { command: 'seed', storage: restoreFrom.storage, source, flags };
   }
   if (backup === undefined || status.configuration === undefined) return null;
-  const address = memberAddresses(cluster);
-  const flags = { address, 'recovery-window': backup.recoveryWindow, 'log-interval': backup.logIntervalSeconds };
+  // Status lists the members of shard 0, and all shards are scaled alike.
+  const members = status.configuration.members.map((member) => ({
+    ...member,
+    name: memberName(cluster, ordinalOf({ metadata }, member.name) ?? 0),
+  }));
+  const address = memberAddresses({ ...cluster, status: { configuration: { ...status.configuration, members } } });
+  const flags = {
+    address,
+    ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
+    'recovery-window': backup.recoveryWindow,
+    'log-interval': backup.logIntervalSeconds,
+  };
   return { command: 'run', storage: backup.storage, source: metadata, flags };
+}
+
+/** A lost shard is restored from the cluster's own archive. It leaves out damaged content, whose objects are then listed as lost. */
+function shardRestoreOf(cluster: StorageCluster, order: ShardRestoreStatus, address: string): Task | null {
+  const { metadata, spec, status } = cluster;
+  const { shard, shards, time, generation, owners, alsoLost } = order;
+  const own: RestoreSource | undefined = spec.backup && {
+    storage: spec.backup.storage,
+    cluster: metadata.name,
+    damagedObjects: 'Skip',
+  };
+  const from = generation === undefined ? restoreSourceOf(cluster) : own;
+  if (from === undefined) return null;
+  const flags = {
+    address,
+    'member-id': order.memberId,
+    'new-cluster-id': order.newClusterId,
+    protocol: status?.protocol ?? spec.replication.protocol,
+    'cluster-id': order.clusterId,
+    'damaged-objects': from.damagedObjects,
+    ...{ shard, shards, time, generation, owners, 'also-lost': alsoLost?.map(String) },
+  };
+  return {
+    command: 'seed',
+    storage: from.storage,
+    source: { namespace: from.namespace ?? metadata.namespace, name: from.cluster },
+    flags,
+  };
 }
 
 function companionOf(cluster: StorageCluster, { command, storage, source, flags }: Task): Companion {
   const podAffinity = storage.volume && besideArchiver(archiverLabels(source.name));
   return {
     container: LABEL_VALUES.componentArchiver,
-    labels: archiverLabels(cluster.metadata.name),
+    labels: archiverLabels(cluster.metadata.name, shardNumber(cluster)),
     annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
     command: ['archive', command, archiveLocation(storage, source)],
     flags,

@@ -86,7 +86,9 @@ export function memberLabels(cluster: string): Record<string, string> {
 }
 
 /** The pod that restores and archives a cluster. It calls the members' HTTP port. */
-export function archiverLabels(cluster: string): Record<string, string> {
+export function archiverLabels(cluster: string, shard = 0): Record<string, string> {
+  // The selector of shard 0 can't change, and must not match the others. Selectors for members use the label of the shard.
+  if (shard > 0) return { [LABELS.cluster]: cluster, [LABELS.component]: `${LABEL_VALUES.componentArchiver}-${shard}` };
   return { [LABELS.cluster]: cluster, [LABELS.component]: LABEL_VALUES.componentArchiver };
 }
 

@@ -3,6 +3,7 @@ import { LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import { CLAIMS, DISRUPTION_BUDGETS, PODS, STATEFUL_SETS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
+import type { EmptyShardCall } from '../plan/shard-restores.ts';
 import type { ShardCall } from '../plan/slot-moves.ts';
 import { assertNever, present } from '../../base/assert.ts';
 import { countSlots } from '../../base/slots.ts';
@@ -85,6 +86,13 @@ function eventOf(step: ShardingStep): PlannedEvent | null {
         action: 'CancelMove',
         note: `shard ${step.shard} keeps its slots: ${step.because}`,
       };
+    case 'empty-shard':
+      return {
+        type: 'Warning',
+        reason: 'GiveUpShard',
+        action: 'GiveUpShard',
+        note: `shard ${step.shard} starts again without its data, as requested`,
+      };
     case 'directory':
     case 'own-shard':
     case 'delete-shard':
@@ -111,7 +119,8 @@ async function carryOut(
     case 'directory':
     case 'move-slots':
     case 'cancel-move':
-      return callLeader(world, surveyed, step, signal);
+    case 'empty-shard':
+      return callMember(world, surveyed, step, signal);
     case 'add-shard': {
       const clusterId = step.clusterId ?? shardIdPrefix(parentIdOf(cluster), step.shard) + world.random.hex(SHARD_ID_DIGITS);
       await world.api.create(STORAGE_SHARDS, storageShard(cluster, step.shard, clusterId), { signal });
@@ -134,11 +143,16 @@ async function carryOut(
   }
 }
 
-async function callLeader({ nodes }: ReconcileContext, { shards }: Survey, call: ShardCall, signal: AbortSignal): Promise<void> {
+async function callMember(
+  { nodes }: ReconcileContext,
+  { shards }: Survey,
+  call: ShardCall | EmptyShardCall,
+  signal: AbortSignal,
+): Promise<void> {
   const shard = shards.find((each) => numberOf(each) === call.shard);
   const { facts, pods, ca, token } = present(shard, 'a call goes to an observed shard');
-  const { name } = present(facts.leader, 'a call goes to a shard that has reported').status;
-  const address = present(addressOfPod(present(pods.get(name), 'a leader has a pod'), ca), 'a leader has an address');
+  const name = 'member' in call ? call.member : present(facts.leader, 'a call goes to a shard that has reported').status.name;
+  const address = present(addressOfPod(present(pods.get(name), 'a member that answers has a pod'), ca), 'its pod has an address');
   const answer = await nodes.admin(address, call, { token: present(token, 'members are only asked with a token'), signal });
   if (!answer.ok) throw new NodeCallError(name, answer.reason);
 }

@@ -1,5 +1,4 @@
 /** Observes all shards of a cluster, and plans for each of them and for the whole. */
-import { LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { StatefulSet, StorageShard } from '../../kubernetes/objects.ts';
 import type { ClusterObjects } from '../observe/objects.ts';
@@ -8,10 +7,12 @@ import type { Observed } from '../observe/observe.ts';
 import { factsOf } from '../plan/facts.ts';
 import type { Observation, OtherShards } from '../plan/observation.ts';
 import { plan } from '../plan/plan.ts';
+import { awaitsRestore } from '../plan/shard-restores.ts';
 import { planSharding } from '../plan/sharding.ts';
 import type { PlannedShard, ShardingPlan } from '../plan/sharding.ts';
 import { memberOfClaim, shardNumber, statefulSetName } from '../render/names.ts';
 import type { ReconcileContext } from '../world.ts';
+import { combinedReport, withArchiver } from './archivers.ts';
 import { mapShards } from './concurrently.ts';
 import { byShard } from './views.ts';
 import type { ShardViews } from './views.ts';
@@ -47,15 +48,19 @@ export async function survey(
 ): Promise<Survey> {
   const objectsOf = objectsByShard(listed);
   const firstObjects = await objectsOf(views.first);
-  const first = { ...(await observe(world, firstObjects, views.first, signal)), objects: firstObjects };
+  const first = await withArchiver(world, cluster, {
+    ...(await observe(world, firstObjects, views.first, signal)),
+    objects: firstObjects,
+  });
   const others = await mapShards(views.others, async (view) => {
     const known = reused.get(shardNumber(view));
     if (known !== undefined) return known;
     const objects = await objectsOf(view);
-    return { ...(await observeShard(world, objects, view, first, signal)), objects };
+    return withArchiver(world, cluster, { ...(await observeShard(world, objects, view, first, signal)), objects });
   });
   world.apiOutage.recordSuccess(cluster.metadata.uid);
-  const observed = [first, ...others];
+  const archiver = combinedReport([first, ...others].map(({ observation }) => observation));
+  const observed = [{ ...first, observation: { ...first.observation, archiver } }, ...others];
   const contextOf = otherShardsOf(
     cluster,
     observed.map(({ observation }) => observation),
@@ -64,11 +69,8 @@ export async function survey(
     const observation = { ...shard.observation, otherShards: contextOf(shardNumber(shard.observation.cluster)) };
     return { ...shard, observation, facts: factsOf(observation), plan: plan(observation, world.clock.wallMs()) };
   });
-  const hasArchiver = world.caches.pods
-    .ofCluster(cluster.metadata.namespace, cluster.metadata.name)
-    .some(({ metadata }) => metadata.labels?.[LABELS.component] === LABEL_VALUES.componentArchiver);
   const removing = views.removing.map(shardNumber);
-  return { cluster, shards, views, plan: planSharding({ ...views, cluster, shards, removing, hasArchiver }) };
+  return { cluster, shards, views, plan: planSharding({ ...views, cluster, shards, removing }) };
 }
 
 export function objectsByShard(listed: ShardedObjects): (view: StorageCluster) => Promise<ClusterObjects> {
@@ -95,7 +97,9 @@ function otherShardsOf({ status }: StorageCluster, observations: readonly Observ
   );
   const members = observations.slice(1).flatMap((observation) => observation.members);
   const firstLevelMax = isUpdated && rolledBack === null ? Infinity : 0;
+  const first = observations[0] && factsOf(observations[0]);
   return (shard) => ({
+    awaitsRestore: first !== undefined && awaitsRestore(first, shard),
     hasTurn: status?.sharding?.disrupted?.includes(shard) === true,
     rolledBack,
     featureLevelMax: shard === 0 ? firstLevelMax : (status?.featureLevel ?? 0),

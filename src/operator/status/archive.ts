@@ -8,7 +8,6 @@ import type { Facts } from '../plan/facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
-import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
@@ -56,7 +55,7 @@ function statusOfThisSpec({ cluster: { status, metadata } }: Facts): ArchiveStat
   return status?.observedGeneration === metadata.generation ? status : {};
 }
 
-function stateOf<State extends string>(
+export function stateOf<State extends string>(
   previous: ArchiveStatus | RestoreStatus | undefined,
   state: State,
   message: string | null,
@@ -74,7 +73,6 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
     ...stateOf(previous, state, message, nowMs),
     ...(report?.recoverable ?? recoverableSchema.parse(previous ?? {})),
   });
-  if (hasShards(facts.cluster)) return is('Failing', SHARDS_NOT_ARCHIVED);
   if (isStopped) return is('Stopped', 'the cluster is not running');
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);

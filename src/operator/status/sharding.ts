@@ -2,15 +2,15 @@
 import type { ShardingStatus } from '../../api/sharding-fields.ts';
 import { BLOCKED_BY_MAX, CONDITION_TYPES, conditionOf, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, ConditionType, StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
-import { quorumOf } from '../plan/facts.ts';
+import { quorumOf, reportOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import type { ShardingPlan } from '../plan/sharding.ts';
+import { stateOf } from './archive.ts';
 import { condition, wasTrue } from './conditions.ts';
 import type { Finding } from './conditions.ts';
 import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
 import { truncate } from './text.ts';
-import { reportOf } from '../plan/sharding.ts';
 import { shardNumber } from '../render/names.ts';
 import { interfacesStatusOf } from './interfaces.ts';
 
@@ -84,12 +84,33 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     quorum: weakestQuorum(shards.filter(hasDataIn(snapshot))),
     version: versions.sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))[0],
     sharding,
+    restore: restoreOf(snapshot, nowMs),
     ...(sharding === undefined && { slots: undefined }),
     blockedBy: gatesOf(shards, ownGates),
     conditions,
     phase: phaseOf(conditions),
   };
   return withObservedAt(previous, next, nowMs);
+}
+
+/** A restore is only completed once all shards have their data. Without a report, shard 0 can't tell. */
+function restoreOf({ cluster, shards: [first], plan }: ShardingSnapshot, nowMs: number): StorageClusterStatus['restore'] {
+  const [before, own] = [cluster.status?.restore, first?.status.restore];
+  if (plan.restorePoint !== null) {
+    const state = stateOf(
+      before,
+      plan.restoreProblem === null ? 'Restoring' : 'Failing',
+      plan.restoreProblem ?? 'restoring the further shards',
+      nowMs,
+    );
+    return { ...state, time: new Date(plan.restorePoint.timeMs).toISOString() };
+  }
+  if (before === undefined || before.state === 'Completed' || !first?.facts.identity) return own;
+  if (own === undefined && before.memberId !== undefined) return undefined;
+  const time = own?.time ?? before.time;
+  return reportOf(first.facts) === null
+    ? { ...before, memberId: undefined, time }
+    : { ...stateOf(before, 'Completed', null, nowMs), time };
 }
 
 /** A shard that is being added or removed doesn't make the cluster unavailable, unless it may have keys or content. */
@@ -165,6 +186,12 @@ function ownFindings(
     findings.Degraded = { status: 'True', reason: 'ReconcileFailed', message: failure };
     findings.Stalled = findings.Degraded;
   }
+  if (plan.restoreProblem !== null) {
+    const message = `The restore is failing: ${plan.restoreProblem}`;
+    findings.Ready = { status: 'False', reason: 'RestoreFailed', message };
+    findings.Degraded = { status: 'True', reason: 'RestoreFailed', message };
+    findings.Stalled = { status: 'True', reason: 'Degraded', message };
+  }
   if (lacksOwner) {
     const message = gates.find(({ gate }) => gate === 'SlotOwner')?.message ?? 'No shard owns some of the slots.';
     findings.Ready = { status: 'False', reason: 'SlotsUnclaimed', message };
@@ -218,7 +245,7 @@ function weakestQuorum(shards: readonly ShardStatus[]): string | undefined {
 
 /** Undefined once shard 0 is alone again and owns all slots. */
 function shardingOf({ cluster, shards, removing, plan }: ShardingSnapshot): ShardingStatus | undefined {
-  const { slotsLeft, moves, disrupted, isDone } = plan;
+  const { slotsLeft, moves, restores, disrupted, isDone } = plan;
   if (cluster.spec.shards === 1 && isDone) return undefined;
   const slots = shards.flatMap(({ status }) => status.slots ?? []);
   return {
@@ -226,6 +253,7 @@ function shardingOf({ cluster, shards, removing, plan }: ShardingSnapshot): Shar
     ...(slots.length === shards.length && { slotsMin: Math.min(...slots), slotsMax: Math.max(...slots) }),
     ...(slotsLeft !== null && { slotsLeft }),
     ...(moves.length > 0 && { moves }),
+    ...(restores.length > 0 && { restores }),
     ...(disrupted.length > 0 && { disrupted }),
   };
 }

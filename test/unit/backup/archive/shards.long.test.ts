@@ -258,3 +258,14 @@ describe.each([
     },
   );
 });
+
+test.each([1, 2])(
+  'the claims of %i restored shards follow all in the archive, which a restore in place continues',
+  async (count) => {
+    const cluster = await threeShards();
+    const epochs = (await restoreInto(cluster, count)).map(
+      ({ state: { shard } }) => shard?.map.claimOf(shard.owned[0]!.first).epoch ?? 0,
+    );
+    expect(Math.min(...epochs)).toBeGreaterThan(Math.max(...cluster.claimsOf(cluster.shards).map(({ epoch }) => epoch)));
+  },
+);

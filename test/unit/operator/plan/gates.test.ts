@@ -37,6 +37,7 @@ import type { ShardReport } from '../../../../src/api/shards.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
+import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
 
 const outdated = (spec: object = {}) => healthy(3, spec, (ordinal) => ({ pod: podOf(ordinal, { revision: 'old' }) }));
 const only = (ordinal: number, changes: Partial<MemberObservation>, spec: object = {}) =>
@@ -78,8 +79,19 @@ function twoShards(wanted: number, ...reports: readonly Partial<ShardReport>[]):
     lost: new Map(),
     unowned: [],
     taken: new Map(),
-    hasArchiver: false,
   });
+  return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
+}
+
+function withLostShard(): StorageClusterStatus {
+  const cluster = shardedCluster({ shards: 2 });
+  const shards = [runningShard(0, {}), lostShard(1)].map((facts, number) => ({
+    number,
+    facts,
+    plan: planOf(healthy(3)),
+    status: statusOf(healthy(3)),
+  }));
+  const plan = planSharding({ cluster, shards, removing: [], lost: new Map(), unowned: [], taken: new Map() });
   return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
 }
 
@@ -179,6 +191,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   SlotMove: twoShards(2, half(0), { ...half(8192), outgoing: { target: 0, slots: [], phase: 'copying', problem: 'no answer' } }),
   ShardRoom: twoShards(1, half(0, 2 ** 40), half(8192, 2 ** 40)),
   ShardObjects: twoShards(1, { ...half(0), objectShards: [{ number: 1, blobs: 7 }] }, half(8192)),
+  ShardRestore: withLostShard(),
   NameTaken: { ...healthy(3), children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] },
 };
 

@@ -211,22 +211,3 @@ describe('the data of all shards survives', () => {
     expect(model.nodes.groups.map(({ removed }) => removed.length)).toEqual([0, 1]);
   });
 });
-
-describe('an archive holds one shard, so the API server rejects', () => {
-  const storage = { volume: { claimName: 'archive' } };
-  const rejection = (spec: object): unknown =>
-    field(model.answer('PATCH', ORDERS, { spec }, { contentType: 'application/merge-patch+json' }).body, 'message');
-
-  test('several shards together with backups', () => {
-    model.create({ backup: { storage } });
-    expect(rejection({ shards: 2 })).toContain('shards must be 1 with backup or restoreFrom');
-  });
-
-  test('backups until the further shards are gone', async () => {
-    await ready({ shards: 2 });
-    expect(rejection({ shards: 1, backup: { storage } })).toContain('spec.backup cannot be added while further shards exist');
-    model.change({ shards: 1 });
-    await model.untilReconciled();
-    expect(rejection({ backup: { storage } })).toBeUndefined();
-  });
-});

@@ -133,7 +133,7 @@ describe('status with two shards', () => {
       return { number, facts, plan: planOf(observation), status: statusOf(observation) };
     });
     const { cluster } = own;
-    const others = { removing: [], lost: new Map(), unowned: [], taken: new Map(), hasArchiver: false };
+    const others = { removing: [], lost: new Map(), unowned: [], taken: new Map() };
     const plan = planSharding({ cluster, shards, ...others });
     return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
   }

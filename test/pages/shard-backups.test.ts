@@ -1,0 +1,13 @@
+/** Runs docs/guides/shard-backups.md on a devcluster. */
+import { test } from '@jest/globals';
+import { ShardBackupPage } from '../docs/shard-backup-page.ts';
+import { readerIn } from './world.ts';
+
+test('two shards are backed up, restored into three, replaced when they are lost, resharded and rebuilt', async () => {
+  const page = new ShardBackupPage(await readerIn('docs-shard-backups'));
+  await page.backUp();
+  await page.restoreIntoMoreShards();
+  await page.restoreLostShard();
+  await page.giveUpFirstShard();
+  await page.reshardAndRebuild();
+}, 1_200_000);
