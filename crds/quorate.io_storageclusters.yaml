@@ -2162,10 +2162,10 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: >-
                                       !(self in ['data', 'tls', 'client', 'admin', 'peer', 'acl', 'client-ca', 'etcd-client-ca',
-                                      'archive', 'ca', 'identity', 'keys', 's3', 's3-ca'])
+                                      'archive', 'ca', 'identity', 'keys', 's3', 's3-ca', 'site'])
                                     message: >-
                                       the names data, tls, client, admin, peer, acl, client-ca, etcd-client-ca, archive, ca,
-                                      identity, keys, s3, s3-ca are reserved for the operator
+                                      identity, keys, s3, s3-ca, site are reserved for the operator
                                     reason: FieldValueForbidden
                               configMap:
                                 description: A ConfigMap, as in a pod.
@@ -2251,8 +2251,8 @@ spec:
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 x-kubernetes-validations:
-                                  - rule: '!(self in [''node'', ''archiver''])'
-                                    message: the names node and archiver are reserved for the operator
+                                  - rule: '!(self in [''node'', ''archiver'', ''link''])'
+                                    message: the names node, archiver and link are reserved for the operator
                                     reason: FieldValueForbidden
                               image:
                                 description: Image of the container.
@@ -2330,10 +2330,10 @@ spec:
                                       maximum: 65535
                                       format: int32
                                       x-kubernetes-validations:
-                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381])'
+                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381, 7948])'
                                           message: >-
-                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381 are reserved for the
-                                            member
+                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381, 7948 are reserved for
+                                            the operator
                                           reason: FieldValueForbidden
                                     name:
                                       description: Name of the port.
@@ -2343,10 +2343,10 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: >-
                                             !(self in ['client', 'cluster', 'peer', 'http', 's3', 'chunk', 'etcd', 'sentinel',
-                                            'replica'])
+                                            'replica', 'link'])
                                           message: >-
-                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica are
-                                            reserved for the member
+                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica, link
+                                            are reserved for the operator
                                           reason: FieldValueForbidden
                                     protocol:
                                       description: TCP by default.
@@ -2453,8 +2453,8 @@ spec:
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                 x-kubernetes-validations:
-                                  - rule: '!(self in [''node'', ''archiver''])'
-                                    message: the names node and archiver are reserved for the operator
+                                  - rule: '!(self in [''node'', ''archiver'', ''link''])'
+                                    message: the names node, archiver and link are reserved for the operator
                                     reason: FieldValueForbidden
                               image:
                                 description: Image of the container.
@@ -2532,10 +2532,10 @@ spec:
                                       maximum: 65535
                                       format: int32
                                       x-kubernetes-validations:
-                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381])'
+                                        - rule: '!(self in [6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381, 7948])'
                                           message: >-
-                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381 are reserved for the
-                                            member
+                                            the ports 6379, 6380, 7946, 8080, 9000, 7947, 2379, 26379, 6381, 7948 are reserved for
+                                            the operator
                                           reason: FieldValueForbidden
                                     name:
                                       description: Name of the port.
@@ -2545,10 +2545,10 @@ spec:
                                       x-kubernetes-validations:
                                         - rule: >-
                                             !(self in ['client', 'cluster', 'peer', 'http', 's3', 'chunk', 'etcd', 'sentinel',
-                                            'replica'])
+                                            'replica', 'link'])
                                           message: >-
-                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica are
-                                            reserved for the member
+                                            the port names client, cluster, peer, http, s3, chunk, etcd, sentinel, replica, link
+                                            are reserved for the operator
                                           reason: FieldValueForbidden
                                     protocol:
                                       description: TCP by default.

@@ -73,6 +73,7 @@ export const CONDITION_REASONS = {
     'ChunksLost',
     'ClockSkew',
     'CertificateInvalid',
+    'InvalidUsers',
     'StateDiverged',
     'RestoreFailed',
     'ArchivingFailed',

@@ -95,6 +95,8 @@ export const PORTS = {
   sentinel: 26_379,
   replica: 6381,
 } as const;
+/** On which the links of two sites call each other. */
+export const LINK_PORT = 7948;
 /** The pattern for a name under which Sentinel clients know the cluster. */
 export const MASTER_NAME = '[A-Za-z0-9._:@/-]{1,128}';
 export const MASTER_NAMES_MAX = 16;

@@ -3,16 +3,17 @@
  * exist. The rules reject collisions with what the operator puts there.
  */
 import * as z from 'zod';
-import { PORTS } from './constants.ts';
+import { LINK_PORT, PORTS } from './constants.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 
 /** These include what only the archiver or only other settings use, so that enabling a feature never causes a collision. */
 export const OWN_VOLUMES: readonly string[] = [
   ...['data', 'tls', 'client', 'admin', 'peer', 'acl', 'client-ca', 'etcd-client-ca'],
-  ...['archive', 'ca', 'identity', 'keys', 's3', 's3-ca'],
+  ...['archive', 'ca', 'identity', 'keys', 's3', 's3-ca', 'site'],
 ];
-const OWN_CONTAINERS = ['node', 'archiver'];
+const OWN_CONTAINERS = ['node', 'archiver', 'link'];
+const OWN_PORTS = { ...PORTS, link: LINK_PORT };
 export const OWN_VARIABLE = /^(QUORATE_.*|NODE_OPTIONS|MALLOC_.*)$/;
 /** The operator doesn't set this one. */
 export const LOG_LEVEL_VARIABLE = 'QUORATE_LOG_LEVEL';
@@ -56,16 +57,16 @@ const portSchema = z.object({
     format: 'int32',
     rules: [
       forbidden(
-        `!(self in [${Object.values(PORTS).join(', ')}])`,
-        `the ports ${Object.values(PORTS).join(', ')} are reserved for the member`,
+        `!(self in [${Object.values(OWN_PORTS).join(', ')}])`,
+        `the ports ${Object.values(OWN_PORTS).join(', ')} are reserved for the operator`,
       ),
     ],
   }),
   name: field(z.string().min(1).max(15).optional(), 'Name of the port.', {
     rules: [
       forbidden(
-        `!(self in ${listOf(Object.keys(PORTS))})`,
-        `the port names ${Object.keys(PORTS).join(', ')} are reserved for the member`,
+        `!(self in ${listOf(Object.keys(OWN_PORTS))})`,
+        `the port names ${Object.keys(OWN_PORTS).join(', ')} are reserved for the operator`,
       ),
     ],
   }),
@@ -76,7 +77,7 @@ const id = (description: string) => field(z.int().min(1).max(2_147_483_647).opti
 
 const containerSchema = z.object({
   name: field(dnsLabel(), 'Name of the container.', {
-    rules: [forbidden(`!(self in ${listOf(OWN_CONTAINERS)})`, 'the names node and archiver are reserved for the operator')],
+    rules: [forbidden(`!(self in ${listOf(OWN_CONTAINERS)})`, 'the names node, archiver and link are reserved for the operator')],
   }),
   image: field(z.string().min(1).max(512), 'Image of the container.'),
   imagePullPolicy: field(z.enum(['Always', 'IfNotPresent', 'Never']).optional(), 'Pull policy of the image.'),

@@ -1,13 +1,11 @@
 /** The fields of a StorageCluster that make it one of two sites: `spec.sites` and `status.sites`. */
 import * as z from 'zod';
 import { storageSchema, timeField } from './archive-fields.ts';
+import { LINK_PORT } from './constants.ts';
 import { exposureField } from './network.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 import { SITE_ROLES, SITE_STATES } from './site-calls.ts';
-
-/** On which the links of two sites call each other. */
-export const LINK_PORT = 7948;
 
 const siteName = () =>
   z

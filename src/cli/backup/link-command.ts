@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { variableOf } from '../../api/settings.ts';
 import { LINK_PATHS, ordersRequest } from '../../api/site-calls.ts';
-import { LINK_PORT } from '../../api/site-fields.ts';
+import { LINK_PORT } from '../../api/constants.ts';
 import { KEY_CHARACTERS_MIN } from '../../backup/archive/sealed-store.ts';
 import { ArchivePeer } from '../../backup/sites/archive-peer.ts';
 import { Link } from '../../backup/sites/link.ts';

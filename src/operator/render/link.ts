@@ -1,7 +1,6 @@
 /** The link of a cluster with `spec.sites`: its Deployment, and the Service and NetworkPolicy through which the other site reaches it. */
-import { LINK_PORT } from '../../api/site-fields.ts';
 import type { Sites } from '../../api/site-fields.ts';
-import { LABEL_VALUES, LABELS, PORTS } from '../../api/storage-cluster.ts';
+import { LABEL_VALUES, LABELS, LINK_PORT, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import type { PodTemplateSpec } from '../../kubernetes/objects.ts';

@@ -371,6 +371,8 @@ function degraded({ facts, outcome, gates, archive, sites }: Snapshot, quorum: F
   if (chunksLackingCopies > 0) return worst('ChunksLackCopies', lackingText(chunksLackingCopies));
   const certificate = certificateProblem(facts.observation);
   if (certificate !== null) return worst('CertificateInvalid', certificate);
+  const invalidUsers = gates.find(({ gate }) => gate === 'ValidUsers');
+  if (invalidUsers) return worst('InvalidUsers', invalidUsers.message);
   const skewed = said((member) => skewOf(member));
   if (skewed !== '') return worst('ClockSkew', skewed);
   if (outcome.failure !== null) return worst('ReconcileFailed', outcome.failure);

@@ -142,6 +142,8 @@ describe('spec.auth.passwordSecretRef', () => {
     await untilPublished('two');
     model.call('DELETE', `${core}/secrets/vault`);
     await model.until('the report', () => gates().includes('does not exist'));
+    const degraded = expect.objectContaining({ type: 'Degraded', reason: 'InvalidUsers' });
+    expect(field(model.get(orders), 'status.conditions')).toContainEqual(degraded);
     expect([passwordIn('orders-client'), podUids()]).toEqual(['two', uids]);
     expect(listAt(model.get(`${core}/secrets/orders-client`), 'metadata', 'ownerReferences')).toEqual([]);
   });
