@@ -134,6 +134,11 @@ const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYT
 
 const specRules: readonly ValidationRule[] = [
   {
+    rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled',
+    message: 'auth.passwordSecretRef requires auth.enabled',
+    fieldPath: '.auth.passwordSecretRef',
+  },
+  {
     rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled',
     message: 'users require auth.enabled: without it, every client has all permissions',
     fieldPath: '.users',

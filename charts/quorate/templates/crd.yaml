@@ -2660,6 +2660,9 @@ spec:
                           message: a sidecar must not have the name of an init container
                           fieldPath: .sidecars
               x-kubernetes-validations:
+                - rule: '!has(self.auth.passwordSecretRef) || self.auth.enabled'
+                  message: auth.passwordSecretRef requires auth.enabled
+                  fieldPath: .auth.passwordSecretRef
                 - rule: '!has(self.users) || size(self.users) == 0 || self.auth.enabled'
                   message: 'users require auth.enabled: without it, every client has all permissions'
                   fieldPath: .users
