@@ -19,6 +19,7 @@ import { answerOf, memberNamed } from './observation.ts';
 import { gate } from './proposal.ts';
 import type { Gate } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
+import { recordedVolumeOf } from './retained-volumes.ts';
 
 export interface EmptyShardCall {
   readonly type: 'empty-shard';
@@ -120,7 +121,11 @@ function lostShard({ metadata }: StorageCluster, facts: Facts): LostShard | null
   const { identity, configuration, newestGeneration } = facts;
   const memberId = emptyMember(facts, memberName(facts.cluster, 0));
   if (identity === null || configuration === null || memberId === null || facts.observation.leader !== null) return null;
-  if (configuration.members.some(({ name }) => emptyMember(facts, name) === null)) return null;
+  // The operator first tries to bring back the volumes that it has kept (restoring.ts).
+  if (
+    configuration.members.some((listed) => emptyMember(facts, listed.name) === null || recordedVolumeOf(facts, listed) !== null)
+  )
+    return null;
   const name = `${identity.clusterId}/${newestGeneration}`;
   const words = (metadata.annotations?.[ANNOTATIONS.lostShards] ?? '').split(',').map((word) => word.trim().split('='));
   return { facts, number: shardNumber(facts.cluster), identity, memberId, name, request: words.find(([id]) => id === name)?.[1] };
