@@ -34,11 +34,14 @@ export async function seedMember(replay: Replay, to: LocalMember, cluster: NewCl
 }
 
 /** Like a new process, it knows only what is in the store. */
-export function archiverOf(cluster: LocalCluster, store = storeOf(cluster)) {
-  const archive = new Archive(store);
+export function archiverOf(cluster: LocalCluster, store = storeOf(cluster), number = 0) {
+  const whole = new Archive(store);
+  const shard = number === 0 ? undefined : { number, clusterId: 'local-test', whole };
+  const archive = shard ? whole.shardsOf(shard.clusterId) : whole;
   const parts = {
     archive,
-    members: cluster.members.map(clientOf),
+    shard,
+    members: cluster.members.filter((member) => member.shard === number).map(clientOf),
     logIntervalMs: 1000,
     clock: systemClock,
     random: systemRandom,
