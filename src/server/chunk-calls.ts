@@ -9,6 +9,7 @@ import { missingChunks } from '../backup/recovery/surviving-chunks.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { Semaphore } from '../base/semaphore.ts';
+import { storesContent } from '../member/node-config.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 
 export const NO_S3_API = 'the archive has objects, but this member has no S3 API; set spec.interfaces.s3.enabled to true';
@@ -34,7 +35,7 @@ export class ChunkCalls {
   /** The restore gives this member a new ID, which inherits these files. @throws DiskError */
   async receive({ clusterId, memberId, ...chunk }: RestoreChunkRequest, bytes: Buffer): Promise<Result<void, string>> {
     const { ports, config } = this.#node;
-    if (config.s3Port === undefined) return refuse(NO_S3_API);
+    if (!storesContent(config)) return refuse(NO_S3_API);
     return this.#inTurn(async () => {
       const folder = `${clusterId}/${memberId}`;
       if (this.#receiving?.folder !== folder) {

@@ -17,7 +17,10 @@ afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
 test('S26: the objects of two shards can be read, moved and deleted after a restore into three', async () => {
   const options = { program: buildProgram(), members: 1, interfaces: ['s3'] } as const;
-  const [source, target] = [await LocalCluster.create({ ...options, shards: 2 }), await LocalCluster.prepare({ ...options, shards: 3 })];
+  const [source, target] = [
+    await LocalCluster.create({ ...options, shards: 2 }),
+    await LocalCluster.prepare({ ...options, shards: 3 }),
+  ];
   clusters.push(source, target);
   const [first, second] = [archiverOf(source), archiverOf(source, storeOf(source), 1)];
   for (const { round } of [first, second]) await round();
