@@ -62,7 +62,8 @@ export async function main(run: Run): Promise<void> {
   const checkData = async (): Promise<void> => {
     for (const ordinal of [0, 1, 2]) {
       const read = `kubectl quorate connect --member orders-shard-0-${ordinal} orders MGET key-{0..${KEYS - 1}}`;
-      assert.deepEqual((await shell(read)).split('\n'), data);
+      // On a busy machine, port forwarding can time out.
+      assert.deepEqual((await shell(`${read} || ${read} || ${read}`)).split('\n'), data);
     }
   };
 
