@@ -182,7 +182,7 @@ export class Verifier {
     await archive.writeUnused(backup, earlier.filter(isUnused));
   }
 
-  async #backUp(requests: readonly BackupRequest[]): Promise<void> {
+  async #backUp(wanted: readonly BackupRequest[]): Promise<void> {
     const { archive, clock, random, log } = this.#parts;
     const { member, confirmed, clusterId, generation } = await this.#shipper.ship();
     const name = { id: `${confirmed.timeMs}-${random.hex(8)}`, clusterId, generation };
@@ -202,6 +202,8 @@ export class Verifier {
       await archive.discardSnapshot(name);
       throw error;
     }
+    // If only this snapshot has shown that there are other shards, they haven't been asked yet.
+    const requests = !this.ledger.isActive && replay.state.shard?.isSharded === true ? [] : wanted;
     const keys = keysOfAllInterfaces(replay.state);
     const own = { timeMs: replay.throughMs, keys, bytes: replay.backup.bytes };
     const whole = this.ledger.wholeOf(requests, own);

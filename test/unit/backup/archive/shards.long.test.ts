@@ -8,7 +8,7 @@ import { countSlots, joinRanges, SLOTS, slotsWithout } from '../../../../src/bas
 import { locatedBlobs } from '../../../../src/s3/objects/relocation.ts';
 import { rowsOf } from '../../../../src/s3/objects/records.ts';
 import { usedShards } from '../../../../src/s3/objects/locations.ts';
-import { CLUSTER_ID, keysIn, ShardedArchive } from './sharded-archive.ts';
+import { CLUSTER_ID, KEYS, keysIn, ShardedArchive } from './sharded-archive.ts';
 
 const LOW = [{ first: 0, last: 5000 }];
 const HIGH = [{ first: 9000, last: 16_383 }];
@@ -269,3 +269,13 @@ test.each([1, 2])(
     expect(Math.min(...epochs)).toBeGreaterThan(Math.max(...cluster.claimsOf(cluster.shards).map(({ epoch }) => epoch)));
   },
 );
+
+test('a Backup that is requested before the first one of a sharded cluster covers all shards', async () => {
+  const cluster = await threeShards();
+  cluster.write();
+  cluster.files.clear();
+  for (const shard of cluster.shards) shard.archiver = shard.startArchiver();
+  for (let round = 0; round < 3; round += 1) await cluster.archive('early');
+  const backups = cluster.shard(0).archiver.archive.timelines.flatMap((timeline) => timeline.backups);
+  expect(backups.filter(({ requests }) => requests.length > 0).map(({ whole }) => whole?.keys)).toEqual([KEYS.length]);
+});
