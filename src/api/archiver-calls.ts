@@ -30,6 +30,7 @@ const checkRequest = restorePointSchema.extend({
   id: z.string().max(64),
   /** Of the cluster that would get the data. */
   shards: z.int().min(1).max(SHARDS_MAX),
+  ownClusterId: clusterId().optional(),
   /** A real restore will follow, so no file may expire, even after the check. */
   keepsFiles: z.boolean().optional(),
 });
@@ -45,6 +46,8 @@ const checkResult = z.object({
   /** The backup that the restore starts from. */
   backupId: objectName().optional(),
   restoredTime: z.iso.datetime().optional(),
+  /** Whether the archive of `ownClusterId` has had several shards. */
+  hasShards: z.boolean().optional(),
   keys: count,
   /** These three are those of the largest shard. */
   dataBytes: count,

@@ -59,7 +59,7 @@ export const restoreInPlaceStatusField = field(
       point: field(restorePointSchema, 'What is restored.'),
       finalBackup: field(z.string().max(253).optional(), 'Name of the backup with the data from before the restore.'),
       finalBackupUid: field(z.string().max(64).optional(), 'Identifies the request for that backup.'),
-      clusterId: field(clusterId().optional(), 'ID of the cluster, which it keeps.'),
+      clusterId: field(clusterId().optional(), 'ID of the restored cluster. It only changes if there have been several shards.'),
       generation: field(z.int().min(2).optional(), 'Number of the generation that the restore starts.', { format: 'int64' }),
     })
     .optional(),

@@ -74,6 +74,19 @@ export class ShardBackupPage {
     expect(await this.#count('third')).toBe(KEYS);
   }
 
+  /** Continues `backUp`. The drill then shows what a rebuild would get. */
+  async restoreInPlace(): Promise<void> {
+    const confirm = await this.#ask(`kubectl get stc orders -o jsonpath='{.metadata.uid}/{.status.generation.number}'`);
+    await this.#setAll('last');
+    await this.#ask(`kubectl quorate restore-in-place orders --backup before-migration --confirm ${confirm.trim()}`);
+    expect(await this.#count('first')).toBe(KEYS);
+    await this.#ask('kubectl quorate connect orders SET one more');
+    await this.#archived();
+    await this.#ask(`kubectl patch stc orders --type=merge -p '{"spec":{"backup":{"drill":{"schedule":"@yearly"}}}}'`);
+    await this.#ask(`kubectl wait stc/orders --for=jsonpath='{.status.restoreDrill.result}' --timeout=5m`);
+    expect(field(await this.#reader.stc(), 'status.restoreDrill')).toMatchObject({ result: 'Passed', keys: KEYS + 1 });
+  }
+
   #ask(command: string): Promise<string> {
     return this.#reader.shell.ask(command);
   }

@@ -11,3 +11,9 @@ test('two shards are backed up, restored into three, replaced when they are lost
   await page.giveUpFirstShard();
   await page.reshardAndRebuild();
 }, 1_200_000);
+
+test('two shards are restored in place, and pass a drill', async () => {
+  const page = new ShardBackupPage(await readerIn('docs-shard-restore'));
+  await page.backUp();
+  await page.restoreInPlace();
+}, 1_200_000);

@@ -3454,7 +3454,7 @@ spec:
                       type: string
                       maxLength: 64
                     clusterId:
-                      description: ID of the cluster, which it keeps.
+                      description: ID of the restored cluster. It only changes if there have been several shards.
                       type: string
                       minLength: 1
                       maxLength: 63

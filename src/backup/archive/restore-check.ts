@@ -104,6 +104,7 @@ async function restoreStates(
     clusterId: cut.backup.clusterId,
     backupId: cut.backup.id,
     restoredTime: timeText(cut.timeMs),
+    hasShards: request.ownClusterId && (await archive.readSummaries(request.ownClusterId)).length > 0,
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     dataBytes: largest(({ dataBytes }) => dataBytes),
     objects: largest(({ objects }) => objects),

@@ -6,11 +6,13 @@ import type { ArchiverReport, CheckResult } from '../../api/archiver-calls.ts';
 import { interfacesOf } from '../../api/interfaces.ts';
 import { confirmationOf, isUnderWay, restorePointSchema } from '../../api/restore-fields.ts';
 import type { RestoreInPlace, RestoreInPlaceStatus, RestorePoint } from '../../api/restore-fields.ts';
-import { dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
+import { conditionOf, dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { parseClusterId } from '../../base/ids.ts';
 import type { Result } from '../../base/result.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { hashOf } from '../render/applied.ts';
+import { hasShards } from '../render/shards.ts';
 import { truncate } from '../status/text.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
@@ -75,7 +77,9 @@ function obstacleOf({ metadata, spec, status }: StorageCluster, { confirm }: Res
 }
 
 function whileRestoring({ spec, status }: StorageCluster, restore: RestoreInPlaceStatus, nowMs: number): RestoreInPlaceStatus {
-  if (status?.restore?.state === 'Completed') return withState(restore, 'Completed', null, nowMs);
+  // `status.restore` only covers shard 0.
+  const isServing = conditionOf(status?.conditions ?? [], 'QuorumAvailable')?.status === 'True';
+  if (status?.restore?.state === 'Completed' && isServing) return withState(restore, 'Completed', null, nowMs);
   const request = spec.restoreInPlace;
   const isCorrected =
     status?.restore?.state === 'Failing' && request?.confirm === restore.confirm && requestIdOf(request) !== restore.request;
@@ -128,15 +132,20 @@ function misfitOf({ spec }: StorageCluster, { dataBytes = 0, objects = 0, conten
 }
 
 function deleting(
-  { status }: StorageCluster,
+  cluster: StorageCluster,
   restore: RestoreInPlaceStatus,
   check: CheckResult,
   nowMs: number,
 ): RestoreInPlaceStatus {
   // By the time of the restore, a name could stand for a newer backup.
   const point = { ...restore.point, clusterId: check.clusterId, backup: restore.point.backup && check.backupId };
-  const generation = (status?.generation?.number ?? 1) + 1;
-  return withState({ ...restore, point, clusterId: status?.clusterId, generation }, 'Deleting', 'stopping the members', nowMs);
+  const generation = (cluster.status?.generation?.number ?? 1) + 1;
+  // Within one cluster ID, the archive orders the owners of a slot by epochs, and a restore starts these over.
+  const isNewCluster = check.hasShards === true || hasShards(cluster);
+  const clusterId = isNewCluster
+    ? (parseClusterId(hashOf([cluster.metadata.uid, generation])) ?? undefined)
+    : cluster.status?.clusterId;
+  return withState({ ...restore, point, clusterId, generation }, 'Deleting', 'stopping the members', nowMs);
 }
 
 /** A freeze is on the member's volume. So it is also removed if the volume was adopted, or status was erased. */

@@ -16,7 +16,13 @@ export function standingRequests({ spec, status = {} }: StorageCluster, nowMs: n
   const { restoreInPlace: restore, restoreDrill, backup } = status;
   if (restore && ['Checking', 'Frozen', 'Deleting'].includes(restore.state)) {
     const { finalBackupUid: uid, finalBackup: name = '' } = restore;
-    const check: CheckRequest = { id: restore.request, ...restore.point, shards: spec.shards, keepsFiles: true };
+    const check: CheckRequest = {
+      id: restore.request,
+      ...restore.point,
+      shards: spec.shards,
+      ownClusterId: status.clusterId,
+      keepsFiles: true,
+    };
     return { check, ...(restore.state === 'Frozen' && uid !== undefined && { finalBackup: { uid, name } }) };
   }
   const id = spec.backup?.drill && backup?.lastBackupTime !== undefined ? restoreDrill?.nextTime : undefined;

@@ -139,6 +139,24 @@ describe('status', () => {
   });
 });
 
+describe('restore-in-place', () => {
+  const backup = { storage: { volume: { claimName: 'archive' } } };
+  const status = { generation: { number: 2, id: '0'.repeat(16) } };
+
+  test.each([
+    [{ backup }, ['--latest'], '--confirm uid-1/2'],
+    [{ backup }, ['--latest', '--confirm=uid-1/1'], '--confirm is not meant'],
+    [{ backup }, ['--confirm=uid-1/2'], '--time, --backup or --latest'],
+    [{ backup }, ['--time=yesterday', '--confirm=uid-1/2'], '--time'],
+    [{}, ['--latest', '--confirm=uid-1/2'], 'spec.backup'],
+  ])('changes nothing without a target, an archive and the current confirmation (case %#)', async (spec, words, message) => {
+    putCluster('orders', spec, status);
+    const { code, err } = await run(['restore-in-place', 'orders', ...words]);
+    expect([code === 0, err]).toEqual([false, expect.stringContaining(message)]);
+    expect(server.requests.every(({ method }) => method === 'GET')).toBe(true);
+  });
+});
+
 describe('restart', () => {
   test('changes the pod template and leaves the restart to the operator', async () => {
     putCluster('orders', { podTemplate: { metadata: { annotations: { mine: 'stays' } } } });

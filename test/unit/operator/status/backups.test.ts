@@ -10,7 +10,7 @@ import type { Backup, ScheduledBackup } from '../../../../src/kubernetes/objects
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { ReconcileCounters } from '../../../../src/operator/reconcile-counters.ts';
 import { ARCHIVER_SILENT_MS_MAX } from '../../../../src/operator/status/archive.ts';
-import { backupStatusOf, planSchedule } from '../../../../src/operator/status/backups.ts';
+import { awaitsRetention, backupStatusOf, planSchedule } from '../../../../src/operator/status/backups.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
@@ -143,6 +143,20 @@ test.each([
   ['Completed', 'Expired', reporting({ backups: [] }), 'ours', HOUR_MS],
 ] as const)('a Backup that is %s becomes %s (case %#)', (before, after, answer, clusterId, laterMs) => {
   expect(backupStatusOf(backupOf('manual', before), clusterId, answer, NOW_MS + laterMs).phase).toBe(after);
+});
+
+test.each([
+  [true, true, 'Ready'],
+  [true, false, 'Reconciling'],
+  [undefined, true, 'Reconciling'],
+  [true, undefined, 'Stalled'],
+  [undefined, undefined, 'Ready'],
+] as const)('a Backup with keep: %s that the archive reports as kept: %s is %s', (keep, kept, type) => {
+  const running = backupOf('manual', 'Running');
+  const backup = { ...running, spec: { ...running.spec, keep } };
+  const status = backupStatusOf(backup, 'ours', reporting({ backups: [{ uid: 'manual', kept }] }), NOW_MS);
+  expect(status.conditions?.find((condition) => condition.status === 'True')?.type).toBe(type);
+  expect(awaitsRetention({ ...backup, status })).toBe(type === 'Reconciling');
 });
 
 describe('a ScheduledBackup', () => {
