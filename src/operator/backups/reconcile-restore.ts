@@ -93,12 +93,10 @@ async function record(
   return true;
 }
 
-function announce({ events }: ReconcileContext, cluster: StorageCluster, restore: RestoreInPlaceStatus): void {
-  const note =
-    restore.state === 'Completed' ? 'The restore in place has completed.' : `${restore.state}: ${restore.message ?? ''}`;
-  const [type, reason] =
-    restore.state === 'Refused' ? (['Warning', 'RestoreRefused'] as const) : (['Normal', 'RestoringInPlace'] as const);
-  events.event(eventSubject(cluster), { type, reason, action: 'RestoreInPlace', note });
+function announce({ events }: ReconcileContext, cluster: StorageCluster, { state, message }: RestoreInPlaceStatus): void {
+  const [subject, note] = [eventSubject(cluster), `${state}: ${message ?? 'the cluster has the restored data'}`];
+  if (state === 'Refused') events.event(subject, { type: 'Warning', reason: 'RestoreRefused', action: 'Restore', note });
+  else events.event(subject, { type: 'Normal', reason: 'RestoringInPlace', action: 'Restore', note });
 }
 
 async function frozenTermsOf(
