@@ -52,7 +52,7 @@ export class Archiver {
     const shipping = this.#repeat('ship', () => this.#shipper.ship(), signal);
     await Promise.all([
       shipping.then(() => this.#attempt('ship', () => this.#shipper.ship(true))),
-      this.#repeat('verify', () => this.#verify().finally(() => this.#check()), signal),
+      this.#repeat('verify', () => this.#verifyAndCheck(), signal),
       this.#repeat('scrub', () => this.#scrubber.step(), signal),
     ]);
     const { leader } = this.#shipper;
@@ -113,12 +113,17 @@ export class Archiver {
     return `nothing after ${verifiedTime} was archived and verified${shard === null ? '' : ` for shard ${shard}`}`;
   }
 
-  /** It follows the backup that ends a gap, but needs no leader. The archiver of shard 0 checks all shards. */
-  async #check(): Promise<void> {
-    if (!this.#checker.isDue || this.#parts.shard) return;
-    // There is only memory for one copy of the data.
-    this.#verifier.dropState();
-    await this.#checker.start();
+  /** A check follows the backup that ends a gap, but needs no leader. The archiver of shard 0 checks all shards. */
+  async #verifyAndCheck(): Promise<void> {
+    try {
+      await this.#verify();
+    } finally {
+      if (this.#checker.isDue && !this.#parts.shard) {
+        // There is only memory for one copy of the data.
+        this.#verifier.dropState();
+        await this.#checker.start();
+      }
+    }
   }
 
   async #verify(): Promise<void> {

@@ -56,7 +56,7 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, variablesFor) => {
     expect(server.issued).toEqual(['KEY1']);
     writeFileSync(tokenFile(), (server.token = 'second-token'));
     aheadMs = 56 * 60_000;
-    await eventually('new credentials are used', async () => (await store.list()) && server.used.at(-1) === 'KEY2');
+    await eventually('new credentials are used', () => store.list().then(() => server.used.at(-1) === 'KEY2'));
   });
 
   test('if the renewal fails, the credentials last until they expire; then the error names the fields', async () => {
