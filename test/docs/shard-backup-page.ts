@@ -112,7 +112,7 @@ export class ShardBackupPage {
   async #archived(): Promise<void> {
     const now = new Date().toISOString();
     const latest = async (): Promise<unknown> => field(await this.#reader.stc(), 'status.backup.latestRecoverableTime');
-    await eventually(`${now} is recoverable`, async () => String((await latest()) ?? '') > now, WAIT_MS);
+    await eventually(`${now} is recoverable`, async () => Date.parse(String(await latest())) > Date.parse(now), WAIT_MS);
   }
 
   /** Destroys the volume of the shard. Returns what `explain` says then. */

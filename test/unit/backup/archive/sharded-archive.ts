@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { pino } from 'pino';
 import { ADMIN_PATHS } from '../../../../src/api/admin-calls.ts';
-import type { LogPage, RestoreRequest } from '../../../../src/api/admin-calls.ts';
+import type { LogPage } from '../../../../src/api/admin-calls.ts';
 import { Archive } from '../../../../src/backup/archive/archive.ts';
 import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
@@ -273,7 +273,7 @@ export class ShardedArchive {
       restoreChunk: async ({ blob }: Chunk) => void blobs.push(blob),
       restoreState: async ({ offset }, bytes) => void upload.add(offset, bytes),
       async post(path, body) {
-        const state = path === ADMIN_PATHS.restore ? upload.finish(body as RestoreRequest) : null;
+        const state = path === ADMIN_PATHS.restore ? upload.finish(body) : null;
         if (state?.ok === false) throw new Error(state.reason);
         if (state) states.push(state.value);
       },

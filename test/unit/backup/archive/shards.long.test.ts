@@ -33,7 +33,7 @@ function windowOf(cluster: ShardedArchive) {
 async function expectTrueWindow(cluster: ShardedArchive, times: readonly number[]): Promise<void> {
   const window = windowOf(cluster);
   for (const timeMs of times) {
-    const keys = await wholeKeys(cluster, { timeMs }).catch((error: Error) => (window.has(timeMs) ? error.message : null));
+    const keys = await wholeKeys(cluster, { timeMs }).catch((error: unknown) => (window.has(timeMs) ? String(error) : null));
     expect({ timeMs, keys }).toEqual({ timeMs, keys: window.has(timeMs) ? cluster.keysAt(timeMs) : null });
   }
 }
