@@ -279,3 +279,16 @@ test('a Backup that is requested before the first one of a sharded cluster cover
   const backups = cluster.shard(0).archiver.archive.timelines.flatMap((timeline) => timeline.backups);
   expect(backups.filter(({ requests }) => requests.length > 0).map(({ whole }) => whole?.keys)).toEqual([KEYS.length]);
 });
+
+test('sealed slots are not recoverable from their source while a new shard may already serve them', async () => {
+  const cluster = await threeShards();
+  await cluster.add(3);
+  await cluster.archive();
+  for (const step of cluster.move(1, 3, PART_OF_BOTH)) if (step === 'decided') break;
+  const timeMs = cluster.nowMs;
+  cluster.nowMs += 10;
+  for (const number of [2, 1, 0]) await cluster.shard(number).archive();
+  await expect(wholeKeys(cluster, { timeMs })).rejects.toThrow('shard 3 does not cover');
+  await cluster.archive();
+  expect(await wholeKeys(cluster, { timeMs })).toEqual(cluster.keysAt(timeMs));
+});
