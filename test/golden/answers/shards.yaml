@@ -178,6 +178,7 @@
                 .: {}
                 f:disrupted: {}
                 f:moves: {}
+                f:restores: {}
                 f:shards: {}
                 f:slotsLeft: {}
                 f:slotsMax: {}
@@ -239,6 +240,21 @@
             slots: 8192
             source: 0
             target: 1
+        restores:
+          - clusterId: old
+            memberId: 00000000000000aa
+            newClusterId: new
+            shard: 1
+            shards: 2
+            time: <time>
+          - alsoLost:
+              - 3
+            clusterId: old
+            generation: 2
+            memberId: 00000000000000ab
+            newClusterId: new
+            owners: 0-9:0@1
+            shard: 2
         shards: 2
         slotsLeft: 8192
         slotsMax: 16384
@@ -248,61 +264,11 @@
   step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   warnings: []
 - body:
-    apiVersion: v1
-    code: 422
-    details:
-      causes:
-        - field: spec.backup
-          message: >-
-            Forbidden: spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is
-            Ready
-          reason: FieldValueForbidden
-        - field: spec.shards
-          message: 'Forbidden: shards must be 1 with backup or restoreFrom: an archive holds only the keys of one shard'
-          reason: FieldValueForbidden
-      group: quorate.io
-      kind: StorageCluster
-      name: orders
-    kind: Status
-    message: >-
-      StorageCluster.quorate.io "orders" is invalid: [spec.backup: Forbidden: spec.backup cannot be added while further shards
-      exist; set spec.shards to 1 and wait until the cluster is Ready, spec.shards: Forbidden: shards must be 1 with backup or
-      restoreFrom: an archive holds only the keys of one shard]
-    metadata: {}
-    reason: Invalid
-    status: Failure
-  code: 422
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
-  warnings: []
-- body:
-    apiVersion: v1
-    code: 422
-    details:
-      causes:
-        - field: spec.backup
-          message: >-
-            Forbidden: spec.backup cannot be added while further shards exist; set spec.shards to 1 and wait until the cluster is
-            Ready
-          reason: FieldValueForbidden
-      group: quorate.io
-      kind: StorageCluster
-      name: orders
-    kind: Status
-    message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.backup: Forbidden: spec.backup cannot be added while further shards
-      exist; set spec.shards to 1 and wait until the cluster is Ready
-    metadata: {}
-    reason: Invalid
-    status: Failure
-  code: 422
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
-  warnings: []
-- body:
     apiVersion: quorate.io/v1alpha1
     kind: StorageCluster
     metadata:
       creationTimestamp: <time>
-      generation: 1
+      generation: 2
       managedFields:
         - apiVersion: quorate.io/v1alpha1
           fieldsType: FieldsV1
@@ -362,10 +328,28 @@
         - apiVersion: quorate.io/v1alpha1
           fieldsType: FieldsV1
           fieldsV1:
+            f:spec:
+              f:backup:
+                .: {}
+                f:logIntervalSeconds: {}
+                f:recoveryWindow: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+          manager: kubectl-patch
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
             f:status:
               f:crossSlotWarning: {}
               f:sharding:
                 .: {}
+                f:disrupted: {}
+                f:moves: {}
+                f:restores: {}
                 f:shards: {}
                 f:slotsLeft: {}
                 f:slotsMax: {}
@@ -381,6 +365,12 @@
     spec:
       auth:
         enabled: true
+      backup:
+        logIntervalSeconds: 10
+        recoveryWindow: 7d
+        storage:
+          volume:
+            claimName: archive
       disruptionsMax: 2
       hibernate: false
       imagePullPolicy: IfNotPresent
@@ -419,20 +409,43 @@
       crossSlotWarning: keys in different slots
       observedGeneration: 0
       sharding:
+        disrupted:
+          - 1
+        moves:
+          - phase: copying
+            problem: no answer
+            slots: 8192
+            source: 0
+            target: 1
+        restores:
+          - clusterId: old
+            memberId: 00000000000000aa
+            newClusterId: new
+            shard: 1
+            shards: 2
+            time: <time>
+          - alsoLost:
+              - 3
+            clusterId: old
+            generation: 2
+            memberId: 00000000000000ab
+            newClusterId: new
+            owners: 0-9:0@1
+            shard: 2
         shards: 2
         slotsLeft: 8192
         slotsMax: 16384
         slotsMin: 0
       slots: 8192
   code: 200
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
   warnings: []
 - body:
     apiVersion: quorate.io/v1alpha1
     kind: StorageCluster
     metadata:
       creationTimestamp: <time>
-      generation: 1
+      generation: 3
       managedFields:
         - apiVersion: quorate.io/v1alpha1
           fieldsType: FieldsV1
@@ -492,8 +505,41 @@
         - apiVersion: quorate.io/v1alpha1
           fieldsType: FieldsV1
           fieldsV1:
+            f:spec:
+              f:backup:
+                .: {}
+                f:logIntervalSeconds: {}
+                f:recoveryWindow: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+              f:restoreFrom:
+                .: {}
+                f:backup: {}
+                f:cluster: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+          manager: kubectl-patch
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
             f:status:
               f:crossSlotWarning: {}
+              f:sharding:
+                .: {}
+                f:disrupted: {}
+                f:moves: {}
+                f:restores: {}
+                f:shards: {}
+                f:slotsLeft: {}
+                f:slotsMax: {}
+                f:slotsMin: {}
               f:slots: {}
           manager: quorate-operator
           operation: Update
@@ -505,6 +551,12 @@
     spec:
       auth:
         enabled: true
+      backup:
+        logIntervalSeconds: 10
+        recoveryWindow: 7d
+        storage:
+          volume:
+            claimName: archive
       disruptionsMax: 2
       hibernate: false
       imagePullPolicy: IfNotPresent
@@ -522,6 +574,361 @@
       replicas: 3
       replication:
         protocol: Raft
+      restoreFrom:
+        backup: nightly
+        cluster: old
+        storage:
+          volume:
+            claimName: archive
+      shards: 2
+      storage:
+        retention:
+          whenDeleted: Retain
+          whenScaled: Retain
+        size: 10Gi
+      tls:
+        caOverlapSeconds: 3600
+        clients: AcceptBoth
+        http: Require
+        members: Require
+      update:
+        canary:
+          deadlineSeconds: 600
+          steadySeconds: 10
+        strategy: Rolling
+      version: 0.1.0
+    status:
+      crossSlotWarning: keys in different slots
+      observedGeneration: 0
+      sharding:
+        disrupted:
+          - 1
+        moves:
+          - phase: copying
+            problem: no answer
+            slots: 8192
+            source: 0
+            target: 1
+        restores:
+          - clusterId: old
+            memberId: 00000000000000aa
+            newClusterId: new
+            shard: 1
+            shards: 2
+            time: <time>
+          - alsoLost:
+              - 3
+            clusterId: old
+            generation: 2
+            memberId: 00000000000000ab
+            newClusterId: new
+            owners: 0-9:0@1
+            shard: 2
+        shards: 2
+        slotsLeft: 8192
+        slotsMax: 16384
+        slotsMin: 0
+      slots: 8192
+  code: 200
+  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
+  warnings: []
+- body:
+    apiVersion: quorate.io/v1alpha1
+    kind: StorageCluster
+    metadata:
+      creationTimestamp: <time>
+      generation: 3
+      managedFields:
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              .: {}
+              f:auth:
+                .: {}
+                f:enabled: {}
+              f:disruptionsMax: {}
+              f:hibernate: {}
+              f:imagePullPolicy: {}
+              f:limits: {}
+              f:paused: {}
+              f:podTemplate:
+                .: {}
+                f:metadata: {}
+                f:spec:
+                  .: {}
+                  f:resources:
+                    .: {}
+                    f:limits:
+                      .: {}
+                      f:memory: {}
+                    f:requests:
+                      .: {}
+                      f:cpu: {}
+                  f:terminationGracePeriodSeconds: {}
+              f:replicas: {}
+              f:replication:
+                .: {}
+                f:protocol: {}
+              f:shards: {}
+              f:storage:
+                .: {}
+                f:retention:
+                  .: {}
+                  f:whenDeleted: {}
+                  f:whenScaled: {}
+                f:size: {}
+              f:tls:
+                .: {}
+                f:caOverlapSeconds: {}
+                f:clients: {}
+                f:http: {}
+                f:members: {}
+              f:update:
+                .: {}
+                f:canary:
+                  .: {}
+                  f:deadlineSeconds: {}
+                  f:steadySeconds: {}
+                f:strategy: {}
+              f:version: {}
+          manager: kubectl-create
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:backup:
+                .: {}
+                f:logIntervalSeconds: {}
+                f:recoveryWindow: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+              f:restoreFrom:
+                .: {}
+                f:backup: {}
+                f:cluster: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+          manager: kubectl-patch
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:status:
+              f:crossSlotWarning: {}
+              f:sharding:
+                .: {}
+                f:shards: {}
+                f:slotsLeft: {}
+                f:slotsMax: {}
+                f:slotsMin: {}
+              f:slots: {}
+          manager: quorate-operator
+          operation: Update
+          subresource: status
+      name: orders
+      namespace: golden-shards
+      resourceVersion: <version>
+      uid: <uid 1>
+    spec:
+      auth:
+        enabled: true
+      backup:
+        logIntervalSeconds: 10
+        recoveryWindow: 7d
+        storage:
+          volume:
+            claimName: archive
+      disruptionsMax: 2
+      hibernate: false
+      imagePullPolicy: IfNotPresent
+      limits: {}
+      paused: false
+      podTemplate:
+        metadata: {}
+        spec:
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 100m
+          terminationGracePeriodSeconds: 30
+      replicas: 3
+      replication:
+        protocol: Raft
+      restoreFrom:
+        backup: nightly
+        cluster: old
+        storage:
+          volume:
+            claimName: archive
+      shards: 2
+      storage:
+        retention:
+          whenDeleted: Retain
+          whenScaled: Retain
+        size: 10Gi
+      tls:
+        caOverlapSeconds: 3600
+        clients: AcceptBoth
+        http: Require
+        members: Require
+      update:
+        canary:
+          deadlineSeconds: 600
+          steadySeconds: 10
+        strategy: Rolling
+      version: 0.1.0
+    status:
+      crossSlotWarning: keys in different slots
+      observedGeneration: 0
+      sharding:
+        shards: 2
+        slotsLeft: 8192
+        slotsMax: 16384
+        slotsMin: 0
+      slots: 8192
+  code: 200
+  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  warnings: []
+- body:
+    apiVersion: quorate.io/v1alpha1
+    kind: StorageCluster
+    metadata:
+      creationTimestamp: <time>
+      generation: 3
+      managedFields:
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              .: {}
+              f:auth:
+                .: {}
+                f:enabled: {}
+              f:disruptionsMax: {}
+              f:hibernate: {}
+              f:imagePullPolicy: {}
+              f:limits: {}
+              f:paused: {}
+              f:podTemplate:
+                .: {}
+                f:metadata: {}
+                f:spec:
+                  .: {}
+                  f:resources:
+                    .: {}
+                    f:limits:
+                      .: {}
+                      f:memory: {}
+                    f:requests:
+                      .: {}
+                      f:cpu: {}
+                  f:terminationGracePeriodSeconds: {}
+              f:replicas: {}
+              f:replication:
+                .: {}
+                f:protocol: {}
+              f:shards: {}
+              f:storage:
+                .: {}
+                f:retention:
+                  .: {}
+                  f:whenDeleted: {}
+                  f:whenScaled: {}
+                f:size: {}
+              f:tls:
+                .: {}
+                f:caOverlapSeconds: {}
+                f:clients: {}
+                f:http: {}
+                f:members: {}
+              f:update:
+                .: {}
+                f:canary:
+                  .: {}
+                  f:deadlineSeconds: {}
+                  f:steadySeconds: {}
+                f:strategy: {}
+              f:version: {}
+          manager: kubectl-create
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:spec:
+              f:backup:
+                .: {}
+                f:logIntervalSeconds: {}
+                f:recoveryWindow: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+              f:restoreFrom:
+                .: {}
+                f:backup: {}
+                f:cluster: {}
+                f:storage:
+                  .: {}
+                  f:volume:
+                    .: {}
+                    f:claimName: {}
+          manager: kubectl-patch
+          operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:status:
+              f:crossSlotWarning: {}
+              f:slots: {}
+          manager: quorate-operator
+          operation: Update
+          subresource: status
+      name: orders
+      namespace: golden-shards
+      resourceVersion: <version>
+      uid: <uid 1>
+    spec:
+      auth:
+        enabled: true
+      backup:
+        logIntervalSeconds: 10
+        recoveryWindow: 7d
+        storage:
+          volume:
+            claimName: archive
+      disruptionsMax: 2
+      hibernate: false
+      imagePullPolicy: IfNotPresent
+      limits: {}
+      paused: false
+      podTemplate:
+        metadata: {}
+        spec:
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 100m
+          terminationGracePeriodSeconds: 30
+      replicas: 3
+      replication:
+        protocol: Raft
+      restoreFrom:
+        backup: nightly
+        cluster: old
+        storage:
+          volume:
+            claimName: archive
       shards: 2
       storage:
         retention:

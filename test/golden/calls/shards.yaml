@@ -19,16 +19,27 @@
         slotsLeft: 8192
         moves: [{ source: 0, target: 1, slots: 8192, phase: copying, problem: no answer }]
         disrupted: [1]
-# Backups are rejected, both with several shards and while the status still has them.
+        restores:
+          - { shard: 1, memberId: 00000000000000aa, newClusterId: new, clusterId: old, shards: 2, time: '2020-01-01T00:00:00Z' }
+          - {
+              shard: 2,
+              memberId: 00000000000000ab,
+              newClusterId: new,
+              clusterId: old,
+              generation: 2,
+              owners: '0-9:0@1',
+              alsoLost: [3],
+            }
+# Backups and restores work with several shards.
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
   as: merge
-  body: { spec: { backup: &backup { storage: { volume: { claimName: archive } } } } }
+  body: { spec: { backup: { storage: &storage { volume: { claimName: archive } } } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
   as: merge
-  body: { spec: { shards: 1, backup: *backup } }
+  body: { spec: { restoreFrom: { storage: *storage, cluster: old, backup: nightly } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { sharding: { moves: null, disrupted: null } } }
+  body: { status: { sharding: { moves: null, disrupted: null, restores: null } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
   body: { status: { sharding: null } }

@@ -272,7 +272,14 @@ test('a member without the S3 API also rejects objects that are too small to hav
   const { parts, round } = archiverOf(small);
   await round();
   const { first, ids } = await emptyCluster({ interfaces: [] });
-  const restorer = new Restorer({ ...parts, target: {}, member: clientOf(first), cluster: ids, skipsDamaged: false });
+  const restorer = new Restorer({
+    ...parts,
+    shard: undefined,
+    target: {},
+    member: clientOf(first),
+    cluster: ids,
+    skipsDamaged: false,
+  });
   await restorer.run(AbortSignal.abort());
   // Waiting wouldn't help, so the first attempt is reported.
   expect(restorer.report().problem).toContain('spec.interfaces.s3');
