@@ -135,9 +135,9 @@ export abstract class Executor {
   /** No element may go to a blocked client of the other site. */
   #changeRole({ text, payload }: PrimarySiteOperation): Reply {
     const { keyspace } = this;
-    const wasPrimary = !keyspace.isStandby;
+    const wasStandby: boolean = keyspace.isStandby;
     keyspace.primarySite = primarySiteFrom(text);
-    if (!wasPrimary || keyspace.isStandby) for (const waiter of [...keyspace.waiters.all()]) this.#serve(waiter, ROLE_CHANGED);
+    if (wasStandby || keyspace.isStandby) for (const waiter of [...keyspace.waiters.all()]) this.#serve(waiter, ROLE_CHANGED);
     return payload.length === 0 ? OK : this.#runEntered({ type: 'space', space: 'etcd', payload });
   }
 

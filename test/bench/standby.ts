@@ -75,9 +75,10 @@ export async function main(run: Run): Promise<void> {
   const watch = async (): Promise<void> => {
     // The first reads would find the last write of the previous round.
     await sleep(ROUND_MS / 5);
-    for (const endMs = performance.now() + ROUND_MS * 0.7; performance.now() < endMs; await sleep(37)) {
+    for (const endMs = performance.now() + ROUND_MS * 0.7; performance.now() < endMs;) {
       const sentMs = Number(await standby.get('sent'));
       lags.push(performance.now() - sentMs);
+      await sleep(37);
     }
   };
 

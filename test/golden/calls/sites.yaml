@@ -16,7 +16,8 @@
 - { PATCH: *cluster, as: merge, body: { spec: { sites: { peer: { address: east.example.com } } } } }
 - PATCH: *cluster
   as: merge
-  body: { spec: { sites: { peer: { address: null, archive: { cluster: orders, storage: { volume: { claimName: archive } } } } } } }
+  body:
+    { spec: { sites: { peer: { address: null, archive: { cluster: orders, storage: { volume: { claimName: archive } } } } } } }
 - PATCH: &status /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
   body:
@@ -35,7 +36,16 @@
   as: merge
   body:
     status:
-      sites: { role: null, message: null, lagSeconds: null, lagBytes: null, completeThrough: null, lostAfter: null, confirmation: null }
+      sites:
+        {
+          role: null,
+          message: null,
+          lagSeconds: null,
+          lagBytes: null,
+          completeThrough: null,
+          lostAfter: null,
+          confirmation: null,
+        }
 - PATCH: /api/v1/namespaces/$ns/services/orders-link?fieldManager=quorate-operator&force=true
   as: apply
   body:

@@ -11,5 +11,9 @@ beforeAll(() => installOperator(), 300_000);
 test('a switchover, a promotion, and the return of the old primary', async () => {
   await kubectl('delete', 'namespace', 'east', 'west', '--ignore-not-found', '--wait=true');
   const { reader, leave } = await readerHome(buildProgram(), present(process.env['KUBECONFIG'], 'KUBECONFIG names the cluster'));
-  await readStandby(reader).finally(leave);
+  try {
+    await readStandby(reader);
+  } finally {
+    await leave();
+  }
 }, 900_000);
