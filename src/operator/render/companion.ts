@@ -10,7 +10,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
-import { extendedLikeMembers } from './extensions.ts';
+import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, SECRET_KEYS, secretName } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
@@ -94,7 +94,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     ...identityEnvironment(storage),
   };
   return {
-    serviceAccountName: storage.serviceAccountName ?? pod.serviceAccountName,
+    ...serviceAccountFields(storage.serviceAccountName ?? pod.serviceAccountName),
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext,

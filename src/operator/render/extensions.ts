@@ -19,6 +19,11 @@ type Extensions = Partial<
 
 const nameOf = (item: unknown): string => stringAt(item, 'name') ?? '';
 
+/** The API server copies the name into the deprecated alias, and back. So only an owner of both fields can remove it again. */
+export function serviceAccountFields(name: string | undefined): JsonObject {
+  return name === undefined ? {} : { serviceAccountName: name, serviceAccount: name };
+}
+
 export function extendedMemberPod(pod: JsonObject, spec: PodTemplate['spec']): JsonObject {
   const { env, volumes, volumeMounts, initContainers, sidecars } = spec;
   const restricted = (container: ExtraContainer): JsonObject => ({

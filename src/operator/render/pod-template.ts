@@ -11,7 +11,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { isAsynchronous } from '../../base/protocol-name.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { extendedMemberPod, RESTRICTED_CONTAINER } from './extensions.ts';
+import { extendedMemberPod, RESTRICTED_CONTAINER, serviceAccountFields } from './extensions.ts';
 import { interfacePortsOf } from './interfaces.ts';
 import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
 import type { SecretPurpose } from './names.ts';
@@ -57,7 +57,7 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
         topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
         ...optional('tolerations', spec.tolerations),
         ...optional('nodeSelector', spec.nodeSelector),
-        ...optional('serviceAccountName', spec.serviceAccountName),
+        ...serviceAccountFields(spec.serviceAccountName),
         ...optional('priorityClassName', spec.priorityClassName),
         ...optional('imagePullSecrets', spec.imagePullSecrets),
         containers: [container(cluster, settings)],

@@ -82,4 +82,6 @@ test('the archiver has the service account of the members, unless it has its own
   const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
   const pods = [members.spec, field(archiverDeployment(cluster, members, null), 'spec.template.spec')];
   expect(pods.map((pod) => field(pod, 'serviceAccountName'))).toEqual(['orders', 'orders']);
+  // Unless the operator owns this alias, the API server restores a removed name from it.
+  expect(pods.map((pod) => field(pod, 'serviceAccount'))).toEqual(['orders', 'orders']);
 });
