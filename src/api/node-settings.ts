@@ -117,7 +117,7 @@ export const nodeSettings = z.strictObject({
     .enum(['Optional', 'Required', 'RequiredExceptLocal'])
     .optional()
     .describe(
-      'with clientCaFile: Optional (the default), Required, or RequiredExceptLocal, which exempts clients that connect from the address that they connect to',
+      'with clientCaFile: Optional (the default), Required, or RequiredExceptLocal, which exempts clients that connect from and to the same loopback address',
     ),
   usersFile: file().optional().describe('file with further users, in the format of a Redis ACL file; requires a client password'),
   logLevel,

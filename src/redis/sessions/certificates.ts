@@ -14,12 +14,16 @@ export function admit(socket: Socket, mode: NodeSettings['clientCertificates']):
   const name = commonNameOf(socket);
   if (name?.ok) return name;
   if (name === null) {
-    const isExempt =
-      mode === 'RequiredExceptLocal' && socket.remoteAddress !== undefined && socket.remoteAddress === socket.localAddress;
+    const isExempt = mode === 'RequiredExceptLocal' && isLocal(socket);
     return isExempt || (mode ?? 'Optional') === 'Optional'
       ? succeed(null)
       : refuse('-ERR this server requires a client certificate\r\n');
   }
   const isValid = socket instanceof TLSSocket && socket.authorized;
   return isValid ? succeed(null) : refuse(`-ERR client certificate rejected: ${name.reason}\r\n`);
+}
+
+/** The pod's own address doesn't count: the proxy of a service mesh, such as Linkerd, passes on all clients from there. */
+function isLocal({ localAddress = '', remoteAddress }: Socket): boolean {
+  return remoteAddress === localAddress && /^(::1$|(::ffff:)?127\.)/.test(localAddress);
 }
