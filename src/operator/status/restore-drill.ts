@@ -41,6 +41,8 @@ export function drillStatus(
   const next = nextTimeMs(drill, endMs, 'spec.backup.drill');
   if (!next.ok) return { result: 'Failed', message: truncate(next.reason, MESSAGE_CHARACTERS_MAX) };
   if (report && report.check === undefined) return { result: 'Failed', message: CANNOT_CHECK };
+  // Without an archiver, the drill would soon count as overdue.
+  if (spec.hibernate) return last.time === undefined ? undefined : { ...last, nextTime: undefined };
   if (last.time === undefined) return { nextTime: last.nextTime ?? timestampOf(nowMs) };
   return { ...last, nextTime: timestampOf(Math.min(next.value, last.result === 'Failed' ? endMs + DRILL_RETRY_MS : Infinity)) };
 }

@@ -219,6 +219,17 @@ test('drills follow their schedule, and a failed one is repeated after an hour',
   );
 });
 
+test('no drill is due while the cluster hibernates', async () => {
+  await created({ replicas: 1, backup: { ...backup, drill: { schedule: '@yearly' } } });
+  await scene.until('the first drill has passed', () => scene.status.restoreDrill?.result === 'Passed');
+  const drill = scene.status.restoreDrill;
+  scene.sync({ ...scene.spec, hibernate: true });
+  await scene.until('archiving has stopped', () => scene.status.backup?.state === 'Stopped');
+  expect(scene.status.restoreDrill).toEqual({ ...drill, nextTime: undefined });
+  await scene.deploy(scene.spec);
+  expect(scene.status.restoreDrill).toEqual(drill);
+});
+
 test.each(['before', 'after'] as const)(
   'if the operator dies %s any of its writes, the next one finishes the restore',
   async (when) => {
