@@ -39,7 +39,12 @@ export async function answerSiteCall(
 
 function logAfter({ tail }: RunningMember, wanted: number): SiteAnswer['log'] {
   const after = wanted >= tail.baseIndex && wanted <= tail.lastIndex ? wanted : tail.baseIndex;
-  return { after, stateHash: tail.stateHashAt(after) ?? '', entries: tail.entriesAfter(after) ?? [], lastIndex: tail.lastIndex };
+  return {
+    after,
+    stateHash: tail.stateHashAt(after) ?? '',
+    entries: tail.entriesAfter(after, 'link') ?? [],
+    lastIndex: tail.lastIndex,
+  };
 }
 
 /** The checks and the change happen in one step, so that nothing comes between them. */

@@ -1,6 +1,6 @@
 /**
- * The newest applied entries, for the archiver. Every member keeps them, so the archive has no gap after a failover. Each comes with
- * the state hash after it, which a restore must reproduce. A slow archiver never holds up writes: it misses entries instead.
+ * The newest applied entries, for the archiver and the link of a site. Every member keeps them, so the archive has no gap after a failover.
+ * Each comes with the state hash after it, which a restore must reproduce. A slow reader never holds up writes: it misses entries instead.
  */
 import type { LogPage } from '../../api/admin-calls.ts';
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
@@ -13,9 +13,11 @@ import type { ReplicaComponent } from '../replica-component.ts';
 
 /** A page ends with the entry that exceeds this size. */
 const PAGE_BYTES = 1024 * 1024;
-/** An archiver that hasn't asked for this long is gone. */
-const ARCHIVER_SILENCE_MS_MAX = 10_000;
+/** A reader that hasn't asked for this long is gone. */
+const READER_SILENCE_MS_MAX = 10_000;
 const NO_BYTES = new Uint8Array(0);
+
+type TailReader = 'archiver' | 'link';
 
 interface AppliedEntry {
   readonly timeMs: number;
@@ -32,8 +34,8 @@ export class LogTail implements ReplicaComponent {
   #baseHash = '';
   #bytes = 0;
   readonly #clock: Clock;
-  /** The archiver's last request. */
-  #asked = { after: 0, atMs: Number.NEGATIVE_INFINITY };
+  /** The last request of each reader. */
+  readonly #asked = new Map<TailReader, { readonly after: number; readonly atMs: number }>();
   /** The parts of a long entry arrive faster than any archiver reads, so one such entry gets extra room. */
   #partsBytes = 0;
   #extraBytes = 0;
@@ -88,16 +90,18 @@ export class LogTail implements ReplicaComponent {
   }
 
   get #isOldestAwaited(): boolean {
-    return this.#asked.after === this.#baseIndex && this.#clock.monotonicMs() - this.#asked.atMs < ARCHIVER_SILENCE_MS_MAX;
+    for (const { after, atMs } of this.#asked.values())
+      if (after === this.#baseIndex && this.#clock.monotonicMs() - atMs < READER_SILENCE_MS_MAX) return true;
+    return false;
   }
 
   stateHashAt(index: number): string | null {
     return index === this.#baseIndex ? this.#baseHash : (this.#entries.get(index)?.stateHash ?? null);
   }
 
-  entriesAfter(after: number): LogPage['entries'] {
+  entriesAfter(after: number, reader: TailReader = 'archiver'): LogPage['entries'] {
     if (after < this.#baseIndex) return null;
-    this.#asked = { after, atMs: this.#clock.monotonicMs() };
+    this.#asked.set(reader, { after, atMs: this.#clock.monotonicMs() });
     this.#trim();
     const page = [];
     for (let index = after + 1, bytes = 0; index <= this.lastIndex && bytes < PAGE_BYTES; index += 1) {

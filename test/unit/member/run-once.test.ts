@@ -398,6 +398,18 @@ test('an archiver gets all parts of an entry that is longer than the log kept fo
   expect(tail.entriesAfter(start)).toBeNull();
 });
 
+test('the link of a site and the archiver each get such an entry, whichever is first', async () => {
+  const group = await NodeGroup.create(1, { trailingBytesMax: MIB });
+  const { tail, replica } = group.servingOf(leaderOf(group));
+  const [start, readers] = [replica.appliedIndex, ['archiver', 'link'] as const];
+  for (const reader of readers) tail.entriesAfter(start, reader);
+  expect(await group.run(leaderOf(group), 'SET', 'k', 'x'.repeat(5 * MIB))).toBe('OK');
+  for (const reader of readers)
+    for (let after = start; after < replica.appliedIndex;)
+      after += present(tail.entriesAfter(after, reader), `there is no gap for the ${reader}`).length;
+  expect(tail.entriesAfter(start)).toBeNull();
+});
+
 test('a follower waits for the reply of a leader that says that it is busy', async () => {
   const group = await NodeGroup.create(3);
   const [leader, follower] = [leaderOf(group), present(group.followers()[0], 'a follower')];
