@@ -43,7 +43,7 @@ export interface SnapshotSaverParts {
 }
 
 /** `snapshot-failed`: the snapshot could not be written to the disk, or not be read. */
-export type SaveRefusalReason = 'not-leader' | 'busy' | 'snapshot-failed';
+export type SaveRefusalReason = 'not-leader' | 'busy' | 'snapshot-failed' | 'standby-copying';
 
 export class SnapshotSaver {
   readonly #parts: SnapshotSaverParts;
@@ -70,8 +70,11 @@ export class SnapshotSaver {
     while (confirmedIndex !== null && replica.appliedIndex < confirmedIndex && !replica.isStopped)
       await new Promise<void>((resolve) => clock.schedule(APPLIED_CHECK_MS, resolve));
     if (confirmedIndex === null || replica.isStopped) return refuse(replica.status.role === 'leader' ? 'busy' : 'not-leader');
+    const isIncomplete = (): boolean => replica.state.primarySite?.isCopying === true;
+    if (isIncomplete()) return refuse('standby-copying');
     try {
       const snapshot = await taker.newestFrom(confirmedIndex);
+      if (isIncomplete()) return refuse('standby-copying');
       return snapshot ? succeed(this.#copyOf(snapshot, await files.open(snapshot))) : refuse('snapshot-failed');
     } catch (error) {
       if (error instanceof DiskError) return refuse('snapshot-failed');

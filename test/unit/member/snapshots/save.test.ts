@@ -125,3 +125,13 @@ describe('a saved snapshot of a running cluster', () => {
     expect((await readBack(copyOf(await saveAt(group, next)))).state.keys).toBe(1);
   });
 });
+
+test('a standby gives no backup of an incomplete copy', async () => {
+  const { group, leader } = await withLeader();
+  const { commands, replica } = group.servingOf(leader);
+  const text = JSON.stringify({ history: '', epoch: 0, site: null, cluster: null, isCopying: true });
+  await group.run(leader, 'SET', 'k', '1');
+  commands.proposeOperation({ type: 'primary-site', text, payload: Buffer.alloc(0) }, () => undefined);
+  await group.until('the copy has begun', () => replica.state.primarySite !== null);
+  expect(await saveAt(group, leader)).toBe('standby-copying');
+});
