@@ -158,13 +158,22 @@ function following({ own, orders, peer, page, isDirect }: Situation): Decision {
     );
   if (page) return { type: 'follow', page };
   if (peer.state.stateHash === own.state.stateHash || !isSource(peer.state))
-    return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', 'the other site is not a primary');
+    return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', noPrimaryText(own.state, peer.state));
   if (mayReplace(own.state, peer.state, orders)) return { type: 'copy' };
   const isAhead = own.state.record?.history === peer.state.record?.history;
   if (isAhead) return wait('Diverged', 'the other site lacks writes that it had sent here');
   const { lostAfterMs } = peer.state.record ?? {};
   const which = lostAfterMs === undefined ? 'the data' : `the writes after ${new Date(lostAfterMs).toISOString()}`;
   return wait('Diverged', `the primary may lack ${which} of this site`);
+}
+
+/** After a primary was created again, its spec names the site that must not be promoted. */
+function noPrimaryText(own: SiteState, other: SiteState): string {
+  if (roleOf(other) === 'Primary' || isHandedOver(other) || own.isEmpty === other.isEmpty)
+    return 'the other site is not a primary';
+  return own.isEmpty
+    ? 'this site is empty, and the other one has data but takes no writes; promote that one'
+    : 'the other site is empty and takes no writes; promote this one';
 }
 
 /** A promotion first takes all that the other site can still give. */

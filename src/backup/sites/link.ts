@@ -95,8 +95,10 @@ export class Link {
     const { site, peer, clock, random, log } = this.#parts;
     const own = await this.#parts.own.read();
     const [{ state }, askedAtMs] = [own, clock.monotonicMs()];
+    // A recovery of this cluster may have lost entries.
+    const isSetBack = state.link.count < (this.#state?.link.count ?? 0);
     this.#state = state;
-    if (isPrimary(state) || state.record?.site === null) this.#progress = this.#position = null;
+    if (isPrimary(state) || state.record?.site === null || isSetBack) this.#progress = this.#position = null;
     if (this.#copy) return this.#load(own, this.#copy);
     const isPromoting = wishOf(site, this.#orders, state) === 'promotion';
     this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? askedAtMs) : null;
@@ -167,7 +169,8 @@ export class Link {
     }
     this.#show({ state: 'Copying', message: 'replacing the data of this site' });
     let { state } = own;
-    for (const payloads of callsOf(copyEntries(source.frozenKeys(), { link: state.link, attempt: clock.wallMs() })))
+    const start = { link: state.link, attempt: clock.wallMs(), timeMs: own.confirmed.timeMs + 1 };
+    for (const payloads of callsOf(copyEntries(source.frozenKeys(), start)))
       this.#state = state = (await this.#parts.own.change({ type: 'follow', stateHash: state.stateHash, payloads })).state;
     if (state.stateHash !== described.stateHash) throw new Error('the copy was interrupted');
     [this.#copy, this.#misses] = [null, 0];

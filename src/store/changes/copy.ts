@@ -22,12 +22,15 @@ export interface CopyStart {
   readonly link: ChainLink;
   /** Differs for each attempt, so that late entries of another one have no effect. */
   readonly attempt: number;
+  /** The log time of the standby now. A restore from its archive to an earlier time must stop before these entries. */
+  readonly timeMs: number;
 }
 
 /** Yields the payloads. @param source it must not change meanwhile */
-export function* copyEntries(source: Keyspace, { link, attempt }: CopyStart): Generator<Buffer, void, undefined> {
+export function* copyEntries(source: Keyspace, { link, attempt, timeMs }: CopyStart): Generator<Buffer, void, undefined> {
   const [chain, recorder] = [new Keyspace(source.catalog), new ChangeRecorder()];
   chain.link = link;
+  chain.advanceTime(timeMs);
   const seal = (): readonly Buffer[] => {
     const payloads = sealEntry(chain, attempt, recorder.out, PAYLOAD_BYTES_MAX);
     recorder.out.clear();

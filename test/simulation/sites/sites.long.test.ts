@@ -142,7 +142,8 @@ test('a primary that was created again without its data takes no writes, and the
     east.lose();
     await east.create();
     await world.scheduler.sleep(10_000);
-    expect(east.report.role).toBe('Standby');
+    expect(east.report).toMatchObject({ role: 'Standby', message: expect.stringContaining('promote that one') });
+    expect(west.report.message).toContain('promote this one');
     expectNothingLost(await load.idsIn(west), load.acknowledged);
     west.orders = { primary: 'west', promote: west.report.confirmation };
     east.orders = { primary: 'west' };
@@ -165,6 +166,23 @@ test('two primaries both report it, and neither loses its data until a person di
     west.orders = { primary: 'east', discard: west.report.confirmation };
     await connected(world, east);
     expect(textOf(await ask(world, west, ['GET', 'from']))).toBe('east');
+  });
+});
+
+test('a restore to a time before a discard stops at its first entry', async () => {
+  const world = new TwoSites('Raft', 1);
+  const { east, west } = world;
+  await world.run(async () => {
+    await Promise.all(world.sites.map((site) => site.create()));
+    west.stopLink();
+    expect(textOf(await ask(world, west, ['SET', 'from', 'west']))).toBe('OK');
+    west.restartLink();
+    await world.until('west waits', () => west.report.state === 'Diverged');
+    const { tail } = west.leader!.node!.serving!;
+    const [index, beforeMs] = [tail.lastIndex, west.clock.wallMs()];
+    west.orders = { primary: 'east', discard: west.report.confirmation };
+    await connected(world, east);
+    expect(tail.entriesAfter(index)?.[0]?.timeMs).toBeGreaterThan(beforeMs);
   });
 });
 

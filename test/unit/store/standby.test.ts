@@ -32,7 +32,7 @@ function applyAll(state: StateMachine, payloads: Iterable<Buffer>): void {
 }
 
 function copyOf(source: StateMachine, target: StateMachine, attempt = 7): Buffer[] {
-  return [...copyEntries(source.frozenKeys(), { link: target.drafts.committed.link, attempt })];
+  return [...copyEntries(source.frozenKeys(), { link: target.drafts.committed.link, attempt, timeMs: source.timeMs + 60_000 })];
 }
 
 test.each([1, 2, 3])('a copy replaces all other data, and the entries of the primary continue it (seed %i)', (seed) => {

@@ -1,0 +1,42 @@
+/** What test/simulation/sites doesn't reach. */
+import { expect, test } from '@jest/globals';
+import type { SiteState } from '../../../../src/api/site-calls.ts';
+import { Link } from '../../../../src/backup/sites/link.ts';
+import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
+import type { Peer } from '../../../../src/backup/sites/peer.ts';
+import { SeededRandom } from '../../../../src/base/random.ts';
+import { systemClock } from '../../../../src/system/clock.ts';
+import { eventually } from '../../../support/system.ts';
+
+const EAST = { id: 'east', generation: '1-0' };
+const stateAt = (count: number): SiteState => ({
+  ...{ cluster: { id: 'west', generation: '1-0' }, record: { history: 'h', epoch: 0, site: 'east', cluster: EAST } },
+  ...{ stateHash: `hash-${count}`, link: { term: 1, count }, timeMs: 1000 * count },
+  ...{ isEmpty: false, dataBytes: 100, featureLevel: 2, obstacle: null },
+});
+
+test('a standby that has lost entries in a recovery no longer claims to have them', async () => {
+  let [state, isConnected] = [stateAt(9), true];
+  const lost = (): Promise<never> => Promise.reject(new Error('the primary is lost'));
+  const post = async () => ({ state, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } });
+  const answer = {
+    greeting: { site: 'east', state: { ...state, cluster: EAST }, wants: 'nothing', lagMs: null },
+    page: { payloads: [], end: { stateHash: state.stateHash }, throughMs: 9500, behindMs: 0, behindBytes: 0 },
+  } as const;
+  const peer: Peer = { isDirect: true, pollMs: 10, read: async () => (isConnected ? answer : lost()), copy: lost };
+  const [say, aborter] = [(): void => undefined, new AbortController()];
+  const link = new Link({
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: lost }], systemClock), peer, clock: systemClock },
+    ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
+  });
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it follows', async () => link.report(null).throughMs === 9500);
+    [state, isConnected] = [stateAt(5), false];
+    await eventually('it reports what it has', async () => link.report(null).throughMs !== 9500);
+    expect(link.report(null).throughMs).toBe(4999);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+});
