@@ -61,9 +61,18 @@ function* recordData(source: Keyspace, recorder: ChangeRecorder): Generator<void
     }
   }
   for (const { space, name, tree } of source.spaces.stored())
-    for (const { key, value } of tree.from()) yield recorder.row(space, name, key, value);
-  for (const { kind, source: text } of source.scripts.stored()) yield recorder.putScript(kind, text);
-  for (const waiter of source.waiters.all()) yield recorder.putWaiter(waiter);
+    for (const { key, value } of tree.from()) {
+      recorder.row(space, name, key, value);
+      yield;
+    }
+  for (const { kind, source: text } of source.scripts.stored()) {
+    recorder.putScript(kind, text);
+    yield;
+  }
+  for (const waiter of source.waiters.all()) {
+    recorder.putWaiter(waiter);
+    yield;
+  }
 }
 
 function recordEnd(source: Keyspace, recorder: ChangeRecorder): void {
