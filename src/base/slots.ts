@@ -118,15 +118,19 @@ export function slotsText(ranges: readonly SlotRange[]): string {
 }
 
 /** A lost shard may have rolled back moves that no other shard knows of, and each of them has raised its epoch. */
-const LOST_EPOCHS = 1000;
+export const LOST_EPOCHS = 1000;
+
+export function highestEpoch(claims: readonly SlotClaim[]): number {
+  return claims.reduce((highest, claim) => Math.max(highest, claim.epoch), 0);
+}
 
 /** Adds the claims of a shard that replaces a lost one. They win over every claim of the lost shard, and end its moves (rule S25). */
 export function withLostSlots(
   others: readonly SlotClaim[],
   shard: number,
   slots: readonly SlotRange[],
-  knownEpoch = 0,
+  knownEpoch: number,
 ): readonly SlotClaim[] {
-  const epoch = others.reduce((highest, claim) => Math.max(highest, claim.epoch), knownEpoch) + LOST_EPOCHS;
+  const epoch = Math.max(highestEpoch(others), knownEpoch) + LOST_EPOCHS;
   return [...others, ...joinRanges(slots).map((range) => ({ ...range, shard, epoch }))];
 }

@@ -9,7 +9,7 @@ import type { RestorePoint } from '../../api/shards.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { MemberId } from '../../base/ids.ts';
-import { otherSlots, withLostSlots } from '../../base/slots.ts';
+import { highestEpoch, LOST_EPOCHS, otherSlots, withLostSlots } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
 import { memberName, shardNumber } from '../render/names.ts';
 import { restoreSourceOf } from '../render/restore-source.ts';
@@ -138,7 +138,7 @@ function planReplacement(
   lost: readonly LostShard[],
   isListComplete: boolean,
 ): Pick<RestoresPlan, 'restores' | 'calls'> {
-  const owners = isListComplete ? ownersOf(shards, lost) : null;
+  const owners = isListComplete ? ownersOf(cluster, shards, lost) : null;
   const running = (cluster.status?.sharding?.restores ?? []).filter(({ generation }) => generation !== undefined);
   const isRunning = ({ shard, memberId }: ShardRestoreStatus): boolean => {
     const facts = shards.find((each) => shardNumber(each.cluster) === shard);
@@ -164,22 +164,30 @@ function planReplacement(
   const [emptied] = lost;
   if (!emptied || lost.some(({ request }) => request !== 'give-up')) return { restores: [], calls: [] };
   const { number, memberId, identity, facts } = emptied;
+  // Only the archive knows the epochs of its earlier replacements. A later restore must not prefer their keys.
+  const knownEpoch = highestEpoch(owners) + (facts.newestGeneration - 1) * LOST_EPOCHS;
   const request = {
     memberId,
     clusterId: identity.clusterId,
     generation: { number: facts.newestGeneration + 1, id: memberId },
     protocol: protocolInUse(facts),
     featureLevel: cluster.status?.featureLevel ?? 1,
-    slots: withLostSlots(owners, number, otherSlots(owners)),
+    slots: withLostSlots(owners, number, otherSlots(owners), knownEpoch),
   };
   return { restores: [], calls: [{ type: 'empty-shard', shard: number, member: memberName(facts.cluster, 0), request }] };
 }
 
-/** Null unless all other shards report. They are asked at different times, so no slots may be moving between them either. */
-function ownersOf(shards: readonly Facts[], lost: readonly LostShard[]): readonly SlotClaim[] | null {
+/**
+ * Null unless all other shards report. They are asked at different times, so no slots may be moving between them either. Neither
+ * report shows a move that ended in between, but the status still does.
+ */
+function ownersOf({ status }: StorageCluster, shards: readonly Facts[], lost: readonly LostShard[]): readonly SlotClaim[] | null {
   const others = shards.filter((facts) => !lost.some((each) => each.facts === facts));
   const reports = others.flatMap((facts) => reportOf(facts) ?? []);
-  const isMoving = reports.some(({ outgoing }) => outgoing !== null && !lost.some(({ number }) => number === outgoing.target));
+  const moves = reports.flatMap(({ number, outgoing }) => (outgoing ? { source: number, target: outgoing.target } : []));
+  const isMoving = [...moves, ...(status?.sharding?.moves ?? [])].some(
+    ({ source, target }) => !lost.some(({ number }) => number === source || number === target),
+  );
   if (isMoving || reports.length < others.length) return null;
   return reports.flatMap(({ number, owned }) => owned.map((range) => ({ ...range, shard: number })));
 }

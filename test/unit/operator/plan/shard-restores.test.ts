@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { restoredDirectoryId } from '../../../../src/api/shards.ts';
 import type { ShardReport } from '../../../../src/api/shards.ts';
+import { withLostSlots } from '../../../../src/base/slots.ts';
 import { awaitsRestore, planShardRestores } from '../../../../src/operator/plan/shard-restores.ts';
 import { CLUSTER_ID, idOf } from '../../../support/operator-observation.ts';
 import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
@@ -48,6 +49,24 @@ describe('a shard whose members are all empty', () => {
       shards.with(2, runningShard(2, { ...owning(200, 16_383), outgoing })),
     ])
       expect(planWith(requestFor(1, action), seen)).toMatchObject(NOTHING);
+  });
+
+  test.each(['restore', 'give-up'])('waits with %s if a move may have ended between the reports of its shards', (action) => {
+    const torn = shards.with(2, runningShard(2, owning(300, 16_383)));
+    const planAfter = (target: number) => {
+      const cluster = shardedCluster({ backup }, requestFor(1, action));
+      const sharding = { shards: 3, moves: [{ source: 2, target, slots: 100, phase: 'sealed' }] };
+      return planShardRestores({ ...cluster, status: { ...cluster.status, sharding } }, torn, true);
+    };
+    expect(planAfter(0)).toMatchObject(NOTHING);
+    expect(planAfter(1)).not.toMatchObject(NOTHING);
+  });
+
+  test('is given up with a higher epoch than its earlier restores had, whose keys are still in the archive', () => {
+    const owners = [{ first: 0, last: 99, shard: 0, epoch: 3 }];
+    const restored = (epoch: number): number => withLostSlots(owners, 1, [{ first: 100, last: 199 }], epoch).at(-1)!.epoch;
+    const [call] = planWith(requestFor(1, 'give-up', 3), shards.with(1, { ...lostShard(1), newestGeneration: 3 })).calls;
+    expect(call?.request.slots.at(-1)?.epoch).toBeGreaterThan(restored(restored(3)));
   });
 
   test('is not given up before another lost shard is restored', () => {
