@@ -138,7 +138,8 @@ export class Archiver {
         await archive.refresh(leader.clusterId);
         if (this.#checker.needsFiles) return;
         // One wrong clock must not delete backups.
-        const startMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
+        const windowStartMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
+        const startMs = Math.min(windowStartMs, await this.#verifier.ledger.neededFromMs(leader.clusterId));
         await archive.prune(folderOf(leader), startMs);
         await this.#verifier.ledger.prune(startMs);
       });

@@ -157,7 +157,8 @@ export class Cuts {
   #sealedThroughMs({ slots, fromMs, isLogged }: Holding, move: NonNullable<Holding['move']>): number {
     const slot = slots[0]?.first ?? 0;
     const next = this.#holdings.findLast((each) => each.epoch >= move.epoch && rangeAround(each.slots, slot) !== null);
-    if (next?.isLogged === true && next.epoch === move.epoch) return next.fromMs - 1;
+    // The take-over may have expired, while a later seal in the same epoch has not.
+    if (next?.isLogged === true && next.epoch === move.epoch && next.move === null) return next.fromMs - 1;
     // The take-over can't be earlier than the seal. So the target's log from then on would show it.
     const periods = isLogged ? historiesOf(this.#summaries, move.target).flatMap((history) => history.periods) : [];
     const watchedMs = periods.find((period) => includes(period, fromMs))?.toMs ?? -Infinity;

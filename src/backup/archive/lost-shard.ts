@@ -32,8 +32,10 @@ export async function lostShardData(archive: Archive, lost: LostShard): Promise<
   const summaries = await archive.readSummaries(clusterId);
   const [history] = historiesOf(summaries, number).toSorted((left, right) => endMsOf(right) - endMsOf(left));
   if (!history) throw new Error(`shard ${number} is missing in ${archive.location}`);
+  // If its clock was behind, the last entries are later than the end of its archive. Slots from them come from their source instead.
+  const holdings = holdingsOf(summaries).filter((each) => each.shard !== number || each.fromMs <= endMsOf(each.history));
   // A running shard keeps a slot unless the archive has a later owner, whose take-over it never learned of.
-  const ownerless = firstForEachSlot(holdingsOf(summaries), [ALL_SLOTS]).flatMap((holding) => {
+  const ownerless = firstForEachSlot(holdings, [ALL_SLOTS]).flatMap((holding) => {
     const owner = ownerOf(holding);
     const kept = owner.shard === number ? owners.filter(({ epoch }) => epoch >= owner.epoch) : owners;
     const slots = slotsWithout(holding.slots, kept);

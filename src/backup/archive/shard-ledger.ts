@@ -144,6 +144,15 @@ export class ShardLedger {
     }, own);
   }
 
+  /**
+   * No shard may delete what the last time with all shards needs, or one archiver that keeps failing would leave nothing to restore.
+   * @param ownId the cluster ID of this shard
+   */
+  async neededFromMs(ownId: string): Promise<number> {
+    const { whole, clusterId } = this.#parts.shard ?? { whole: this.#parts.archive, clusterId: ownId };
+    return (new Cuts(await whole.readSummaries(clusterId)).periods.at(-1)?.toMs ?? Infinity) - CONTENT_MARGIN_MS;
+  }
+
   /** Deletes the archives of shards that were removed before this time. Their own archivers are gone. */
   async prune(startMs: number): Promise<void> {
     const { whole, clusterId } = this.#whole;

@@ -94,7 +94,7 @@ export class Shard {
     const archive = shard ? whole.shardsOf(CLUSTER_ID) : whole;
     const parts = { archive, shard, members: [this.#client() as MemberClient], logIntervalMs: 0, clock, random, log };
     const shipper = new LogShipper(parts);
-    return { archive, shipper, verifier: new Verifier(parts, shipper) };
+    return { parts, archive, shipper, verifier: new Verifier(parts, shipper) };
   }
 
   async archive(...backups: readonly string[]): Promise<void> {

@@ -1,6 +1,7 @@
 /** S25: archives of several shards, whose logs and clocks are separate. */
 import { describe, expect, test } from '@jest/globals';
 import { restorePointIn } from '../../../../src/api/shards.ts';
+import { Archiver } from '../../../../src/backup/archive/archiver.ts';
 import { restoreWhole } from '../../../../src/backup/archive/cluster-restore.ts';
 import { CONTENT_MARGIN_MS } from '../../../../src/backup/archive/cut.ts';
 import type { RestoreTarget } from '../../../../src/backup/archive/restore.ts';
@@ -291,4 +292,48 @@ test('sealed slots are not recoverable from their source while a new shard may a
   await expect(wholeKeys(cluster, { timeMs })).rejects.toThrow('shard 3 does not cover');
   await cluster.archive();
   expect(await wholeKeys(cluster, { timeMs })).toEqual(cluster.keysAt(timeMs));
+});
+
+test('the last time with all shards stays while the archiver of one fails for longer than the window', async () => {
+  const cluster = await threeShards();
+  const { toMs } = windowOf(cluster);
+  const days = async (numbers: readonly number[]): Promise<void> => {
+    for (let day = 0; day < 3; day += 1) {
+      cluster.nowMs += 26 * 3_600_000;
+      cluster.write();
+      for (const number of numbers) await cluster.shard(number).archive();
+    }
+    for (const number of numbers) {
+      const archiver = new Archiver({ ...cluster.shard(number).startArchiver().parts, recoveryWindowMs: 3_600_000 });
+      // The first round only finds the leader.
+      for (let round = 0; round < 2; round += 1) await archiver.run(AbortSignal.abort());
+    }
+  };
+  await days([2, 0]);
+  expect(await wholeKeys(cluster, { timeMs: toMs })).toEqual(cluster.keysAt(toMs));
+  await days([2, 1, 0]);
+  await expect(wholeKeys(cluster, { timeMs: toMs })).rejects.toThrow('cannot restore to');
+});
+
+test('a source stops counting at the take-over, also once that has expired in the archive of the target', async () => {
+  const cluster = await threeShards();
+  await cluster.add(3);
+  Array.from(cluster.move(1, 3, PART_OF_BOTH));
+  const timeMs = cluster.nowMs;
+  for (const step of cluster.move(3, 0, PART_OF_BOTH)) if (step === 'sealed') break;
+  for (let round = 0; round < 3; round += 1) await cluster.archive('sealed');
+  const { archive } = cluster.shard(3).archiver;
+  await archive.prune(archive.timelines[0]!.folder, cluster.nowMs);
+  await cluster.archive();
+  await expectTrueWindow(cluster, [timeMs]);
+});
+
+test('a lost shard is restored if a take-over is later than the end of its archive, because its clock was behind', async () => {
+  const cluster = await threeShards([0, -500, 0]);
+  const keys = Object.keys(cluster.keysAt(Infinity));
+  Array.from(cluster.move(2, 1, LOW));
+  await cluster.archive();
+  const owners = cluster.claimsOf([cluster.shard(0), cluster.shard(2)]);
+  const { state } = await cluster.restore({ lost: { clusterId: CLUSTER_ID, number: 1, owners, alsoLost: [] } });
+  expect(Object.keys(keysIn([state, cluster.shard(0).state])).sort()).toEqual(keys.sort());
 });
