@@ -145,11 +145,14 @@ export class Archive {
     }
   }
 
-  /** Empty if the cluster has never had several shards. */
+  /** Empty if the cluster has never had several shards. A new shard is archived before it joins, and may never do so. */
   async readSummaries(clusterId: string): Promise<readonly Summary[]> {
     const ids = (await substore(this.#store, `${clusterId}/summaries/`).list()).toSorted();
-    const summaries = await mapConcurrently(ids, CALLS_RUNNING_MAX, (id) => this.readSummary(clusterId, id));
-    return summaries.filter((summary) => summary !== null);
+    const read = await mapConcurrently(ids, CALLS_RUNNING_MAX, (id) => this.readSummary(clusterId, id));
+    const summaries = read.filter((summary) => summary !== null);
+    const hasJoined = ({ number, histories }: Summary): boolean =>
+      number === 0 || histories.some(({ holdings }) => holdings.length > 0);
+    return summaries.some(hasJoined) ? summaries : [];
   }
 
   async writeSummary(clusterId: string, summary: Summary): Promise<void> {

@@ -9,7 +9,7 @@ import { countSlots, joinRanges, SLOTS, slotsWithout } from '../../../../src/bas
 import { locatedBlobs } from '../../../../src/s3/objects/relocation.ts';
 import { rowsOf } from '../../../../src/s3/objects/records.ts';
 import { usedShards } from '../../../../src/s3/objects/locations.ts';
-import { CLUSTER_ID, KEYS, keysIn, ShardedArchive } from './sharded-archive.ts';
+import { CLUSTER_ID, KEYS, keysIn, Shard, ShardedArchive } from './sharded-archive.ts';
 
 const LOW = [{ first: 0, last: 5000 }];
 const HIGH = [{ first: 9000, last: 16_383 }];
@@ -336,4 +336,13 @@ test('a lost shard is restored if a take-over is later than the end of its archi
   const owners = cluster.claimsOf([cluster.shard(0), cluster.shard(2)]);
   const { state } = await cluster.restore({ lost: { clusterId: CLUSTER_ID, number: 1, owners, alsoLost: [] } });
   expect(Object.keys(keysIn([state, cluster.shard(0).state])).sort()).toEqual(keys.sort());
+});
+
+test('a new shard that is archived, but never joins, does not keep the cluster from being restored', async () => {
+  const cluster = new ShardedArchive();
+  await cluster.add(0);
+  await new Shard(cluster, 1, 0).archive();
+  cluster.write();
+  await cluster.archive();
+  expect(await wholeKeys(cluster, {})).toEqual(cluster.keysAt(Infinity));
 });
