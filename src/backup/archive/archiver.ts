@@ -32,7 +32,7 @@ export class Archiver {
   readonly #shipper: LogShipper;
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
-  readonly #failures = new Map<Task | 'prune', { readonly sinceMs: number; readonly reason: string }>();
+  readonly #failures = new Map<Task | 'prune' | 'release', { readonly sinceMs: number; readonly reason: string }>();
   readonly #checker: RestoreChecker;
   #wanted: readonly BackupRequest[] = [];
   #finalBackup: BackupRequest | undefined;
@@ -130,8 +130,13 @@ export class Archiver {
     const { archive, clock, recoveryWindowMs } = this.#parts;
     const { leader } = this.#shipper;
     if (!leader) return;
-    for (const { uid, keep } of this.#retention) await archive.setKept(uid, keep);
+    const retention = this.#retention;
+    for (const { uid, keep } of retention) if (keep) await archive.setKept(uid, true);
     this.#retention = [];
+    // On a full volume, a release only succeeds after the pruning. The operator asks again.
+    await this.#attempt('release', async () => {
+      for (const { uid, keep } of retention) if (!keep) await archive.setKept(uid, false);
+    });
     // First, because a full volume has no space for a backup.
     if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
       await this.#attempt('prune', async () => {
@@ -154,7 +159,7 @@ export class Archiver {
     while (await pause(this.#parts.clock, delayMs, signal));
   }
 
-  async #attempt(task: Task | 'prune', act: () => Promise<unknown>): Promise<boolean> {
+  async #attempt(task: Task | 'prune' | 'release', act: () => Promise<unknown>): Promise<boolean> {
     const { clock, log } = this.#parts;
     try {
       await act();

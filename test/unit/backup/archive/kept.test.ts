@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import { Archiver } from '../../../../src/backup/archive/archiver.ts';
 import { CONTENT_MARGIN_MS } from '../../../../src/backup/archive/cut.ts';
 import { keysIn, ShardedArchive } from './sharded-archive.ts';
 
@@ -39,3 +40,21 @@ test.each(['before it had shards', 'after its shards were removed'])(
     expect(verifier.ledger.cuts?.periods[0]?.fromMs).toBe(archive.timelines[0]?.backups[0]?.timeMs);
   },
 );
+
+test('a release that fails on a full volume does not stop the deletion of expired backups', async () => {
+  const cluster = new ShardedArchive();
+  await cluster.add(0);
+  for (const name of ['kept', 'expired', 'newest']) {
+    cluster.write();
+    await cluster.archive(name);
+  }
+  const { parts, archive } = cluster.shard(0).archiver;
+  await archive.setKept('kept', true);
+  jest.spyOn(archive, 'writeManifest').mockRejectedValue(new Error('ENOSPC'));
+  cluster.nowMs += 1000;
+  const archiver = new Archiver({ ...parts, recoveryWindowMs: 1 });
+  archiver.report({ wanted: [], retention: [{ uid: 'kept', keep: false }] });
+  // The first round finds the leader.
+  for (let round = 0; round < 2; round += 1) await archiver.run(AbortSignal.abort());
+  expect(archiver.report().backups?.map(({ uid }) => uid)).toEqual(['kept', 'newest']);
+});
