@@ -6,6 +6,8 @@ import type { PrimarySite } from '../../base/primary-site.ts';
 export const SWITCHOVER_LAG_MS_MAX = 2000;
 /** If the primary still answers, a promotion waits this long for a switchover, which loses nothing. */
 export const PROMOTION_WAIT_MS = 30_000;
+/** Shorter failures, such as an election, are not reported, and a promotion waits for their end. */
+export const FAILING_AFTER_MS = 5000;
 /** Even without writes, a primary confirms its state more often than this. */
 const SILENCE_MS_MAX = { direct: 10_000, archive: 600_000 } as const;
 /** Scripts may take the primary a little beyond its limit. */
@@ -24,6 +26,8 @@ export interface Situation {
   readonly isDirect: boolean;
   /** How long ago a person confirmed a promotion. */
   readonly promotingMs: number;
+  /** How long the link has been failing; 0 if its last step worked. */
+  readonly troubleMs: number;
   /** This site has every write that was acknowledged by then. */
   readonly throughMs: number;
   readonly nowMs: number;
@@ -177,8 +181,9 @@ function noPrimaryText(own: SiteState, other: SiteState): string {
 }
 
 /** A promotion first takes all that the other site can still give. */
-function getsCloser({ isDirect, promotingMs }: Situation, next: Decision): boolean {
-  if (next.type !== 'follow') return next.type === 'copy' && promotingMs < PROMOTION_WAIT_MS;
+function getsCloser({ isDirect, promotingMs, troubleMs }: Situation, next: Decision): boolean {
+  const mayReconnect = next.type === 'wait' && next.state === 'Disconnected' && troubleMs < FAILING_AFTER_MS;
+  if (next.type !== 'follow') return (next.type === 'copy' || mayReconnect) && promotingMs < PROMOTION_WAIT_MS;
   const { payloads, behindMs } = next.page;
   if (!isDirect) return payloads.length > 0;
   return promotingMs < PROMOTION_WAIT_MS && (payloads.length > 0 || behindMs <= SWITCHOVER_LAG_MS_MAX);

@@ -10,15 +10,23 @@ import type { Random } from '../../base/random.ts';
 import type { StructuredLog } from '../../base/structured-log.ts';
 import { pause } from '../../base/timing.ts';
 import { copyEntries } from '../../store/changes/copy.ts';
-import { confirmationOf, decide, isHandedOver, isPrimary, mayReplace, misfitOf, roleOf, wishOf } from './decide.ts';
+import {
+  confirmationOf,
+  decide,
+  FAILING_AFTER_MS,
+  isHandedOver,
+  isPrimary,
+  mayReplace,
+  misfitOf,
+  roleOf,
+  wishOf,
+} from './decide.ts';
 import type { OwnSite } from './own-site.ts';
 import type { Peer, SiteCopy } from './peer.ts';
 
 /** How often the link of a primary reads new entries. */
 export const ENTRIES_POLL_MS = 100;
 const IDLE_POLL_MS = 500;
-/** Shorter failures, such as an election, are not reported. */
-export const FAILING_AFTER_MS = 5000;
 /** What the other site said when it called counts for this long. */
 const GREETING_MS_MAX = 2000;
 const COPY_CALL_BYTES = 1024 * 1024;
@@ -105,6 +113,7 @@ export class Link {
     const decision = decide({
       ...{ site, own, orders: this.#orders, isDirect: peer.isDirect, ...(await this.#ask(state)) },
       promotingMs: askedAtMs - (this.#promotingSinceMs ?? askedAtMs),
+      troubleMs: askedAtMs - (this.#troubleSinceMs ?? askedAtMs),
       throughMs: this.#throughMs(state),
       nowMs: clock.wallMs(),
       newHistory: random.hex(8),

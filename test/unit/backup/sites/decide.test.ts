@@ -1,7 +1,7 @@
 /** The decisions that test/simulation/sites doesn't reach. */
 import { expect, test } from '@jest/globals';
 import type { SiteState } from '../../../../src/api/site-calls.ts';
-import { decide } from '../../../../src/backup/sites/decide.ts';
+import { confirmationOf, decide } from '../../../../src/backup/sites/decide.ts';
 import type { Situation } from '../../../../src/backup/sites/decide.ts';
 
 const EAST = { id: 'east', generation: '1-0' };
@@ -26,6 +26,7 @@ function decided(own: SiteState, other: Partial<SiteState>, changes: Partial<Sit
       page: null,
       isDirect: true,
       promotingMs: 0,
+      troubleMs: 0,
       throughMs: 1,
       nowMs: 9000,
       newHistory: 'new',
@@ -62,6 +63,14 @@ test('a site that reaches itself, or one of the same name, changes nothing', () 
 test('a recovered primary begins a new history, so that its standby keeps what the recovery lost', () => {
   const cluster = { ...EAST, generation: '2-a' };
   expect(decided({ ...PRIMARY, cluster }, STANDBY)).toEqual({ ...RECORD, history: 'new', cluster });
+});
+
+test('a promotion waits for the end of a short failure, so that the primary can still hand over', () => {
+  const orders = { primary: 'west', promote: confirmationOf(STANDBY) };
+  const after = (troubleMs: number, promotingMs = 0) =>
+    decided(STANDBY, {}, { orders, peer: 'no answer', troubleMs, promotingMs });
+  expect([after(0), after(4999)]).toEqual(['Disconnected: no answer', 'Disconnected: no answer']);
+  for (const promoted of [after(5000), after(0, 30_000)]) expect(promoted).toMatchObject({ site: 'west', lostAfterMs: 1 });
 });
 
 test('the archive of a lost primary is no second primary, unless it has writes after the promotion', () => {
