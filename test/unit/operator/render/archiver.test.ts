@@ -49,7 +49,7 @@ test('the egress policies in the docs select the members and the archiver', () =
 
 /** The examples of the guide, with their defaults. */
 const [withRole, withToken] = [
-  ...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/```yaml(\nstorage:\n  serviceAccountName.*?)```/gs),
+  ...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/```yaml(\nstorage:\n {2}serviceAccountName.*?)```/gs),
 ].map(([, yaml = '']) => rendered(field(loadAll(yaml)[0], 'storage') as ArchiveStorage));
 
 test('with IRSA or Pod Identity, only the archiver gets the service account, and no keys', () => {
