@@ -27,7 +27,7 @@ async function wordsFor(...typed: string[]): Promise<readonly string[]> {
 describe('candidates at the cursor', () => {
   test.each([
     [['sta'], ['status', ':4']],
-    [['re'], ['restart', 'restore', 'recover', 'remove-member', ':4']],
+    [['re'], ['restart', 'restore', 'restore-in-place', 'recover', 'remove-member', ':4']],
     [
       ['snapshot', ''],
       ['save', 'inspect', 'restore', ':4'],
