@@ -159,7 +159,9 @@ test('retention keeps the start of the window restorable, and a deleted backup i
   await set(cluster, 'c');
   await round('new');
   await archive.prune(timeline().folder, timeMs);
-  await expect(restored(cluster, { backup: 'old' })).rejects.toThrow(/not found \(the newest are .*base/);
+  await expect(restored(cluster, { backup: 'old' })).rejects.toThrow(
+    /not found; check restoreFrom.backup \(the newest are .*base/,
+  );
   expect([await keysAt(cluster, { backup: 'base' }), await keysAt(cluster, { timeMs })]).toEqual([['a'], ['a', 'b']]);
   await archive.prune(timeline().folder, Infinity);
   const left = [...(await storeOf(cluster).list())].sort();
