@@ -81,6 +81,7 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 bench.redis = build redis go
 bench.protocols = build go
 bench.restore = build
+bench.standby = build
 bench.memory = build redis
 bench.hit-ratio = build newer-servers
 bench.shards = build
