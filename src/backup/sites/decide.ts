@@ -68,7 +68,10 @@ export function wishOf(site: string, orders: LinkOrders | null, state: SiteState
 /** Whether a copy of the source may replace our data: it loses nothing, or a person has accepted the loss. */
 export function mayReplace(own: SiteState, source: SiteState, orders: LinkOrders | null): boolean {
   if (own.record === null || isPrimary(own) || !isSource(source)) return false;
-  const continuesOurs = own.record.history === source.record?.history && source.link.count >= own.link.count;
+  // A recovery that loses the acceptance of a switchover leaves no record to renew, so the history keeps its name.
+  const writer = own.record.cluster;
+  const wasRecovered = writer?.id === source.cluster.id && writer.generation !== source.cluster.generation;
+  const continuesOurs = own.record.history === source.record?.history && !wasRecovered && source.link.count >= own.link.count;
   const isConfirmed = orders?.discard !== undefined && orders.discard === confirmationOf(own);
   return own.record.isCopying === true || own.isEmpty || continuesOurs || isConfirmed;
 }

@@ -65,6 +65,20 @@ test('a recovered primary begins a new history, so that its standby keeps what t
   expect(decided({ ...PRIMARY, cluster }, STANDBY)).toEqual({ ...RECORD, history: 'new', cluster });
 });
 
+test('a standby keeps its writes if a recovery took the primary back to the switchover, which it accepts again', () => {
+  const cluster = { ...EAST, generation: '2-a' };
+  const standby = { ...STANDBY, record: { ...RECORD, epoch: 2 } };
+  const accepted = decided({ ...PRIMARY, cluster, record: { ...RECORD, epoch: 1, cluster: null } }, standby);
+  expect(accepted).toEqual({ ...standby.record, cluster });
+  const orders = { primary: 'east', discard: confirmationOf(standby) };
+  const handedBack = { ...RECORD, epoch: 3, site: 'west', cluster: null };
+  for (const record of [{ ...standby.record, cluster }, handedBack]) {
+    expect(decided(standby, { cluster, record })).toBe('Diverged: the other site lacks writes that it had sent here');
+    expect(decided(standby, { cluster, record }, { orders })).toBe('copy');
+  }
+  expect(decided(standby, { record: handedBack })).toBe('copy');
+});
+
 test('a promotion waits for the end of a short failure, so that the primary can still hand over', () => {
   const orders = { primary: 'west', promote: confirmationOf(STANDBY) };
   const after = (troubleMs: number, promotingMs = 0) =>
