@@ -22,6 +22,13 @@ describe('simulations with a few fault types', () => {
     expect([...met].sort()).toEqual([...names].sort());
   });
 
+  test('switch protocols only during the faults, so that the cluster is idle in the end', () => {
+    const plans = SEEDS.map((seed) => drawFocusedPlan(seed, ['kill']));
+    const shares = plans.flatMap(({ switches = [], faultsMs }) => switches.map(({ atMs }) => atMs / faultsMs));
+    expect(shares.length).toBeGreaterThan(10);
+    expect(Math.max(...shares)).toBeLessThan(1);
+  });
+
   test('have enough members for each type, and a matching tolerance for log time', () => {
     for (const seed of SEEDS) {
       const { members } = drawFocusedPlan(seed, parseFaultNames('kill,clock-jump'));

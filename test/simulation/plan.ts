@@ -212,7 +212,8 @@ export function drawFocusedPlan(seed: number, names: readonly FaultName[]): Plan
     occurrences.push({ number, atMs, fault: pick(random, names), seed: random.uint32(), insists: false });
   }
   const members = Math.max(plan.members, ...names.map((name) => faultClassOf(name).membersMin));
-  return { ...plan, members, faultsMs, settleMs: 20_000, faultlessMs: 10_000, ...logTimeOf(occurrences, plan), occurrences };
+  const times = { faultsMs, settleMs: 20_000, faultlessMs: 10_000 };
+  return { ...plan, members, ...times, ...drawSwitches(seed, faultsMs), ...logTimeOf(occurrences, plan), occurrences };
 }
 
 function drawOccurrences(random: Random, faultsMs: number, { members, forced }: Stratum): Occurrence[] {
