@@ -83,6 +83,7 @@ bench.protocols = build go
 bench.restore = build
 bench.standby = build
 bench.memory = build redis
+bench.large-values = build
 bench.hit-ratio = build newer-servers
 bench.shards = build
 bench.scale = build

@@ -6,15 +6,16 @@ import type { Run } from '../support/runner.ts';
 import { countElections, DISRUPTIONS, measureGaps, spreadOf } from './failover/gaps.ts';
 
 const METHOD = `Three members and three clients, each client with one write in flight. \`kill\` is SIGKILL for the leader's process,
-\`stop\` is SIGTERM, and \`transfer\` is the admin call that transfers leadership. The first gap is the time from the disruption until any
-member acknowledges a write that was sent after it. The second is the longest time that one client had no acknowledgement, with its
-reconnects and retries.`;
+\`stop\` is SIGTERM, \`freeze\` is SIGSTOP, and \`transfer\` is the admin call that transfers leadership. The first gap is the time from the
+disruption until any member acknowledges a write that was sent after it. The second is the longest time that one client had no
+acknowledgement, with its reconnects and retries.`;
 
 export async function main(run: Run): Promise<void> {
-  const [rounds, seconds] = [countOf('ROUNDS', 100), countOf('IDLE_SECONDS', 120)];
+  const seconds = countOf('IDLE_SECONDS', 120);
   const parts = chosen([...DISRUPTIONS, 'rest'] as const);
   const gaps: Row[] = [];
   for (const disruption of parts.filter((part) => part !== 'rest')) {
+    const rounds = disruption === 'freeze' ? countOf('FREEZES', 10) : countOf('ROUNDS', 100);
     console.log(`${disruption}: ${rounds} rounds`);
     const { anyClientMs, eachClientMs } = await measureGaps(PROGRAM, disruption, rounds);
     gaps.push([disruption, rounds, spreadOf(anyClientMs), spreadOf(eachClientMs)]);

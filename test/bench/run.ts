@@ -28,6 +28,10 @@ await runNamed('bench', {
     load: () => import('./standby.ts'),
   },
   memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
+  'large-values': {
+    about: 'the peak memory of a full member with large values and replies',
+    load: () => import('./large-values.ts'),
+  },
   keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
   operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
   growth: {
@@ -35,7 +39,7 @@ await runNamed('bench', {
     load: () => import('./growth.ts'),
   },
   failover: {
-    about: 'how long writes stop when the leader fails: ROUNDS=100 IDLE_SECONDS=120 ONLY=kill,stop,transfer,rest',
+    about: 'how long writes stop when the leader fails: ROUNDS=100 FREEZES=10 IDLE_SECONDS=120 ONLY=kill,freeze,rest',
     load: () => import('./failover.ts'),
   },
 });

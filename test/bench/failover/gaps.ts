@@ -14,8 +14,8 @@ import { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { percentile } from '../../support/report.ts';
 
-/** `kill` sends SIGKILL. `stop` sends SIGTERM, for a planned stop. `transfer` uses the admin call that transfers leadership. */
-export const DISRUPTIONS = ['kill', 'stop', 'transfer'] as const;
+/** `kill` sends SIGKILL, `stop` SIGTERM and `freeze` SIGSTOP. `transfer` uses the admin call that transfers leadership. */
+export const DISRUPTIONS = ['kill', 'stop', 'transfer', 'freeze'] as const;
 export type Disruption = (typeof DISRUPTIONS)[number];
 
 export interface Gaps {
@@ -34,6 +34,8 @@ export interface Rest {
 }
 
 const PAUSE_MS = 5;
+/** After a gap in the leader's messages, members keep a longer election timeout for up to 20 seconds. */
+const QUIET_BEFORE_FREEZE_MS = 22_000;
 
 /** A client that retries forever. */
 class Writer {
@@ -119,9 +121,12 @@ async function settled(cluster: LocalCluster): Promise<{ readonly leader: LocalM
   return present(found as { leader: LocalMember; term: number } | null, 'just found');
 }
 
-async function disrupt(cluster: LocalCluster, leader: LocalMember, disruption: Disruption): Promise<void> {
+async function disrupt(cluster: LocalCluster, leader: LocalMember, disruption: Disruption, isOver: () => boolean): Promise<void> {
   if (disruption === 'transfer') await cluster.admin(leader, ADMIN_PATHS.transferLeadership, { to: null });
-  else await cluster.kill(leader, disruption === 'kill' ? 'SIGKILL' : 'SIGTERM');
+  else if (disruption === 'freeze') {
+    process.kill(cluster.processId(leader), 'SIGSTOP');
+    await eventually('a client writes again', isOver, 60_000).finally(() => process.kill(cluster.processId(leader), 'SIGCONT'));
+  } else await cluster.kill(leader, disruption === 'kill' ? 'SIGKILL' : 'SIGTERM');
 }
 
 export async function measureGaps(
@@ -135,16 +140,17 @@ export async function measureGaps(
   const [anyClientMs, eachClientMs]: [number[], number[]] = [[], []];
   try {
     for (let round = 0; round < rounds; round += 1) {
+      if (disruption === 'freeze') await pause(QUIET_BEFORE_FREEZE_MS);
       const { leader } = await settled(cluster);
       // Start each round at a different point of the heartbeat interval.
       await pause(200 + 17 * (round % 12));
       const startedMs = performance.now();
       for (const writer of writers) writer.beginRound(startedMs);
-      await disrupt(cluster, leader, disruption);
+      await disrupt(cluster, leader, disruption, () => writers.some(({ firstMs }) => firstMs !== null));
       await eventually('every client writes again', () => writers.every(({ firstMs }) => firstMs !== null), 60_000);
       anyClientMs.push(Math.min(...writers.map(({ firstMs }) => firstMs ?? Infinity)) - startedMs);
       eachClientMs.push(...writers.map(({ longestGapMs }) => longestGapMs));
-      if (disruption !== 'transfer') await cluster.start(leader);
+      if (!cluster.isRunning(leader)) await cluster.start(leader);
     }
   } finally {
     for (const writer of writers) writer.stop();
