@@ -7,6 +7,8 @@ import type { Interface, InterfaceParts } from '../member/interface.ts';
 import { EtcdServer } from './server/server.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { measure } from '../member/metric.ts';
+import { RequestMetrics } from '../member/request-metrics.ts';
+import type { MetricTable } from '../system/metrics.ts';
 
 // prettier-ignore
 export const ETCD_METRICS: Metrics<EtcdActivity & { readonly store: StoreView }> = {
@@ -24,18 +26,28 @@ export const ETCD_METRICS: Metrics<EtcdActivity & { readonly store: StoreView }>
     check: 'some stay slow: a compaction will end them', read: ({ slowWatches }) => slowWatches },
 };
 
+// prettier-ignore
+export const ETCD_REQUEST_METRICS: MetricTable = {
+  quorate_etcd_requests_total: { kind: 'counter', labels: ['operation', 'code'],
+    help: 'Finished etcd requests, by gRPC method and status.', check: '`unavailable` or `internal` rises' },
+  quorate_etcd_request_seconds: { kind: 'histogram', labels: ['operation'], help: 'Duration of etcd requests, without streams.',
+    check: 'it rises' },
+};
+
 export class EtcdInterface implements Interface {
   readonly #parts: InterfaceParts;
+  readonly #requests: RequestMetrics;
   #server: EtcdServer | null = null;
 
   constructor(parts: InterfaceParts) {
     this.#parts = parts;
+    this.#requests = new RequestMetrics(parts.registry, ETCD_REQUEST_METRICS);
   }
 
   async listen(): Promise<void> {
     const { etcdPort } = this.#parts.node.config;
     if (etcdPort === undefined) return;
-    const server = new EtcdServer(this.#parts);
+    const server = new EtcdServer(this.#parts, this.#requests);
     await server.listen(etcdPort);
     this.#server = server;
   }

@@ -1,10 +1,9 @@
-/** The contract between a member and the APIs that it serves: Redis, S3 and etcd. */
+/** The contract between a member and the APIs that it serves. */
+import type { Registry } from 'prom-client';
 import type { StorageNode } from './storage-node.ts';
 import type { Log } from './log.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
-import type { InterfaceName } from '../api/interfaces.ts';
-import type { RequestMetrics } from './request-metrics.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { Measurements } from './metric.ts';
 import type { User } from '../users/user.ts';
@@ -14,7 +13,8 @@ export interface InterfaceParts {
   readonly log: Log;
   readonly addresses: ResolveAddress;
   readonly tls: MemberTls | undefined;
-  readonly requests: Readonly<Record<InterfaceName, RequestMetrics>>;
+  /** For metrics that are counted where the events happen. `measure` returns the others. */
+  readonly registry: Registry;
   /** A user with its current passwords, as for AUTH. @throws SecretError */
   readonly findUser: (name: string) => User | undefined;
 }

@@ -10,9 +10,6 @@ import { errorMessage } from '../base/error-message.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { defaultLimits } from './limits.ts';
-import type { InterfaceName } from '../api/interfaces.ts';
-import { INTERFACE_NAMES } from '../api/interfaces.ts';
-import { isAsynchronous } from '../base/protocol-name.ts';
 
 export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & {
   readonly memoryLimitBytes?: number | null;
@@ -76,26 +73,4 @@ export function clusterAddressOf({ peers, clusterPort }: NodeConfig, member: str
     typeof peers === 'string' ? { host: peers.replaceAll('{name}', member) } : peers.find(({ name }) => name === member);
   const port = (peer && 'clusterPort' in peer ? peer.clusterPort : undefined) ?? clusterPort;
   return peer && port !== undefined ? { host: peer.host, port } : null;
-}
-
-/** Whether the member stores the content of objects. Outside of shard 0, it does so without serving the S3 API. */
-export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean {
-  return (shard === 0 ? s3Port : chunkPort) !== undefined;
-}
-
-export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
-  return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);
-}
-
-/** Why this member can't serve its interfaces; null if it can. */
-export function interfaceProblem(config: NodeConfig): string | null {
-  if (config.clientCaFile && !config.tlsFolder) return 'clientCaFile requires tlsFolder';
-  if (config.clientCertificates && !config.clientCaFile) return 'clientCertificates requires clientCaFile';
-  const [name] = configuredInterfaces(config);
-  if (name === undefined) return null;
-  if (config.shard !== 0) return `${name}Port requires shard 0, which has the data of this API (got ${config.shard})`;
-  if (isAsynchronous(config.protocol)) return `${name}Port cannot be used with the protocol ${config.protocol}`;
-  if (config.etcdClientCaFile && !(config.tlsFolder && config.clientPasswordFile))
-    return 'etcdClientCaFile requires tlsFolder and clientPasswordFile: without a password, every client has all permissions';
-  return null;
 }

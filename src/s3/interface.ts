@@ -3,24 +3,26 @@ import { startS3Server } from './api/s3-server.ts';
 import { ChunkCopies } from './content/chunk-copies.ts';
 import { Upkeep } from './content/upkeep.ts';
 import type { Interface, InterfaceParts } from '../member/interface.ts';
-import { ObjectActivity, S3_METRICS } from './content/object-metrics.ts';
+import { ObjectActivity, S3_METRICS, S3_REQUEST_METRICS, VOLUME_METRICS } from './content/object-metrics.ts';
 import type { StreamingServer } from '../system/streaming-server.ts';
 import type { ChunkClient } from './chunks/chunk-client.ts';
-import { storesContent } from '../member/node-config.ts';
+import { RequestMetrics } from '../member/request-metrics.ts';
 import { ShardContent } from './content/shard-content.ts';
 import type { NodeStatus } from '../api/node-status.ts';
-import { describeObjects } from './content/copies-report.ts';
+import { describeObjects, storesContent } from './content/copies-report.ts';
 import type { Measurements } from '../member/metric.ts';
 import { measure } from '../member/metric.ts';
 
 export class S3Interface implements Interface {
   readonly #parts: InterfaceParts;
   readonly #activity = new ObjectActivity();
+  readonly #requests: RequestMetrics;
   #content: { readonly copies: ChunkCopies; readonly upkeep: Upkeep } | null = null;
   #server: StreamingServer | null = null;
 
   constructor(parts: InterfaceParts) {
     this.#parts = parts;
+    this.#requests = new RequestMetrics(parts.registry, S3_REQUEST_METRICS);
   }
 
   /** Null if this member stores no content. */
@@ -35,7 +37,7 @@ export class S3Interface implements Interface {
     this.#content = { copies, upkeep: new Upkeep(copies) };
     await copies.listen(new ShardContent(copies));
     this.#content.upkeep.start();
-    if (config.s3Port !== undefined) this.#server = await startS3Server(this.#parts, config.s3Port, copies);
+    if (config.s3Port !== undefined) this.#server = await startS3Server(this.#parts, config.s3Port, copies, this.#requests);
   }
 
   async close(drainMsMax: number): Promise<void> {
@@ -49,7 +51,10 @@ export class S3Interface implements Interface {
   }
 
   measure(): Measurements {
-    const { objects } = this.describe();
-    return measure(S3_METRICS, objects && { ...objects, activity: this.#activity });
+    const [{ objects }, { node }] = [this.describe(), this.#parts];
+    return {
+      ...measure(S3_METRICS, objects && { ...objects, activity: this.#activity }),
+      ...measure(VOLUME_METRICS, storesContent(node.config) ? node : null),
+    };
   }
 }

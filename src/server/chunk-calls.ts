@@ -9,7 +9,7 @@ import { missingChunks } from '../backup/recovery/surviving-chunks.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { Semaphore } from '../base/semaphore.ts';
-import { storesContent } from '../member/node-config.ts';
+import { storesContent } from '../s3/content/copies-report.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 
 export const NO_S3_API = 'the archive has objects, but this member has no S3 API; set spec.interfaces.s3.enabled to true';

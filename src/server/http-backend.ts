@@ -42,7 +42,7 @@ import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
 import { answerSiteCall } from './site-calls.ts';
 import { emptyShardState, NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
-import { configuredInterfaces } from '../member/node-config.ts';
+import { configuredInterfaces } from './configured-interfaces.ts';
 import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { inspectMember, recoverMember } from '../backup/recovery/recover-own.ts';

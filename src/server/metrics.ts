@@ -1,11 +1,8 @@
 /** The Prometheus metrics of a node. Their values are read on each scrape. */
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import { objectFreeBytes } from '../api/sizing.ts';
 import type { Durations } from '../base/durations.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { countSlots, SLOTS } from '../base/slots.ts';
-import { storesContent } from '../member/node-config.ts';
-import { REQUEST_METRICS, RequestMetrics } from '../member/request-metrics.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import { writeLimit } from '../member/writes/write-pace.ts';
@@ -14,8 +11,8 @@ import type { Measurements, Metrics } from '../member/metric.ts';
 import { registerScraped } from '../system/metrics.ts';
 import type { MetricTable, ScrapedMetric } from '../system/metrics.ts';
 import { REDIS_METRICS } from '../redis/interface.ts';
-import { S3_METRICS } from '../s3/content/object-metrics.ts';
-import { ETCD_METRICS } from '../etcd/interface.ts';
+import { S3_METRICS, S3_REQUEST_METRICS, VOLUME_METRICS } from '../s3/content/object-metrics.ts';
+import { ETCD_METRICS, ETCD_REQUEST_METRICS } from '../etcd/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { measure } from '../member/metric.ts';
 
@@ -126,13 +123,6 @@ const NODE_METRICS: Metrics<StorageNode> = {
   quorate_write_gap_seconds_total: { kind: 'counter',
     help: 'Time in which clients of this member waited for writes and none was acknowledged, counting gaps of 100 ms or more.',
     check: 'it rises without a failover: a disk or a CPU stalls', read: ({ writeGaps }) => writeGaps.totalMs / 1000 },
-  quorate_chunk_free_bytes: { kind: 'gauge',
-    help: 'Free bytes of the volume that objects may use, after the reserve for the log; NaN while unknown.',
-    check: 'near 0: uploads will fail with status 507',
-    read: ({ serving, config }) => {
-      const freeBytes = serving?.diskWatch.freeBytes ?? null;
-      return freeBytes === null || !storesContent(config) ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax);
-    } },
 };
 
 // prettier-ignore
@@ -158,21 +148,21 @@ const measured = {
   ...TLS_METRICS,
   ...REDIS_METRICS,
   ...S3_METRICS,
+  ...VOLUME_METRICS,
   ...ETCD_METRICS,
 };
 
-export const ALL_NODE_METRICS: MetricTable = { ...BUILD_METRICS, ...measured, ...REQUEST_METRICS };
+export const ALL_NODE_METRICS: MetricTable = { ...BUILD_METRICS, ...measured, ...S3_REQUEST_METRICS, ...ETCD_REQUEST_METRICS };
 
 export class NodeMetrics {
-  readonly #registry = new Registry();
-  readonly requests = { s3: new RequestMetrics('s3', this.#registry), etcd: new RequestMetrics('etcd', this.#registry) };
+  readonly registry = new Registry();
   #values: Measurements = {};
 
   constructor() {
-    collectDefaultMetrics({ register: this.#registry });
-    registerScraped(this.#registry, BUILD_METRICS, null);
+    collectDefaultMetrics({ register: this.registry });
+    registerScraped(this.registry, BUILD_METRICS, null);
     for (const [name, metric] of Object.entries(measured))
-      registerScraped(this.#registry, { [name]: { ...metric, read: () => this.#values[name] ?? NaN } }, null);
+      registerScraped(this.registry, { [name]: { ...metric, read: () => this.#values[name] ?? NaN } }, null);
   }
 
   async render(
@@ -189,6 +179,6 @@ export class NodeMetrics {
       ...interfaces.map((each) => each.measure()),
     ];
     this.#values = Object.fromEntries(parts.flatMap((each) => Object.entries(each)));
-    return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
+    return { contentType: this.registry.contentType, text: await this.registry.metrics() };
   }
 }

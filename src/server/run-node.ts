@@ -22,7 +22,7 @@ import { announcingMemory, guardMemory, residentMemory } from '../system/memory-
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
 import { UsersWatch } from './users-watch.ts';
-import { interfaceProblem } from '../member/node-config.ts';
+import { interfaceProblem } from './configured-interfaces.ts';
 import { CATALOG } from '../catalog.ts';
 import { RedisInterface } from '../redis/interface.ts';
 import { S3Interface } from '../s3/interface.ts';
@@ -92,7 +92,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const node: StorageNode = new StorageNode({ config, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });
-  const shared = { node, log, addresses, tls, requests: metrics.requests, findUser: (name: string) => redis.findUser(name) };
+  const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };
   const s3 = new S3Interface(shared);
   const interfaces: readonly Interface[] = [redis, s3, new EtcdInterface(shared)];
   const adminToken = secretReader(config.adminTokenFile, log);

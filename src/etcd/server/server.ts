@@ -14,6 +14,7 @@ import { createHttpServer } from '../../system/http-server.ts';
 import { commonNameOf } from '../../net/tls/client-authorities.ts';
 import { UnauthenticatedClients } from '../../net/strangers.ts';
 import type { InterfaceParts } from '../../member/interface.ts';
+import type { RequestMetrics } from '../../member/request-metrics.ts';
 import { TICK_MS } from '../../member/limits.ts';
 import { readSecret } from '../../member/secrets.ts';
 import { Access } from './access.ts';
@@ -81,6 +82,7 @@ export interface EtcdActivity {
 
 export class EtcdServer {
   readonly #parts: InterfaceParts;
+  readonly #requests: RequestMetrics;
   readonly #backend: Backend;
   readonly #access: Access;
   readonly #watch: WatchService;
@@ -99,11 +101,12 @@ export class EtcdServer {
   #cancelCheck: () => void = () => undefined;
   #isClosing = false;
 
-  constructor(parts: InterfaceParts) {
+  constructor(parts: InterfaceParts, requests: RequestMetrics) {
     const { node, log, findUser } = parts;
     const { clock } = node.ports;
     const { limits, peerSecretFile } = node.config;
     this.#parts = parts;
+    this.#requests = requests;
     const backend = (this.#backend = new Backend(node));
     const access = (this.#access = new Access({ clock, findUser, signingKey: () => readSecret(peerSecretFile) }));
     this.#watch = new WatchService(backend, access);
@@ -311,11 +314,7 @@ export class EtcdServer {
     const startedMs = clock.monotonicMs();
     return (outcome) => {
       const code = outcome instanceof EtcdError ? (CODE_NAMES.get(outcome.code) ?? 'unknown') : (outcome ?? 'ok');
-      this.#parts.requests.etcd.record(
-        method?.grpcPath ?? 'other',
-        code,
-        method?.stream ? null : clock.monotonicMs() - startedMs,
-      );
+      this.#requests.record(method?.grpcPath ?? 'other', code, method?.stream ? null : clock.monotonicMs() - startedMs);
     };
   }
 

@@ -18,6 +18,7 @@ import { parseRequest, withQueryHeaders } from '../http/request.ts';
 import type { S3Request } from '../http/request.ts';
 import { xmlDocument } from '../http/xml.ts';
 import type { InterfaceParts } from '../../member/interface.ts';
+import type { RequestMetrics } from '../../member/request-metrics.ts';
 import type { ChunkCopies } from '../content/chunk-copies.ts';
 import { ObjectsError } from '../content/object-space.ts';
 import type { User } from '../../users/user.ts';
@@ -41,8 +42,13 @@ const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this se
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
 
 /** Resolves once the server listens. */
-export async function startS3Server(parts: InterfaceParts, port: number, copies: ChunkCopies): Promise<StreamingServer> {
-  const api = new S3Api(parts, copies);
+export async function startS3Server(
+  parts: InterfaceParts,
+  port: number,
+  copies: ChunkCopies,
+  requests: RequestMetrics,
+): Promise<StreamingServer> {
+  const api = new S3Api(parts, copies, requests);
   const onError = (error: unknown): void => copies.reportFailure(error);
   const gate = parts.tls?.addGate('clients', { refusal: TLS_REFUSAL });
   const server = new StreamingServer((request, response) => api.respond(request, response), onError, gate);
@@ -62,14 +68,16 @@ interface Exchange {
 class S3Api {
   readonly #parts: InterfaceParts;
   readonly #copies: ChunkCopies;
+  readonly #requests: RequestMetrics;
   readonly #running = new Semaphore(S3_REQUESTS_MAX);
   readonly #presigned = new Semaphore(PRESIGNED_REQUESTS_MAX);
   /** Running or waiting. A request keeps waiting after its client has disconnected. */
   #presignedCount = 0;
 
-  constructor(parts: InterfaceParts, copies: ChunkCopies) {
+  constructor(parts: InterfaceParts, copies: ChunkCopies, requests: RequestMetrics) {
     this.#parts = parts;
     this.#copies = copies;
+    this.#requests = requests;
   }
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -97,7 +105,7 @@ class S3Api {
           status: S3_ERROR_STATUS[code],
         });
     } finally {
-      this.#parts.requests.s3.record(exchange.operation, outcome, clock.monotonicMs() - startedMs);
+      this.#requests.record(exchange.operation, outcome, clock.monotonicMs() - startedMs);
       await exchange.body.return();
       this.#discardRest(request);
     }

@@ -1,10 +1,15 @@
 /** Reports the copies of chunks, and rejects removals that would endanger them (rule S26). Both work without the S3 API. */
 import type { NodeObjects } from '../../api/node-status.ts';
 import { lackingCopies, lackingCopiesWithout, sumOver } from '../objects/copies.ts';
-import { storesContent } from '../../member/node-config.ts';
+import type { NodeConfig } from '../../member/node-config.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
+
+/** Whether the member stores the content of objects. Outside of shard 0, it does so without serving the S3 API. */
+export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean {
+  return (shard === 0 ? s3Port : chunkPort) !== undefined;
+}
 
 /** Undefined if the cluster has never had a bucket, and this member doesn't store content. */
 export function describeObjects(node: StorageNode, activity: ObjectActivity | undefined): NodeObjects | undefined {

@@ -1,6 +1,9 @@
 /** The Prometheus metrics of objects. */
 import type { NodeObjects } from '../../api/node-status.ts';
+import { objectFreeBytes } from '../../api/sizing.ts';
 import type { Metrics } from '../../member/metric.ts';
+import type { StorageNode } from '../../member/storage-node.ts';
+import type { MetricTable } from '../../system/metrics.ts';
 
 /** Counters since the start of this process. */
 export class ObjectActivity {
@@ -52,4 +55,23 @@ export const S3_METRICS: Metrics<NodeObjects & { readonly activity: ObjectActivi
     read: ({ activity }) => activity.receivedBytes },
   quorate_s3_sent_bytes_total: { kind: 'counter', help: 'Bytes of objects sent to clients.',
     read: ({ activity }) => activity.sentBytes },
+};
+
+// prettier-ignore
+export const VOLUME_METRICS: Metrics<StorageNode> = {
+  quorate_chunk_free_bytes: { kind: 'gauge',
+    help: 'Free bytes of the volume that objects may use, after the reserve for the log; NaN while unknown.',
+    check: 'near 0: uploads will fail with status 507',
+    read: ({ serving, config }) => {
+      const freeBytes = serving?.diskWatch.freeBytes ?? null;
+      return freeBytes === null ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax);
+    } },
+};
+
+// prettier-ignore
+export const S3_REQUEST_METRICS: MetricTable = {
+  quorate_s3_requests_total: { kind: 'counter', labels: ['operation', 'code'],
+    help: 'Finished S3 requests, by operation and HTTP status.', check: '500, 503 or 507 rises' },
+  quorate_s3_request_seconds: { kind: 'histogram', labels: ['operation'],
+    help: 'Duration of S3 requests, including the transfer of the content.', check: 'it rises for small objects' },
 };
