@@ -12,7 +12,6 @@ import type { ResolveAddress } from '../base/address-book.ts';
 import { BUILD_VERSION } from '../base/build.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
-import { giveVolumesBack } from './execute/volumes.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
 import type { KubernetesApi, KubernetesObject, KubernetesTransport, Resource } from '../kubernetes/api.ts';
@@ -327,7 +326,7 @@ export class Operator {
     const { others } = shardViews(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
     const retainedVolumes = [parsed.value, ...others].flatMap(({ status }) => status?.retainedVolumes ?? []);
     const cluster = { ...parsed.value, status: { ...parsed.value.status, retainedVolumes } };
-    giveVolumesBack(this.#api, this.#parts.clock, cluster, this.#stopped.signal).catch((error: unknown) => {
+    this.#reconciler.giveVolumesBack(cluster, this.#stopped.signal).catch((error: unknown) => {
       this.#parts.log.warn(
         { event: 'volumes-not-released', namespace, name, err: error },
         'failed to restore the reclaim policy of volumes',

@@ -20,6 +20,7 @@ import type { ClusterKey, ClusterObjects } from './observe/objects.ts';
 import { observe, observeDeletedClaims } from './observe/observe.ts';
 import { otherOperatorOf, OTHER_OPERATOR_REQUEUE_MS } from './observe/other-operator.ts';
 import { TlsCache } from './observe/tls.ts';
+import { giveVolumesBack } from './execute/volumes.ts';
 import { VolumesCache } from './observe/volumes.ts';
 import { ZonesCache } from './observe/zones.ts';
 import { planClaimDeletion } from './plan/claim-deletion.ts';
@@ -48,6 +49,8 @@ export interface Reconciler {
    * (plan/protection.ts).
    */
   retainVolumes(key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome>;
+  /** Restores the reclaim policy of the volumes of a deleted cluster. */
+  giveVolumesBack(deleted: StorageCluster, signal: AbortSignal): Promise<void>;
 }
 
 /** A volume could not be kept, for example because a reconcile wrote the status at the same time. */
@@ -66,6 +69,7 @@ export function createReconciler(parts: ReconcilerParts): Reconciler {
   return {
     reconcile: (key, signal) => reconcile(world, key, signal),
     retainVolumes: (key, signal) => retainVolumes(world, key, signal),
+    giveVolumesBack: (deleted, signal) => giveVolumesBack(world, deleted, signal),
   };
 }
 

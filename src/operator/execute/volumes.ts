@@ -12,6 +12,7 @@ import { unlessForbidden } from '../observe/volumes.ts';
 import type { Step } from '../plan/step.ts';
 import { claimName, memberOfClaim, ownerReference, shardOfMember, statefulSetName } from '../render/names.ts';
 import { claimLabels } from '../render/stateful-set.ts';
+import type { ReconcileContext } from '../world.ts';
 
 type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'delete-claim' }>;
 
@@ -101,19 +102,21 @@ export async function restoreReclaimPolicy(
  * usual. But a claim that was deleted before doesn't: its volume stays, unless the whole namespace is deleted.
  */
 export async function giveVolumesBack(
-  api: KubernetesApi,
-  clock: Clock,
+  { api, clock, volumes }: Pick<ReconcileContext, 'api' | 'clock' | 'volumes'>,
   cluster: StorageCluster,
   signal: AbortSignal,
 ): Promise<void> {
   const { metadata, spec, status } = cluster;
+  // A new StorageCluster may adopt the claims. It has to see that their volumes are no longer protected.
+  const giveBack = (kept: Pick<RetainedVolume, 'volume' | 'member'>): Promise<void> =>
+    restoreReclaimPolicy(api, cluster, kept, signal).finally(() => volumes.forget(kept.volume));
   if (spec.storage.retention.whenDeleted === 'Delete') {
-    for (const kept of status?.retainedVolumes ?? []) await restoreReclaimPolicy(api, cluster, kept, signal);
+    for (const kept of status?.retainedVolumes ?? []) await giveBack(kept);
     await deleteNewClaims(api, clock, cluster, signal);
     return;
   }
   if (await isNamespaceDeleted(api, metadata.namespace, signal)) {
-    for (const kept of status?.retainedVolumes ?? []) await restoreReclaimPolicy(api, cluster, kept, signal);
+    for (const kept of status?.retainedVolumes ?? []) await giveBack(kept);
     return;
   }
   const claims = await api.list(CLAIMS, metadata.namespace, { labelSelector: `${LABELS.cluster}=${metadata.name}`, signal });
@@ -121,7 +124,7 @@ export async function giveVolumesBack(
     const [member, volume] = [memberOfClaim(claim.metadata.name), claim.spec?.volumeName];
     if (shardOfMember(metadata.name, member) === null) continue;
     if (volume === undefined || claim.metadata.deletionTimestamp !== undefined) continue;
-    await restoreReclaimPolicy(api, cluster, { volume, member }, signal);
+    await giveBack({ volume, member });
   }
 }
 

@@ -5,6 +5,7 @@ import { ModelTransport } from '../../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../../src/devcluster/model/request.ts';
 import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
 import { giveVolumesBack, retainVolume, restoreReclaimPolicy } from '../../../../src/operator/execute/volumes.ts';
+import { VolumesCache } from '../../../../src/operator/observe/volumes.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { ModelFixture } from '../../../support/model-api.ts';
 import { clusterOf, idOf, nameOf } from '../../../support/operator-observation.ts';
@@ -43,6 +44,7 @@ function volumeOf(ordinal: number, persistentVolumeReclaimPolicy = 'Delete'): st
   return name;
 }
 
+const world = () => ({ api, clock: model.clock, volumes: new VolumesCache() });
 const policyOf = (name: string): unknown => model.get(`${VOLUMES}/${name}`).spec.persistentVolumeReclaimPolicy;
 const keptOf = (ordinal: number) => ({ volume: `volume-${ordinal}`, member: nameOf(ordinal), memberId: idOf(ordinal) });
 const deleted = (whenDeleted: 'Retain' | 'Delete', kept: readonly number[]) => {
@@ -72,14 +74,14 @@ test.each([
 test('a deleted cluster with whenDeleted Retain gives its volumes back, but keeps those whose claims were deleted before', async () => {
   for (const ordinal of [0, 1]) await retainVolume(api, volumeOf(ordinal), signal);
   model.call('DELETE', `${CLAIMS}/data-${nameOf(1)}`);
-  await giveVolumesBack(api, model.clock, deleted('Retain', []), signal);
+  await giveVolumesBack(world(), deleted('Retain', []), signal);
   expect([policyOf('volume-0'), policyOf('volume-1')]).toEqual(['Delete', 'Retain']);
 });
 
 test('a deleted cluster with whenDeleted Delete keeps no volume, whether its claim is terminating or gone', async () => {
   for (const ordinal of [0, 1]) await retainVolume(api, volumeOf(ordinal), signal);
   model.call('DELETE', `${CLAIMS}/data-${nameOf(0)}`);
-  await giveVolumesBack(api, model.clock, deleted('Delete', [0, 1]), signal);
+  await giveVolumesBack(world(), deleted('Delete', [0, 1]), signal);
   expect([policyOf('volume-0'), policyOf('volume-1')]).toEqual(['Delete', 'Delete']);
 });
 
@@ -99,7 +101,7 @@ describe('a cluster with whenDeleted Delete is deleted while its StatefulSet cre
   test('the claim is deleted, once Kubernetes has deleted the StatefulSet', async () => {
     volumeOf(0);
     createSet([owner]);
-    const done = giveVolumesBack(api, model.clock, cluster, signal);
+    const done = giveVolumesBack(world(), cluster, signal);
     await model.clock.advance(3000);
     expect(isLeft()).toBe(true);
     model.call('DELETE', `${SETS}/orders-shard-0`);
@@ -111,7 +113,7 @@ describe('a cluster with whenDeleted Delete is deleted while its StatefulSet cre
   test('the claim is kept if the StatefulSet is kept, too', async () => {
     volumeOf(0);
     createSet([]);
-    await giveVolumesBack(api, model.clock, cluster, signal);
+    await giveVolumesBack(world(), cluster, signal);
     expect(isLeft()).toBe(true);
   });
 });

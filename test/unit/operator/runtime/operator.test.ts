@@ -87,6 +87,7 @@ describe('the operator', () => {
             return work(key, signal);
           },
           retainVolumes: restful,
+          giveVolumesBack: () => Promise.resolve(),
         };
       },
       signal: aborter.signal,
@@ -341,7 +342,7 @@ describe('the operator', () => {
       clock,
       random: new SeededRandom(9),
       registry,
-      createReconciler: () => ({ reconcile: restful, retainVolumes: restful }),
+      createReconciler: () => ({ reconcile: restful, retainVolumes: restful, giveVolumesBack: () => Promise.resolve() }),
       signal: new AbortController().signal,
     });
     await expect(refused).rejects.toMatchObject({ code: 'EADDRINUSE' });
