@@ -51,7 +51,7 @@ export function keyOf({ scenario, seed, crash, faults }: Trial): string {
 
 /** The command that repeats this run and prints a trace. */
 export function replayOf(trial: Trial): string {
-  const { scenario, seed, crash, faults } = trial;
+  const { scenario, seed, crash, faults, rest } = trial;
   const where = crash === null ? '' : ` CRASH='${crash.side} ${crash.write}'`;
-  return `make sim NAME=operator SCENARIO='${scenario}' FIRST=${seed}${where}${faults ? ' FAULTS=1' : ''} TRACE=yes`;
+  return `make sim NAME=operator SCENARIO='${scenario}' FIRST=${seed}${where}${faults ? ' FAULTS=1' : ''}${rest === 'long' ? ' REST=long' : ''} TRACE=yes`;
 }

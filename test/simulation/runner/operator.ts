@@ -10,7 +10,7 @@ import { countOf, UsageError } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 import { digestOfBundles, Ledger } from './ledger.ts';
 
-const { SCENARIO, CRASH, TRACE, FAULTS, SAMPLE } = process.env;
+const { SCENARIO, CRASH, TRACE, FAULTS, SAMPLE, REST } = process.env;
 const PROGRESS_RUNS = 100;
 
 export async function main(run: Run): Promise<void> {
@@ -20,7 +20,8 @@ export async function main(run: Run): Promise<void> {
   const [first, faultSeeds] = [countOf('FIRST', 1), countOf('FAULTS', 20, 0)];
   const folder = await bundleOperatorSimulation(resolve('.sim/operator'));
   if (SCENARIO && TRACE === 'yes') {
-    const trial: Trial = { scenario: SCENARIO, seed: first, crash: crashPoint(), faults: Boolean(FAULTS), rest: 'short' };
+    const rest = REST === 'long' ? 'long' : 'short';
+    const trial: Trial = { scenario: SCENARIO, seed: first, crash: crashPoint(), faults: Boolean(FAULTS), rest };
     const input = `${JSON.stringify(trial)}\n`;
     if (!(await run.succeeds(process.execPath, [`${folder}/run.mjs`, folder, 'trace'], { input }))) run.fail('the simulator');
     return;
