@@ -135,7 +135,7 @@ describe('S9: replacement', () => {
       await untilReplaced(leader);
     });
     const { metadata, status } = await tools.get();
-    expect(metadata.annotations?.[REPLACE]).toMatch(/^[0-9a-f]{16}(,[0-9a-f]{16})*$/);
+    expect(status?.replaceRequests?.map(({ request }) => request)).toEqual([metadata.annotations?.[REPLACE]]);
     expect(status?.blockedBy).toEqual([]);
   });
 
