@@ -205,7 +205,6 @@ export const restoreDataRequest = z.object({
   offset: z.int().min(0),
   bytes: z.string(),
 });
-export type RestoreDataRequest = DeepReadonly<z.output<typeof restoreDataRequest>>;
 
 export const RESTORE_STATE_BYTES_MAX = 1024 * 1024;
 

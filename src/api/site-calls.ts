@@ -52,7 +52,6 @@ export type SiteRequest = DeepReadonly<z.output<typeof siteRequest>>;
 
 /** The payload is in base64, and empty unless the entry is a command. The hash is that of the state after it. */
 const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string() });
-export type LoggedEntry = DeepReadonly<z.output<typeof loggedEntry>>;
 
 export const siteAnswer = z.object({
   state: siteState,
