@@ -192,6 +192,19 @@
               f:version: {}
           manager: golden
           operation: Update
+        - apiVersion: quorate.io/v1alpha1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:status:
+              f:replaceRequests:
+                .: {}
+                k:{"request":"orders-shard-0-0"}:
+                  .: {}
+                  f:memberId: {}
+                  f:request: {}
+          manager: quorate-operator
+          operation: Update
+          subresource: status
       name: orders
       namespace: golden-rare-status
       resourceVersion: <version>
@@ -234,6 +247,9 @@
       version: 0.1.0
     status:
       observedGeneration: 0
+      replaceRequests:
+        - memberId: 00000000000000aa
+          request: orders-shard-0-0
   code: 200
   step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   warnings: []

@@ -247,6 +247,11 @@
             shard: 1
             shards: 2
             time: <time>
+          - alsoLost: []
+            clusterId: old
+            memberId: 00000000000000ac
+            newClusterId: new
+            shard: 3
           - alsoLost:
               - 3
             clusterId: old
@@ -424,6 +429,11 @@
             shard: 1
             shards: 2
             time: <time>
+          - alsoLost: []
+            clusterId: old
+            memberId: 00000000000000ac
+            newClusterId: new
+            shard: 3
           - alsoLost:
               - 3
             clusterId: old
@@ -616,6 +626,11 @@
             shard: 1
             shards: 2
             time: <time>
+          - alsoLost: []
+            clusterId: old
+            memberId: 00000000000000ac
+            newClusterId: new
+            shard: 3
           - alsoLost:
               - 3
             clusterId: old

@@ -10,7 +10,12 @@
       backup: { state: Archiving, gaps: [{ from: '2026-01-01T00:00:00Z', to: '2026-01-01T00:01:00Z' }] }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { restore: null, users: null } }
+  body:
+    status:
+      restore: null
+      users: null
+      rolledBack: null
+      replaceRequests: [{ request: orders-shard-0-0, memberId: 00000000000000aa }]
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   unseen: true

@@ -21,6 +21,7 @@
         disrupted: [1]
         restores:
           - { shard: 1, memberId: 00000000000000aa, newClusterId: new, clusterId: old, shards: 2, time: '2020-01-01T00:00:00Z' }
+          - { shard: 3, memberId: 00000000000000ac, newClusterId: new, clusterId: old, alsoLost: [] }
           - {
               shard: 2,
               memberId: 00000000000000ab,
