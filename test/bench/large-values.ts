@@ -11,8 +11,8 @@ import type { Run } from '../support/runner.ts';
 const [KIB, MIB] = [1024, 1024 * 1024];
 const CLIENTS = 20;
 const LOAD_MS = 15_000;
-/** With the list, just below the 204 MiB that 512Mi allow. */
-const STRINGS_BYTES = 180 * MIB;
+/** With the list and the writes in flight, just below the 204 MiB that 512Mi allow. */
+const STRINGS_BYTES = 160 * MIB;
 const LIST_BYTES = 19 * MIB;
 
 interface Case {
