@@ -28,8 +28,13 @@ export const recoveredWithoutOperator: Scenario = {
     world.disturbed(60_000);
     world.startOperator();
     await world.untilOperatorLeads();
+    // Only the operator can stop the old majority before it serves, so it has to see the pods (docs/guides/recover.md).
+    await world.until('the faults are over', () => world.interference === null);
+    await world.pass(world.settleMs);
+    world.disturbed(60_000);
     only([0, 1]);
-    await world.until('the old generation is stopped', () => world.gates().includes('ConfirmedLeader'));
+    const isHalted = (ordinal: number): boolean => Boolean(world.volumeOf(ordinal).machine.node?.halt);
+    await world.until('the old generation is stopped', () => [0, 1].every(isHalted) && world.gates().includes('ConfirmedLeader'));
     await world.pass(10_000);
     only([0, 1, 2]);
     await world.untilReady(3);
