@@ -1,5 +1,6 @@
 /** Measures the peak memory of full members with the settings of a pod with 512Mi, while many clients move large values at once. */
 import { randomBytes } from 'node:crypto';
+import { errorMessage } from '../../src/base/error-message.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
 import { memoryMibOf } from '../support/process-usage.ts';
 import { table } from '../support/report.ts';
@@ -37,7 +38,8 @@ const CASES: readonly Case[] = [
 export async function main(run: Run): Promise<void> {
   const rows: Row[] = [];
   for (const each of CASES) rows.push([each.name, ...(await measure(run, each))]);
-  run.report(table([`${CLIENTS} clients of the leader`, 'times', 'peak of the leader, MiB', 'of a follower'], rows));
+  const head = [`${CLIENTS} clients of the leader`, 'peak of the leader, MiB', 'of a follower', 'times', 'failed', 'errors'];
+  run.report(table(head, rows));
 }
 
 async function measure(run: Run, { valueBytes, step }: Case): Promise<Row> {
@@ -50,15 +52,20 @@ async function measure(run: Run, { valueBytes, step }: Case): Promise<Row> {
   for (const key of keys) await clients[0]!.ask('SET', key, value);
   for (let bytes = 0; bytes < LIST_BYTES; bytes += valueBytes) await clients[0]!.ask('RPUSH', 'list', value);
   const endMs = performance.now() + LOAD_MS;
-  let times = 0;
-  await Promise.all(
-    clients.map(async (client) => {
-      for (; performance.now() < endMs; times += 1) await step(client, keys, value);
-      client.close();
-    }),
-  );
+  const errors = new Set<string>();
+  let [times, failed] = [0, 0];
+  // Near its memory limit, a member rejects writes, and disconnects clients that read slowly.
+  const repeat = async (client: RespClient): Promise<void> => {
+    for (; client.isOpen && performance.now() < endMs; times += 1)
+      await step(client, keys, value).catch((error: unknown) => {
+        errors.add(errorMessage(error));
+        failed += 1;
+      });
+    client.close();
+  };
+  await Promise.all(clients.map(repeat));
   const peaks = cluster.members.map((member) => Math.round(memoryMibOf(cluster.processId(member), 'VmHWM')));
   const [leaderPeak = 0] = peaks.splice(cluster.members.indexOf(leader), 1);
   await cluster.stop();
-  return [times, leaderPeak, Math.max(...peaks)];
+  return [leaderPeak, Math.max(...peaks), times, failed, [...errors].join('; ')];
 }
