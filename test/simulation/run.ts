@@ -1,9 +1,9 @@
 /**
  * Runs seeds in this process, one after the other, and prints the result of each as a line of JSON.
  *
- * Arguments: the folder of the bundles, first seed, number of seeds, `trace` or `quiet`, and an optional restriction: the numbers
- * of the faults to use (separated by commas), a JSON file with another plan, or `focus:` and the types of faults to use
- * (separated by commas).
+ * Arguments: the folder of the bundles, first seed, number of seeds, `trace` or `quiet`, and optional restrictions, each of which runs all
+ * seeds: the numbers of the faults to use (separated by commas), a JSON file with another plan, or `focus:` and the types of faults
+ * to use (separated by commas).
  */
 import { readFileSync } from 'node:fs';
 import { parseFaultNames } from './fault-table.ts';
@@ -21,11 +21,15 @@ export interface SeedReport extends Omit<RunReport, 'trace'> {
 }
 
 async function main(): Promise<void> {
-  const [folder, first, count, mode, kept] = process.argv.slice(2);
+  const [folder, first, count, mode, ...restrictions] = process.argv.slice(2);
   const builds = await loadBuilds(folder ?? '');
   const rejected: string[] = [];
   process.on('unhandledRejection', (reason) => rejected.push(describeError(reason)));
-  for (let seed = Number(first); seed < Number(first) + Number(count); seed += 1) {
+  const seeds = Array.from({ length: Number(count) }, (_, at) => Number(first) + at);
+  const trials = (restrictions.length === 0 ? [undefined] : restrictions).flatMap((kept) =>
+    seeds.map((seed) => ({ seed, kept })),
+  );
+  for (const { seed, kept } of trials) {
     const startedUs = cpuUs();
     const report = await runSeed(builds, seed, { trace: mode === 'trace', plan: planOf(seed, kept) });
     // Unhandled rejections are reported in a turn of the real event loop. In production, they would end the process.

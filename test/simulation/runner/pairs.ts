@@ -1,5 +1,6 @@
 /** Simulates every pair of fault types without other faults. A bug that needs two faults at once then appears much sooner. */
 import { resolve } from 'node:path';
+import { present } from '../../../src/base/assert.ts';
 import { oneLine, sum, table } from '../../support/report.ts';
 import { countOf } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
@@ -10,7 +11,7 @@ import { keyOfBundles } from '../simulation-key.ts';
 import { Ledger } from './ledger.ts';
 import { inParallel } from './parallel.ts';
 
-const PROGRESS_PAIRS = 50;
+const PAIRS_PER_PROCESS = 50;
 
 interface Result {
   readonly pair: string;
@@ -22,19 +23,18 @@ interface Result {
 
 const replayOf = ({ pair, seed }: Result): string => `make sim FOCUS=${pair} SEEDS=1 FIRST=${seed} TRACE=yes`;
 
-/** Runs the seeds from `first` to `last`. A seed that ends its process or hangs has failed. */
-async function* runPair(folder: string, pair: string, first: number, last: number): AsyncGenerator<Result> {
-  for (let seed = first; seed <= last;) {
-    const words = [String(seed), String(last - seed + 1), 'quiet', `focus:${pair}`];
+/** One process runs many pairs, because its first simulation is much slower. A pair that ends the process or hangs has failed. */
+async function* runPairs(folder: string, pairs: readonly string[], seed: number): AsyncGenerator<Result> {
+  const open = [...pairs];
+  const next = (): string => present(open.shift(), 'a pair for each report');
+  while (open.length > 0) {
+    const words = [String(seed), '1', 'quiet', ...open.map((pair) => `focus:${pair}`)];
     try {
-      for await (const { failure, counters, virtualMs } of seedReports(folder, words, { silenceMsMax: HANG_MS })) {
-        yield { pair, seed, failure, operations: counters.operations, virtualMs };
-        seed += 1;
-      }
+      for await (const { failure, counters, virtualMs } of seedReports(folder, words, { silenceMsMax: HANG_MS }))
+        yield { pair: next(), seed, failure, operations: counters.operations, virtualMs };
     } catch (error) {
       if (!(error instanceof SimulationEnded)) throw error;
-      yield { pair, seed, failure: error.message, operations: 0, virtualMs: 0 };
-      seed += 1;
+      yield { pair: next(), seed, failure: error.message, operations: 0, virtualMs: 0 };
     }
   }
 }
@@ -45,15 +45,18 @@ export async function main(run: Run): Promise<void> {
   const ledger = new Ledger<Result>('.sim/pairs', await keyOfBundles(folder));
   const pairs = FAULT_NAMES.flatMap((one, at) => FAULT_NAMES.slice(at + 1).map((other) => `${one},${other}`));
   console.log(`${pairs.length} pairs; ${ledger.entries.length} simulations have stored results`);
-  let done = 0;
-  await inParallel(pairs, async (pair) => {
-    const stored = Math.max(0, ...ledger.entries.filter((each) => each.pair === pair).map(({ seed }) => seed));
-    for await (const result of runPair(folder, pair, stored + 1, seeds)) {
+  const stored = new Set(ledger.entries.map(({ pair, seed }) => `${pair} ${seed}`));
+  const batches: { readonly seed: number; readonly pairs: readonly string[] }[] = [];
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const open = pairs.filter((pair) => !stored.has(`${pair} ${seed}`));
+    while (open.length > 0) batches.push({ seed, pairs: open.splice(0, PAIRS_PER_PROCESS) });
+  }
+  await inParallel(batches, async (batch) => {
+    for await (const result of runPairs(folder, batch.pairs, batch.seed)) {
       ledger.add(result);
       if (result.failure !== null) console.log(`FAILED ${oneLine(result.failure)}\n  ${replayOf(result)}`);
     }
-    done += 1;
-    if (done % PROGRESS_PAIRS === 0) console.log(`${done} of ${pairs.length} pairs`);
+    console.log(`${ledger.entries.length} simulations have results`);
   });
   const results = ledger.entries.filter(({ seed }) => seed <= seeds);
   const failed = results.flatMap((each) => (each.failure === null ? [] : [[`\`${replayOf(each)}\``, oneLine(each.failure)]]));
