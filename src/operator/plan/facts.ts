@@ -149,7 +149,8 @@ function caughtUpVoters(observation: Observation, leader: ConfirmedLeader): Read
   const caughtUp = new Set(leader.replication.progress.filter((progress) => progress.caughtUp).map(({ id }) => id));
   const counted = voters.filter(({ id, name }) => {
     const member = observation.members.find((candidate) => candidate.name === name);
-    if (member === undefined || !takesPart(member)) return false;
+    // A late answer can look recent to the leader, although the member has lost contact.
+    if (member === undefined || !takesPart(member) || answerOf(member)?.replication?.leader === null) return false;
     return answerOf(member)?.memberId === id && (id === leader.member.id || caughtUp.has(id));
   });
   return new Set(counted.map(({ id }) => id));

@@ -176,6 +176,17 @@ describe('scale in', () => {
     expect(gatesOf(observation)).toEqual([`QuorumMargin ${nameOf(4)}`]);
   });
 
+  test('S8: members that have no leader do not count, even if the leader has just heard from them', () => {
+    const replication = { ...leaderOf({ members: voters(5) }).replication, role: 'pre-candidate' as const, leader: null };
+    const observation = shrinking({
+      members: membersUpTo(5, (ordinal) =>
+        [1, 2].includes(ordinal) ? { node: answered(nodeStatus(ordinal, { replication })) } : {},
+      ),
+    });
+    expect(stepsOf(observation)).toEqual([]);
+    expect(gatesOf(observation)).toEqual([`QuorumMargin ${nameOf(4)}`]);
+  });
+
   test('S8: a member that restarts during an update must return first', () => {
     const observation = shrinking({
       members: membersUpTo(5, (ordinal) => (ordinal === 2 ? { pod: podOf(2, { terminating: true }), node: SILENT } : {})),
