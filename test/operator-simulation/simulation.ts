@@ -313,6 +313,12 @@ export class OperatorSimulation {
     this.person.merge(`${PATHS.claims}/data-${this.member(ordinal)}`, { metadata: { labels } });
   }
 
+  areAllVolumesKept(): boolean {
+    return this.person
+      .get(PATHS.volumes)
+      .items.every((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy') === 'Retain');
+  }
+
   pods(): readonly string[] {
     return this.person.names(PATHS.pods);
   }

@@ -1,5 +1,4 @@
 import type { Scenario } from '../scenario.ts';
-import { field } from '../../support/model-api.ts';
 import { PATHS } from '../paths.ts';
 
 export const claimsAndPodsDeleted: Scenario = {
@@ -12,9 +11,7 @@ export const claimsAndPodsDeleted: Scenario = {
     world.annotate({ 'quorate.io/maintenance': [0, 1, 2].map((ordinal) => world.member(ordinal)).join(',') });
     const ids = [0, 1, 2].map((ordinal) => world.memberOf(ordinal).id);
     for (const claim of world.person.names(PATHS.claims)) world.person.call('DELETE', `${PATHS.claims}/${claim}`);
-    const areKept = (): boolean =>
-      world.person.get(PATHS.volumes).items.every((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy') === 'Retain');
-    await world.moment('all volumes are kept', areKept);
+    await world.moment('all volumes are kept', () => world.areAllVolumesKept());
     for (const ordinal of [0, 1]) {
       world.members.kill(world.volumeOf(ordinal));
       world.person.call('DELETE', `${PATHS.pods}/${world.member(ordinal)}`);

@@ -1,5 +1,4 @@
 import type { Scenario } from '../scenario.ts';
-import { field } from '../../support/model-api.ts';
 import { PATHS } from '../paths.ts';
 
 export const orphaned: Scenario = {
@@ -18,9 +17,7 @@ export const orphaned: Scenario = {
     await world.pass(5_000);
     world.change({ adoptClusterId: clusterId });
     await world.untilReady(3);
-    const areKept = (): boolean =>
-      world.person.get(PATHS.volumes).items.every((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy') === 'Retain');
-    await world.until('the volumes are protected again', areKept);
+    await world.until('the volumes are protected again', () => world.areAllVolumesKept());
     if (world.newPods(before) > 0) world.failed('a pod of a serving cluster was deleted');
   },
 };
