@@ -126,7 +126,8 @@ export async function observeCluster(
   });
   // Bindings contain the authorities. Without those, every binding would seem outdated.
   const users = tls === null ? undefined : await reads.orElse(readUsers(), undefined);
-  return { observation: { ...observation, tls: tls?.observation, ...(users && { users }) }, missing: reads.missing };
+  const secured = { tls: tls?.observation, generationFiles: tls?.generationFiles, ...(users && { users }) };
+  return { observation: { ...observation, ...secured }, missing: reads.missing };
 }
 
 /** The image repository is a setting of the operator, so it is read from the StatefulSet that the operator applied. */

@@ -1,8 +1,10 @@
 /** Recovers a StorageCluster: its members report their data through the API server, and the best one recovers itself. */
+import { generationPatch } from '../api/generation-file.ts';
 import { LABELS, parseStatus } from '../api/storage-cluster.ts';
 import { errorMessage } from '../base/error-message.ts';
-import { CLAIMS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
+import { CLAIMS, SECRETS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
 import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../operator/render/names.ts';
+import { tlsSecretName } from '../operator/render/tls.ts';
 import type { NodeAnswers } from '../operator/observe/nodes.ts';
 import type { FolderReport } from '../backup/recovery/folder-report.ts';
 import { chooseFolder } from '../backup/recovery/judge.ts';
@@ -13,7 +15,12 @@ import { clusterView } from './view/cluster-view.ts';
 import type { RemainingMembers } from '../backup/recovery/remaining-folders.ts';
 
 /** @throws CommandError if a member leads with a quorum, or if no member answers */
-export async function remainingMembers(access: Access, cluster: string, shard: number): Promise<RemainingMembers> {
+export async function remainingMembers(
+  access: Access,
+  cluster: string,
+  shard: number,
+  warn: (message: string) => void,
+): Promise<RemainingMembers> {
   const stored = await access.resolveCluster(cluster);
   const { metadata } = stored;
   const { name } = metadata;
@@ -69,7 +76,11 @@ export async function remainingMembers(access: Access, cluster: string, shard: n
       const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
       const answer = await access.proxy.recover(path, request, token);
       if (answer.ok) {
-        await labelClaim(access, path, answer.value.generation.number);
+        const { number } = answer.value.generation;
+        await announce(access, name, clusterId, number).catch((error: unknown) =>
+          warn(`until the operator has seen the recovery, old members that return could serve: ${errorMessage(error)}`),
+        );
+        await labelClaim(access, path, number);
         return answer.value;
       }
       const { kind, message } = answer.reason;
@@ -78,6 +89,15 @@ export async function remainingMembers(access: Access, cluster: string, shard: n
       throw new CommandError(EXIT_FAILED, `failed to recover ${path}: ${message}; ${outcome}`);
     },
   };
+}
+
+/** The operator does this too, so a user may lack the permission. */
+async function announce({ api, namespace }: Access, cluster: string, clusterId: string, generation: number): Promise<void> {
+  await api.mergePatch(
+    SECRETS,
+    { namespace, name: tlsSecretName(cluster, 'members-tls') },
+    generationPatch(clusterId, generation),
+  );
 }
 
 /**

@@ -4,6 +4,7 @@
  * virtual world. Apart from these, a member only reads its secrets from files.
  */
 import type { Clock } from '../base/clock.ts';
+import type { ClusterId } from '../base/ids.ts';
 import type { Random } from '../base/random.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { PeerAddress, PeerHandler, PeerNetwork } from '../net/peer/peer-network.ts';
@@ -28,6 +29,8 @@ export interface NodePorts {
   readonly random: Random;
   /** Missing if the process has no limit. */
   readonly memory?: ResidentMemory | undefined;
+  /** The number of the cluster's newest generation, if something outside the members knows it (rule S5). */
+  readonly announcedGeneration?: ((clusterId: ClusterId) => number) | undefined;
   /** Opens the network for this member. @throws if it cannot be opened */
   readonly openNetwork: (handler: PeerHandler) => Promise<PeerNetwork>;
 }

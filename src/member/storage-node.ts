@@ -133,8 +133,12 @@ export class StorageNode {
         { event: 'data-folder-opened', memberId, name: this.config.name, clusterId: membership?.clusterId ?? null },
         'opened the data folder',
       );
+      const announced = (membership && this.ports.announcedGeneration?.(membership.clusterId)) ?? 0;
       if (fenced !== null) {
         this.#halted(haltOfFence(fenced));
+      } else if (membership && membership.generation.number < announced) {
+        // The folder is not fenced: the file may be left from a StorageCluster that is being deleted.
+        this.#halted(haltOf('HigherGeneration', `this cluster has a newer generation: ${announced}`));
       } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
         const { index, starts, message } = this.#poison;
         const text = `entry ${index} could not be applied in ${starts} consecutive starts: ${message}`;

@@ -1,6 +1,10 @@
 /** Runs a member as a process, with the real disk, clock and network, its interfaces and its HTTP server. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { announcedGeneration, generationFileName } from '../api/generation-file.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
+import type { ClusterId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { openDataFolder } from '../disk/data-folder.ts';
@@ -87,6 +91,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     clock: systemClock,
     random: systemRandom,
     memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes, memory) : undefined,
+    announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const node: StorageNode = new StorageNode({ config, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
@@ -123,6 +128,11 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     log.info({ event: 'stopped' }, 'stopped');
   };
   return succeed({ node, clientPort, httpPort, stop: () => (stopping ??= stop()) });
+}
+
+function readAnnouncedGeneration({ tlsFolder }: NodeConfig, clusterId: ClusterId): number {
+  const file = tlsFolder === undefined ? null : join(tlsFolder, generationFileName(clusterId));
+  return announcedGeneration(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '');
 }
 
 function openTls({ config, log }: RunNodeParts): Result<MemberTls | undefined, string> {

@@ -2,6 +2,7 @@
  * The pods run production storage nodes, with one machine of the store's simulator for each volume. The model's kubelet starts, probes and
  * stops them. Peers find them by pod name, the operator by pod address.
  */
+import { announcedGeneration, generationFileName } from '../../src/api/generation-file.ts';
 import type { ContainerExit, ContainerRequest } from '../../src/devcluster/model/kubelet/runtime.ts';
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import type { LogFields } from '../../src/member/log.ts';
@@ -187,6 +188,10 @@ export class Members implements MachineWorld {
     volume.address = request.address;
     volume.podUid = request.pod.metadata.uid;
     volume.kubernetesNode = request.node;
+    const tls = request.mounts.find((mount) => mount.volume === 'tls')?.source;
+    const files = tls?.type === 'files' ? tls.files : {};
+    machine.announcedGeneration = (clusterId) =>
+      announcedGeneration(Buffer.from(files[generationFileName(clusterId)] ?? '', 'base64').toString());
     this.#exits.set(machine, exit);
     machine.start();
     const { process } = machine;

@@ -5,6 +5,7 @@ export const PATHS = {
   orders: `/apis/quorate.io/v1alpha1/namespaces/shop/storageclusters/${CLUSTER}`,
   pods: '/api/v1/namespaces/shop/pods',
   claims: '/api/v1/namespaces/shop/persistentvolumeclaims',
+  membersSecret: `/api/v1/namespaces/shop/secrets/${CLUSTER}-members-tls`,
   volumes: '/api/v1/persistentvolumes',
   nodes: '/api/v1/nodes',
   shards: '/apis/quorate.io/v1alpha1/namespaces/shop/storageshards',

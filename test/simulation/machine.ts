@@ -161,6 +161,7 @@ export class Machine {
   ranMs = 0;
   /** The member id that the folder last had. */
   shownId: MemberId | null = null;
+  announcedGeneration: NodePorts['announcedGeneration'];
 
   constructor(name: string, world: MachineWorld, build: Build, random: Random, shard = 0) {
     this.name = name;
@@ -260,6 +261,7 @@ export class Machine {
       disk,
       clock,
       random: random.split(),
+      announcedGeneration: this.announcedGeneration,
       openNetwork: (handler) => this.#openNetwork(process, handler),
     };
     const node = new build.StorageNode({

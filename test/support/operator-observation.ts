@@ -300,6 +300,8 @@ function shortOf(step: Step): string {
       return `${step.type} ${step.epoch} ${step.members.map(({ id }) => Number(id)).join(',')}`;
     case 'record-identity':
       return `${step.type} ${step.clusterId}`;
+    case 'announce-generation':
+      return `${step.type} ${step.number}`;
     case 'add-learner':
     case 'promote':
     case 'remove-member':

@@ -44,7 +44,8 @@ empty folders: see docs/guides/without-kubernetes.md.
 
 Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
 \`pods/proxy\`, \`list\` and \`patch\` on \`persistentvolumeclaims\`, and \`get\` on the Secret
-\`<cluster>-admin\`. With --shard, also \`get\` on \`storageshards.quorate.io\`.
+\`<cluster>-admin\`. With --shard, also \`get\` on \`storageshards.quorate.io\`. If no operator is
+running, also \`patch\` on the Secret \`<cluster>-members-tls\`.
 
 Examples:
   kubectl quorate recover orders
@@ -57,8 +58,9 @@ Examples:
         return recover(remainingFolders(data), options, context);
       }
       if (data.length > 0) throw new UsageError('specify either a StorageCluster or data folders, not both');
+      const warn = (message: string): void => void context.stderr.write(`warning: ${message}\n`);
       return withAccess(access, context, async (opened) =>
-        recover(await remainingMembers(opened, cluster, shard), options, context),
+        recover(await remainingMembers(opened, cluster, shard, warn), options, context),
       );
     });
 }

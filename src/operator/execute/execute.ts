@@ -3,6 +3,7 @@
  * resourceVersion, the index of the configuration. If a step fails, those that need it are skipped (`prerequisites`), and the
  * others are executed unless they cannot succeed (`endsPlan`). Nothing is retried here; the next reconcile plans again.
  */
+import { generationPatch } from '../../api/generation-file.ts';
 import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
@@ -26,6 +27,7 @@ import { ownersOfSecret, secret } from '../render/secrets.ts';
 import { settingsOfCluster } from '../render/settings.ts';
 import { statefulSet } from '../render/stateful-set.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
+import { tlsSecretName } from '../render/tls.ts';
 import { keptTemplateOf, lastKeptTemplateOf, noteOf, templateOfRevision } from './rolled-back.ts';
 import { failureOf, NodeCallError, OutdatedStepError, VolumeLostError } from './step-failure.ts';
 import type { StepFailure } from './step-failure.ts';
@@ -176,6 +178,13 @@ class Execution {
       }
       case 'record-identity':
         return this.#record(step, null);
+      case 'announce-generation': {
+        const { name, uid } = this.#target.cluster.metadata;
+        const [key, patch] = [this.#key(tlsSecretName(name, 'members-tls')), generationPatch(step.clusterId, step.number)];
+        this.#world.tls.invalidate(uid);
+        await this.#world.api.mergePatch(SECRETS, key, patch, { signal: this.#signal });
+        return;
+      }
       case 'bootstrap-node': {
         const { clusterId, generation, epoch, members, protocol, featureLevel } = step;
         const request = { clusterId, generation, epoch, members, protocol, featureLevel };

@@ -38,7 +38,7 @@ export async function observe(
   signal: AbortSignal,
 ): Promise<Observed> {
   const pods = podsOf(listed, cluster);
-  const [children, token, { ca, published, observation: tls }, unlabelled, userSecrets] = await Promise.all([
+  const [children, token, { ca, published, generationFiles, observation: tls }, unlabelled, userSecrets] = await Promise.all([
     observeChildren(world, cluster, signal),
     adminToken(world.api, cluster.metadata, signal),
     world.tls.observe(world, cluster, signal),
@@ -58,7 +58,7 @@ export async function observe(
   const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
   const users = { secrets: userSecrets, adminToken: token, authorities: published };
   return {
-    observation: { ...observation, tls, users, archiver, link, zones },
+    observation: { ...observation, tls, generationFiles, users, archiver, link, zones },
     token,
     ca,
     pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),
@@ -70,7 +70,7 @@ export async function observeShard(
   world: ReconcileContext,
   listed: ClusterObjects,
   cluster: StorageCluster,
-  { token, ca }: Pick<Observed, 'token' | 'ca'>,
+  { token, ca, observation: { generationFiles } }: Omit<Observed, 'pods'>,
   signal: AbortSignal,
 ): Promise<Observed> {
   const pods = podsOf(listed, cluster);
@@ -84,7 +84,12 @@ export async function observeShard(
   const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
   const surroundings = await surroundingsOf(world, objects, cluster, answers, signal);
   const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
-  return { observation: { ...observation, zones }, token, ca, pods: new Map(pods.map((pod) => [pod.metadata.name, pod])) };
+  return {
+    observation: { ...observation, generationFiles, zones },
+    token,
+    ca,
+    pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),
+  };
 }
 
 /** Only the claims that are being deleted, with their volumes. Members are not asked, because there may be no time. */

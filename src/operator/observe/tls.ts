@@ -1,4 +1,5 @@
 /** Reads the TLS Secrets of a cluster, and compares what the members have with what the source offers. */
+import { generationFileName } from '../../api/generation-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Secret } from '../../kubernetes/objects.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';
@@ -8,6 +9,7 @@ import type { Result } from '../../base/result.ts';
 import { handshakeProblem } from '../../net/tls/connect.ts';
 import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../../net/tls/files.ts';
 import type { TlsSettings } from '../../net/tls/files.ts';
+import type { Observation } from '../plan/observation.ts';
 import type { CertificateChange, DeployedTls, TlsObservation } from '../plan/tls.ts';
 import { memberName } from '../render/names.ts';
 import { certificateHosts, memberHost, tlsSecretName, tlsSourceOf } from '../render/tls.ts';
@@ -29,6 +31,7 @@ export interface ObservedTls {
   readonly ca: string | null;
   /** The authorities that applications should trust, in PEM format; empty if there are none yet. */
   readonly published: string;
+  readonly generationFiles: Observation['generationFiles'];
 }
 
 export interface TlsSecrets {
@@ -96,7 +99,18 @@ export async function observeTls(
     deployed: deployed.ok ? deployedOf(secrets, deployed.value, due) : null,
   };
   const ca = textOf(deployed.ok ? secrets.deployed : secrets.published, 'ca.crt');
-  return { observation, ca: cluster.spec.tls.http === 'Disabled' ? null : ca, published: textOf(secrets.published, 'ca.crt') };
+  return {
+    observation,
+    ca: cluster.spec.tls.http === 'Disabled' ? null : ca,
+    published: textOf(secrets.published, 'ca.crt'),
+    generationFiles: generationFilesIn(cluster, secrets.deployed),
+  };
+}
+
+function generationFilesIn(cluster: StorageCluster, secret: Secret | null): Observation['generationFiles'] {
+  if (secret === null || ownershipOf(cluster, secret) !== 'ours') return undefined;
+  const names = Object.keys(secret.data ?? {}).filter((name) => name.startsWith(generationFileName('')));
+  return Object.fromEntries(names.map((name) => [name, textOf(secret, name)]));
 }
 
 function conflictOf(cluster: StorageCluster, { source, deployed, published }: TlsSecrets): TlsObservation['conflict'] {

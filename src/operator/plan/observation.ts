@@ -19,6 +19,8 @@ export interface Observation {
   readonly secrets: readonly SecretObservation[];
   /** Absent if its Secrets were not read. */
   readonly tls?: TlsObservation | undefined;
+  /** The files of api/generation-file.ts, by name. Absent if their Secret was not read, is missing, or is not ours. */
+  readonly generationFiles?: Readonly<Record<string, string>> | undefined;
   /** Absent if the observer does not read passwords, such as `kubectl quorate explain`. */
   readonly users?: UsersObservation;
   /** By ordinal: every ordinal that has a pod or a claim, is wanted, or is an initial member or part of a configuration. */

@@ -15,7 +15,7 @@ import { planDiscardedWrites } from './discarded-writes.ts';
 import { planFeatureLevel } from './feature-level.ts';
 import { planLateInitialMembers } from './initial-members.ts';
 import { planBootstrap } from './bootstrap.ts';
-import { planGeneration } from './generation.ts';
+import { planAnnouncement, planGeneration } from './generation.ts';
 import { planClaimGrowth, planTemplateGrowth } from './growth.ts';
 import { planHibernation } from './hibernation.ts';
 import { planJoining } from './joining.ts';
@@ -75,6 +75,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
   const restoring = planRestoring(facts, nowMs);
   const growth = [
     planClaimDeletion(facts),
+    planAnnouncement(facts),
     planSecretOwners(facts),
     planPasswordOwners(facts),
     planUsers(facts, nowMs),

@@ -35,6 +35,8 @@ export function stepText(step: Action): string {
       return `record a new attempt to create the cluster in status (epoch ${step.epoch})`;
     case 'record-identity':
       return `record the cluster ID ${step.clusterId} in status`;
+    case 'announce-generation':
+      return `tell members that start later about generation ${step.number}`;
     case 'bootstrap-node':
       return `tell ${step.member} to create the cluster with the other members`;
     case 'join-node':

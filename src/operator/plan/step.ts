@@ -64,6 +64,8 @@ export type Action =
     }
   /** Identity of an existing cluster: status was erased, or retained volumes are adopted (S5, S6). */
   | { readonly type: 'record-identity'; readonly clusterId: ClusterId; readonly generation: Generation }
+  /** Write the file that stops members of older generations when they start (S5). */
+  | { readonly type: 'announce-generation'; readonly clusterId: ClusterId; readonly number: number }
   | {
       readonly type: 'bootstrap-node';
       readonly member: string;
@@ -190,6 +192,7 @@ export function isDisruptive(step: Action): boolean {
     case 'record-bootstrap':
     case 'record-new-bootstrap':
     case 'record-identity':
+    case 'announce-generation':
     case 'bootstrap-node':
     case 'join-node':
     case 'freeze-node':

@@ -389,10 +389,14 @@ test('recover is rejected while there is a quorum; without one, the last member 
 
   const claims = 'v1/persistentvolumeclaims';
   server.objects.put(claims, { metadata: { namespace: NAMESPACE, name: `data-${left.name}` } });
+  server.objects.put('v1/secrets', { metadata: { namespace: NAMESPACE, name: 'orders-members-tls' } });
   const done = await recover();
   expect(done).toMatchObject({ code: 0, err: '' });
   const claim = server.objects.get(claims, NAMESPACE, `data-${left.name}`);
   expect(claim?.metadata.labels).toEqual({ 'quorate.io/generation': '2' });
+  expect(server.objects.get('v1/secrets', NAMESPACE, 'orders-members-tls')).toMatchObject({
+    data: { 'generation-local-test': btoa('2\n') },
+  });
   await eventually('it leads alone', async () => (await cluster.status(left, true))?.confirmed === true);
   const status = present(await cluster.status(left), 'it answers');
   expect(status).toMatchObject({ generation: { number: 2 }, formerIds: [before.memberId] });

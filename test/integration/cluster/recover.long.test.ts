@@ -14,6 +14,7 @@ import type { CallOutcome } from '../../support/resp-client.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
 import { Terminal } from '../../support/terminal.ts';
+import { newTlsFiles } from '../../support/tls.ts';
 
 const CLUSTER_ID = 'local-test';
 let program: string;
@@ -244,4 +245,25 @@ describe('a rejected recovery changes nothing', () => {
     writeFileSync(join(copy, 'current/identity'), 'garbage');
     await refused(['--data', copy], /current\/identity: /, copy);
   });
+});
+
+test('S5: a member does not start to serve while a file announces a newer generation of its cluster', async () => {
+  const cluster = await LocalCluster.create({ program, members: 1, tls: newTlsFiles({ http: 'Disabled' }) });
+  open.push(cluster);
+  const member = await cluster.leader();
+  const restartWith = async (file: string, text: string) => {
+    await cluster.kill(member);
+    writeFileSync(join(cluster.tlsFolder(member), file), text);
+    await cluster.start(member);
+    await eventually('it serves or halts', async () => {
+      const status = await cluster.status(member);
+      return Boolean(status?.ready || status?.halt);
+    });
+    return cluster.status(member);
+  };
+  const serving = { ready: true, halt: null, memberId: (await cluster.status(member))?.memberId };
+  const halted = { ready: false, replication: null, halt: { reason: 'HigherGeneration', needsReplacement: true } };
+  expect(await restartWith('generation-another-cluster', '2\n')).toMatchObject(serving);
+  expect(await restartWith(`generation-${CLUSTER_ID}`, '2\n')).toMatchObject(halted);
+  expect(await restartWith(`generation-${CLUSTER_ID}`, '1\n')).toMatchObject(serving);
 });

@@ -1,3 +1,4 @@
+import { generationFileName } from '../../../src/api/generation-file.ts';
 import type { Scenario } from '../scenario.ts';
 import { PATHS } from '../paths.ts';
 
@@ -28,13 +29,17 @@ export const recoveredWithoutOperator: Scenario = {
     world.disturbed(60_000);
     world.startOperator();
     await world.untilOperatorLeads();
-    // Only the operator can stop the old majority before it serves, so it has to see the pods (docs/guides/recover.md).
-    await world.until('the faults are over', () => world.interference === null);
-    await world.pass(world.settleMs);
-    world.disturbed(60_000);
+    const file = generationFileName(String(world.status('clusterId')));
+    await world.until('the generation is announced', () => world.at(PATHS.membersSecret, `data.${file}`) !== undefined);
+    // Now only that file stops the old majority.
+    for (const operator of world.operators) if (operator.isAlive) operator.end();
     only([0, 1]);
     const isHalted = (ordinal: number): boolean => Boolean(world.volumeOf(ordinal).machine.node?.halt);
-    await world.until('the old generation is stopped', () => [0, 1].every(isHalted) && world.gates().includes('ConfirmedLeader'));
+    await world.until('the old generation is stopped', () => [0, 1].every(isHalted));
+    world.disturbed(60_000);
+    world.startOperator();
+    await world.untilOperatorLeads();
+    await world.until('the operator waits for the recovered member', () => world.gates().includes('ConfirmedLeader'));
     await world.pass(10_000);
     only([0, 1, 2]);
     await world.untilReady(3);

@@ -100,6 +100,7 @@ describe('docs/reference/events.md', () => {
       ...{
         'record-new-bootstrap': true,
         'record-identity': true,
+        'announce-generation': true,
         'bootstrap-node': true,
         'join-node': true,
         'freeze-node': true,

@@ -121,3 +121,30 @@ describe('S5: a manual recovery has started a new generation', () => {
     expect(steps.map(({ type }) => type)).toEqual(['join-node', 'join-node', 'join-node']);
   });
 });
+
+describe('S5: members that start later learn of the newest generation from a file', () => {
+  const withFile = (observation: Observation, text: string | null) => {
+    const name = `generation-${observation.cluster.status?.clusterId}`;
+    return { ...observation, generationFiles: { 'generation-another-shard': '7', ...(text !== null && { [name]: text }) } };
+  };
+  const announcements = (observation: Observation) => stepsOf(observation).filter((step) => step.startsWith('announce'));
+
+  test('a cluster that was never recovered needs no file', () => {
+    expect(announcements(withFile(healthy(3), null))).toEqual([]);
+  });
+
+  test('it is written once, even if only a claim knows the generation', () => {
+    const labelled = healthy(3, {}, (ordinal) => (ordinal === 2 ? { claim: claimOf(2, { generation: 2 }) } : {}));
+    for (const observation of [labelled, recovered(SECOND, 'silent')]) {
+      for (const text of [null, '1\n', 'two'])
+        expect(announcements(withFile(observation, text))).toEqual(['announce-generation 2']);
+      expect(announcements(withFile(observation, '2\n'))).toEqual([]);
+    }
+  });
+
+  test('a number that is too high is lowered, but only with a confirmed leader', () => {
+    expect(announcements(withFile(recovered(SECOND, 'silent'), '3'))).toEqual(['announce-generation 2']);
+    expect(announcements(withFile({ ...healthy(3), leader: null }, '2'))).toEqual([]);
+    expect(announcements(withFile(recovered(FIRST, 'silent'), '2'))).toEqual([]);
+  });
+});
