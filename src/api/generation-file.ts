@@ -3,16 +3,10 @@
  * number of the newest generation, and a member reads it before it serves. It is in the Secret with the members' TLS files, which
  * only the operator manages and every pod mounts.
  */
-import { FIRST_GENERATION } from '../base/ids.ts';
 
 /** Each shard has its own cluster ID, and so its own file. */
 export function generationFileName(clusterId: string): string {
   return `generation-${clusterId}`;
-}
-
-/** @param text the content of the file; empty if it is missing */
-export function announcedGeneration(text: string): number {
-  return /^\d{1,15}$/.test(text.trim()) ? Number(text) : FIRST_GENERATION.number;
 }
 
 /** The merge patch for the Secret. */

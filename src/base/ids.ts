@@ -25,6 +25,11 @@ export function sameGeneration(left: Generation, right: Generation): boolean {
   return left.number === right.number && left.id === right.id;
 }
 
+/** Reads the number from a label or a file. Without a valid one, the cluster is in its first generation. */
+export function generationNumberIn(text = ''): number {
+  return /^[1-9]\d{0,14}$/.test(text.trim()) ? Number(text) : FIRST_GENERATION.number;
+}
+
 const memberIdPattern = /^[0-9a-f]{16}$/;
 
 export function isMemberId(text: string): text is MemberId {

@@ -2,6 +2,8 @@
 import { generationPatch } from '../api/generation-file.ts';
 import { LABELS, parseStatus } from '../api/storage-cluster.ts';
 import { errorMessage } from '../base/error-message.ts';
+import { generationNumberIn } from '../base/ids.ts';
+import type { JsonObject } from '../base/json.ts';
 import { CLAIMS, SECRETS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
 import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../operator/render/names.ts';
 import { tlsSecretName } from '../operator/render/tls.ts';
@@ -35,7 +37,7 @@ export async function remainingMembers(
   const claims = await access.all(CLAIMS, metadata.namespace ?? null, `${LABELS.cluster}=${name}`);
   const generations = claims
     .filter((claim) => ordinalOfClaim(shardNamed(name, shard), claim.metadata.name) !== null)
-    .map(({ metadata: { labels } }) => Number(labels?.[LABELS.generation] ?? 0));
+    .map(({ metadata: { labels } }) => generationNumberIn(labels?.[LABELS.generation]));
   const newestGeneration = Math.max(recorded.value.generation?.number ?? 0, ...generations);
   const pods = await access.pods(name, shard);
   const query = async (): Promise<NodeAnswers['nodes']> => {
@@ -77,10 +79,9 @@ export async function remainingMembers(
       const answer = await access.proxy.recover(path, request, token);
       if (answer.ok) {
         const { number } = answer.value.generation;
-        await announce(access, name, clusterId, number).catch((error: unknown) =>
-          warn(`until the operator has seen the recovery, old members that return could serve: ${errorMessage(error)}`),
+        await labelClaim(access, path, number).finally(async () =>
+          announce(access, name, generationPatch(clusterId, number), warn),
         );
-        await labelClaim(access, path, number);
         return answer.value;
       }
       const { kind, message } = answer.reason;
@@ -92,12 +93,17 @@ export async function remainingMembers(
 }
 
 /** The operator does this too, so a user may lack the permission. */
-async function announce({ api, namespace }: Access, cluster: string, clusterId: string, generation: number): Promise<void> {
-  await api.mergePatch(
-    SECRETS,
-    { namespace, name: tlsSecretName(cluster, 'members-tls') },
-    generationPatch(clusterId, generation),
-  );
+async function announce(
+  { api, namespace }: Access,
+  cluster: string,
+  patch: JsonObject,
+  warn: (message: string) => void,
+): Promise<void> {
+  try {
+    await api.mergePatch(SECRETS, { namespace, name: tlsSecretName(cluster, 'members-tls') }, patch);
+  } catch (error) {
+    warn(`old members that start could serve until the operator has seen the recovery: ${errorMessage(error)}`);
+  }
 }
 
 /**

@@ -137,8 +137,7 @@ export class StorageNode {
       if (fenced !== null) {
         this.#halted(haltOfFence(fenced));
       } else if (membership && membership.generation.number < announced) {
-        // The folder is not fenced: the file may be left from a StorageCluster that is being deleted.
-        this.#halted(haltOf('HigherGeneration', `this cluster has a newer generation: ${announced}`));
+        await this.#fence('HigherGeneration', `this cluster has a newer generation: ${announced}`);
       } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
         const { index, starts, message } = this.#poison;
         const text = `entry ${index} could not be applied in ${starts} consecutive starts: ${message}`;

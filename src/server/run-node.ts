@@ -1,9 +1,10 @@
 /** Runs a member as a process, with the real disk, clock and network, its interfaces and its HTTP server. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { announcedGeneration, generationFileName } from '../api/generation-file.ts';
+import { generationFileName } from '../api/generation-file.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
+import { generationNumberIn } from '../base/ids.ts';
 import type { ClusterId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
@@ -132,7 +133,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
 
 function readAnnouncedGeneration({ tlsFolder }: NodeConfig, clusterId: ClusterId): number {
   const file = tlsFolder === undefined ? null : join(tlsFolder, generationFileName(clusterId));
-  return announcedGeneration(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '');
+  return generationNumberIn(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '');
 }
 
 function openTls({ config, log }: RunNodeParts): Result<MemberTls | undefined, string> {

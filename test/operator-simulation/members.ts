@@ -2,7 +2,7 @@
  * The pods run production storage nodes, with one machine of the store's simulator for each volume. The model's kubelet starts, probes and
  * stops them. Peers find them by pod name, the operator by pod address.
  */
-import { announcedGeneration, generationFileName } from '../../src/api/generation-file.ts';
+import { generationFileName } from '../../src/api/generation-file.ts';
 import type { ContainerExit, ContainerRequest } from '../../src/devcluster/model/kubelet/runtime.ts';
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import type { LogFields } from '../../src/member/log.ts';
@@ -10,6 +10,7 @@ import type { NodeConfig } from '../../src/member/node-config.ts';
 import type { NodeHttpBackend } from '../../src/server/http-backend.ts';
 import type { NodeMetrics } from '../../src/server/metrics.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
+import { generationNumberIn } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import type { Random } from '../../src/base/random.ts';
 import { Machine } from '../simulation/machine.ts';
@@ -191,7 +192,7 @@ export class Members implements MachineWorld {
     const tls = request.mounts.find((mount) => mount.volume === 'tls')?.source;
     const files = tls?.type === 'files' ? tls.files : {};
     machine.announcedGeneration = (clusterId) =>
-      announcedGeneration(Buffer.from(files[generationFileName(clusterId)] ?? '', 'base64').toString());
+      generationNumberIn(Buffer.from(files[generationFileName(clusterId)] ?? '', 'base64').toString());
     this.#exits.set(machine, exit);
     machine.start();
     const { process } = machine;

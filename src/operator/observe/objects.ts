@@ -2,7 +2,7 @@
  * Reads the objects of a cluster from the caches or the API server, and extracts what the planner needs. Steps are always based
  * on live objects.
  */
-import { FIRST_GENERATION } from '../../base/ids.ts';
+import { generationNumberIn } from '../../base/ids.ts';
 import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
@@ -234,7 +234,7 @@ export function claimObservation(
     fromTemplate: metadata.labels?.[LABELS.managedBy] === LABEL_VALUES.managedBy,
     clusterId: metadata.labels?.[LABELS.clusterId] ?? null,
     memberId: metadata.labels?.[LABELS.memberId] ?? null,
-    generation: Number(metadata.labels?.[LABELS.generation] ?? FIRST_GENERATION.number),
+    generation: generationNumberIn(metadata.labels?.[LABELS.generation]),
     owned: owners.some(({ uid }) => uid === cluster.metadata.uid),
     ownedByOther: owners.some(({ uid }) => uid !== cluster.metadata.uid),
     requested: spec?.resources?.requests?.storage ?? null,

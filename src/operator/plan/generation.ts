@@ -3,11 +3,12 @@
  * higher generation. Members of a lower one are notified, permanently stops serving, and are replaced (replacing.ts). Reports from a
  * lower generation are ignored.
  */
-import { announcedGeneration, generationFileName } from '../../api/generation-file.ts';
-import { FIRST_GENERATION, parseClusterId, sameGeneration } from '../../base/ids.ts';
+import { generationFileName } from '../../api/generation-file.ts';
+import { FIRST_GENERATION, generationNumberIn, parseClusterId, sameGeneration } from '../../base/ids.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
 import type { MemberObservation } from './observation.ts';
+import { hasExistingData } from './past.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
@@ -42,14 +43,17 @@ export function planGeneration(facts: Facts): Proposal {
 }
 
 /** Members read the announced generation when they start, so that an old majority can't serve before it is notified. */
-export function planAnnouncement({ observation, expectedClusterId, newestGeneration, leader }: Facts): Proposal {
-  const clusterId = parseClusterId(expectedClusterId);
-  if (clusterId === null || observation.generationFiles === undefined) return NOTHING;
-  const announced = announcedGeneration(observation.generationFiles[generationFileName(clusterId)] ?? '');
-  // `recover` writes the file too, and we may not have seen its claim yet. So only a confirmed leader proves that it is too high.
-  if (announced === newestGeneration || (announced > newestGeneration && leader === null)) return NOTHING;
-  const because = `the cluster is at generation ${newestGeneration}, and members of older ones must not serve`;
-  return proposal({ steps: [{ type: 'announce-generation', clusterId, number: newestGeneration, because }] });
+export function planAnnouncement(facts: Facts): Proposal {
+  const { generationFiles } = facts.observation;
+  const clusterId = parseClusterId(facts.expectedClusterId);
+  if (clusterId === null || generationFiles === undefined) return NOTHING;
+  const announced = generationNumberIn(generationFiles[generationFileName(clusterId)]);
+  const number = Math.max(facts.newestGeneration, FIRST_GENERATION.number);
+  // `recover` writes the file too, and we may not have seen its claim yet. It is only lowered for members that are new or already serve.
+  const mayLower = facts.leader !== null || (facts.identity === null && !hasExistingData(facts));
+  if (announced === number || (announced > number && !mayLower)) return NOTHING;
+  const because = `the cluster is at generation ${number}, and members of older ones must not serve`;
+  return proposal({ steps: [{ type: 'announce-generation', clusterId, number, because }] });
 }
 
 /**

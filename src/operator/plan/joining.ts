@@ -80,7 +80,7 @@ function planPromotion(facts: Facts, leader: ConfirmedLeader, member: MemberObse
   const { committedConfiguration, progress } = leader.replication;
   const id = answerOf(member)?.memberId;
   const learnerProgress = progress.find((candidate) => candidate.id === id);
-  if (id === undefined || learnerProgress?.caughtUp !== true) {
+  if (id === undefined || learnerProgress?.caughtUp !== true || answerOf(member)?.replication?.leader === null) {
     const message = `${member.name} is a learner and has not caught up yet.`;
     return proposal({ blockedBy: [gate('CaughtUp', member.name, message, 'Waiting for it to catch up with the log.')] });
   }

@@ -247,7 +247,7 @@ describe('a rejected recovery changes nothing', () => {
   });
 });
 
-test('S5: a member does not start to serve while a file announces a newer generation of its cluster', async () => {
+test('S5: a member halts for good if, at its start, a file announces a newer generation of its cluster', async () => {
   const cluster = await LocalCluster.create({ program, members: 1, tls: newTlsFiles({ http: 'Disabled' }) });
   open.push(cluster);
   const member = await cluster.leader();
@@ -261,9 +261,10 @@ test('S5: a member does not start to serve while a file announces a newer genera
     });
     return cluster.status(member);
   };
-  const serving = { ready: true, halt: null, memberId: (await cluster.status(member))?.memberId };
-  const halted = { ready: false, replication: null, halt: { reason: 'HigherGeneration', needsReplacement: true } };
+  const serving = { state: 'member', halt: null, memberId: (await cluster.status(member))?.memberId };
+  const halted = { state: 'halted', replication: null, halt: { reason: 'HigherGeneration', needsReplacement: true } };
   expect(await restartWith('generation-another-cluster', '2\n')).toMatchObject(serving);
-  expect(await restartWith(`generation-${CLUSTER_ID}`, '2\n')).toMatchObject(halted);
   expect(await restartWith(`generation-${CLUSTER_ID}`, '1\n')).toMatchObject(serving);
+  expect(await restartWith(`generation-${CLUSTER_ID}`, '2\n')).toMatchObject(halted);
+  expect(await restartWith(`generation-${CLUSTER_ID}`, '1\n')).toMatchObject(halted);
 });

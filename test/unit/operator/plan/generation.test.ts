@@ -142,7 +142,12 @@ describe('S5: members that start later learn of the newest generation from a fil
     }
   });
 
-  test('a number that is too high is lowered, but only with a confirmed leader', () => {
+  test('a number that is too high is lowered, but only with a confirmed leader or before new members have data', () => {
+    const { cluster, ...before } = healthy(3, {}, () => ({ pod: null, claim: null, node: { kind: 'absent' } }));
+    const erased = { ...before, cluster: { ...cluster, status: {} }, leader: null };
+    expect(announcements({ ...erased, generationFiles: { [`generation-${cluster.metadata.uid}`]: '2' } })).toEqual([
+      'announce-generation 1',
+    ]);
     expect(announcements(withFile(recovered(SECOND, 'silent'), '3'))).toEqual(['announce-generation 2']);
     expect(announcements(withFile({ ...healthy(3), leader: null }, '2'))).toEqual([]);
     expect(announcements(withFile(recovered(FIRST, 'silent'), '2'))).toEqual([]);

@@ -76,6 +76,14 @@ describe('scale out', () => {
     const behind = { ...observation, leader: leaderOf({ members, behind: [3] }) };
     expect(stepsOf(behind)).toEqual([`promote ${nameOf(4)} 14 @50`]);
     expect(gatesOf(behind)).toEqual([`CaughtUp ${nameOf(3)}`]);
+    const node = answered(
+      nodeStatus(3, { replication: { ...leaderOf({ members }).replication, role: 'follower', leader: null } }),
+    );
+    const cutOff = {
+      ...observation,
+      members: observation.members.map((each) => (each.ordinal === 3 ? { ...each, node } : each)),
+    };
+    expect(stepsOf(cutOff)).toEqual([`promote ${nameOf(4)} 14 @50`]);
   });
 
   test('S1: no membership change starts during another one, or before the last one is recorded', () => {
