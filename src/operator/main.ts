@@ -7,11 +7,13 @@ import { collectDefaultMetrics } from 'prom-client';
 import type { Registry } from 'prom-client';
 import { GROUP, LABELS } from '../api/constants.ts';
 import { parseStorageCluster, parseSpec } from '../api/storage-cluster.ts';
+import type { StorageCluster } from '../api/storage-cluster.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
 import { BUILD_VERSION } from '../base/build.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
+import { pause } from '../base/timing.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
 import type { KubernetesApi, KubernetesObject, KubernetesTransport, Resource } from '../kubernetes/api.ts';
@@ -115,6 +117,9 @@ export async function runOperator(options: RunOperatorOptions): Promise<void> {
   }
 }
 
+const GIVE_BACK_ATTEMPTS_MAX = 10;
+const GIVE_BACK_RETRY_MS = 2000;
+
 const WATCHED_CHILDREN: readonly Resource<StoredObject>[] = [SERVICES, NETWORK_POLICIES, DISRUPTION_BUDGETS];
 
 /** A reflector of any kind of object. */
@@ -148,7 +153,7 @@ export class Operator {
     this.#parts = parts;
     const { clock, random, log, settings } = parts;
     const metrics = registerOperatorMetrics(parts.registry);
-    this.#writes = new WritesInFlight(clock);
+    this.#writes = new WritesInFlight(clock, () => this.isLeader);
     const nodes = this.#writes.nodes(parts.nodes);
     this.#api = new InheritingClient(
       {
@@ -326,12 +331,26 @@ export class Operator {
     const { others } = shardViews(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
     const retainedVolumes = [parsed.value, ...others].flatMap(({ status }) => status?.retainedVolumes ?? []);
     const cluster = { ...parsed.value, status: { ...parsed.value.status, retainedVolumes } };
-    this.#reconciler.giveVolumesBack(cluster, this.#stopped.signal).catch((error: unknown) => {
-      this.#parts.log.warn(
-        { event: 'volumes-not-released', namespace, name, err: error },
-        'failed to restore the reclaim policy of volumes',
-      );
-    });
+    void this.#giveVolumesBack(cluster);
+  }
+
+  /** No reconcile repeats this, because the resource is gone. Never throws. */
+  async #giveVolumesBack(deleted: StorageCluster): Promise<void> {
+    const { namespace, name } = deleted.metadata;
+    const { signal } = this.#stopped;
+    for (let attempt = 0; attempt < GIVE_BACK_ATTEMPTS_MAX; attempt += 1) {
+      try {
+        return await this.#reconciler.giveVolumesBack(deleted, signal);
+      } catch (error) {
+        this.#parts.log.warn(
+          { event: 'volumes-not-released', namespace, name, err: error },
+          'failed to restore the reclaim policy of volumes',
+        );
+      }
+      // A new StorageCluster of this name may have adopted the volumes in the meantime.
+      if (!(await pause(this.#parts.clock, GIVE_BACK_RETRY_MS, signal)) || this.#caches.clusters.get(namespace, name) !== null)
+        return;
+    }
   }
 
   #retainVolumeOf(change: ObjectChange<PersistentVolumeClaim>): void {

@@ -1,11 +1,12 @@
 /**
  * Aborting a call doesn't take it back: it may arrive after the next operator has taken over. So a stopping operator starts no
- * more writes, and waits for the answers to those that it has sent. If one stays unanswered, it lets the lease expire.
+ * more writes, and waits for the answers to those that it has sent. If one stays unanswered, it lets the lease expire. An operator
+ * that has lost the lease starts none either, even for work that began before it was suspended.
  */
 import type { Clock } from '../base/clock.ts';
 import { refuse } from '../base/result.ts';
 import type { KubernetesTransport } from '../kubernetes/api.ts';
-import { LEASE_LIMITS } from '../kubernetes/lease.ts';
+import { LEASE_LIMITS, LeaseLostError } from '../kubernetes/lease.ts';
 import { EVENTS, LEASES } from '../kubernetes/resources.ts';
 import type { NodeClient } from './observe/node-client.ts';
 
@@ -14,13 +15,15 @@ export const LAST_WRITES_MS_MAX = 5000;
 
 export class WritesInFlight {
   readonly #clock: Clock;
+  readonly #holdsLease: () => boolean;
   /** Each write, with the function that gives up on it. */
   readonly #pending = new Map<Promise<unknown>, () => void>();
   #abandonedAtMs = -Infinity;
   #stopReason: Error | null = null;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, holdsLease: () => boolean) {
     this.#clock = clock;
+    this.#holdsLease = holdsLease;
   }
 
   /** Whether no write is likely to arrive anymore. */
@@ -45,7 +48,8 @@ export class WritesInFlight {
       request: (request) => {
         const { verb, resource } = request;
         if (verb === 'get' || verb === 'list' || resource === LEASES || resource === EVENTS) return inner.request(request);
-        if (this.#stopReason) return inner.request({ ...request, signal: AbortSignal.abort(this.#stopReason) });
+        const refusal = this.#refusal();
+        if (refusal) return inner.request({ ...request, signal: AbortSignal.abort(refusal) });
         return this.#send(request.signal, (signal) => inner.request({ ...request, signal }));
       },
     };
@@ -55,12 +59,17 @@ export class WritesInFlight {
     return {
       status: (address, options) => inner.status(address, options),
       admin: async (address, call, options) => {
-        if (this.#stopReason) return refuse({ kind: 'unreachable', code: 'connection', message: this.#stopReason.message });
+        const refusal = this.#refusal();
+        if (refusal) return refuse({ kind: 'unreachable', code: 'connection', message: refusal.message });
         const answer = await this.#send(options.signal, (signal) => inner.admin(address, call, { ...options, signal }));
         if (!answer.ok && answer.reason.code === 'deadline') this.#abandonedAtMs = this.#clock.monotonicMs();
         return answer;
       },
     };
+  }
+
+  #refusal(): Error | null {
+    return this.#stopReason ?? (this.#holdsLease() ? null : new LeaseLostError('this operator does not hold the lease'));
   }
 
   async #send<Answer>(signal: AbortSignal | undefined, send: (signal: AbortSignal) => Promise<Answer>): Promise<Answer> {

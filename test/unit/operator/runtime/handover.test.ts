@@ -2,9 +2,11 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { pause } from '../../../../src/base/timing.ts';
 import type { KubernetesTransport } from '../../../../src/kubernetes/api.ts';
 import { LEASE_LIMITS } from '../../../../src/kubernetes/lease.ts';
-import { LAST_WRITES_MS_MAX } from '../../../../src/operator/writes-in-flight.ts';
+import { LEASES, SECRETS } from '../../../../src/kubernetes/resources.ts';
+import { LAST_WRITES_MS_MAX, WritesInFlight } from '../../../../src/operator/writes-in-flight.ts';
 import { field } from '../../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../../support/operator-model.ts';
+import { VirtualTime } from '../../../support/virtual-time.ts';
 
 const lease = '/apis/coordination.k8s.io/v1/namespaces/quorate/leases/operator';
 
@@ -55,4 +57,19 @@ describe('an operator that stops while a write is on its way', () => {
     expect(await stopDuringWrite(LAST_WRITES_MS_MAX + 4000)).toEqual(['old']);
     await model.until('the next one leads', () => holder() === 'next', 2 * LEASE_LIMITS.durationMs);
   });
+});
+
+test('an operator without the lease still reads and competes for the lease, but changes nothing', async () => {
+  const sent: string[] = [];
+  const writes = new WritesInFlight(new VirtualTime(), () => false);
+  const inner = {
+    request: async ({ verb, resource, signal }: Parameters<KubernetesTransport['request']>[0]) =>
+      signal?.aborted || sent.push(`${verb} ${resource.kind}`),
+  };
+  const transport = writes.transport(inner as unknown as KubernetesTransport);
+  for (const resource of [SECRETS, LEASES])
+    for (const verb of ['get', 'patch']) await transport.request({ verb, resource } as never);
+  const nodes = writes.nodes({ admin: async () => sent.push('admin') } as never);
+  expect(await nodes.admin({} as never, { type: 'pod-gone' } as never, { token: '' })).toMatchObject({ ok: false });
+  expect(sent).toEqual(['get Secret', 'get Lease', 'patch Lease']);
 });
