@@ -115,7 +115,10 @@ export function recordedVolumeUid({ cluster }: Facts, name: string, id: MemberId
 /** UID of the volume to record: the first that this member used, unless all members changed theirs at once. */
 export function volumeUidToRecord(facts: Facts, member: MemberObservation, id: MemberId): string | null {
   const remembered = recordedVolumeUid(facts, member.name, id);
-  const seen = member.claim?.volume.kind === 'present' && answerOf(member)?.memberId === id ? member.claim.volume.uid : null;
+  const { claim } = member;
+  // An outdated cache can show the claim of the previous member next to the answer of the new one.
+  const isOwn = claim?.terminating === false && (claim.memberId ?? id) === id && answerOf(member)?.memberId === id;
+  const seen = isOwn && claim.volume.kind === 'present' ? claim.volume.uid : null;
   if (remembered === null || seen === null) return remembered ?? seen;
   const listed = facts.leader?.replication.committedConfiguration.members ?? [];
   const allMoved = listed.length > 0 && listed.every((other) => hasOtherVolume(facts, other.name, other.id));

@@ -462,7 +462,15 @@ describe('S12: an old copy of a disk is recognized by its volume', () => {
       deriveStatus(changed, planOf(changed), NOTHING_DONE, NOW_MS).members?.[2]?.volumeUid;
     expect(remembered(observation)).toBe('before');
     expect(remembered({ ...observation, members: membersUpTo(3, () => ({ node: SILENT })) })).toBe('before');
-    const reborn = membersUpTo(3, (ordinal) => (ordinal === 2 ? { node: answered(freshStatus(2, 2)) } : {}));
-    expect(remembered({ ...observation, members: reborn })).toBe('volume-uid-2');
+    const reborn = (claim: Partial<ClaimObservation>): Observation => ({
+      ...observation,
+      members: membersUpTo(3, (ordinal) =>
+        ordinal === 2 ? { node: answered(freshStatus(2, 2)), claim: claimOf(2, claim) } : {},
+      ),
+    });
+    for (const memberId of [null, idOf(2, 2)]) expect(remembered(reborn({ memberId }))).toBe('volume-uid-2');
+    // The cache may still have the claim of the previous member. Its volume would later count as evidence against the new one.
+    for (const outdated of [{ memberId: idOf(2) }, { memberId: null, terminating: true }])
+      expect(remembered(reborn(outdated))).toBeUndefined();
   });
 });
