@@ -13,6 +13,8 @@ export const deletedWithVolumes: Scenario = {
     const owners = (): readonly boolean[] =>
       world.person.get(PATHS.claims).items.map(({ metadata }) => metadata.ownerReferences !== undefined);
     await world.until('the claims are owned', () => owners().every((isOwned) => isOwned));
+    // Without a finalizer, an operator that is down at the deletion can't catch up on this (S4).
+    await world.until('the volumes have their policy back', () => world.status('retainedVolumes') === undefined);
     world.writer.forgetAll();
     world.person.call('DELETE', `${PATHS.orders}?propagationPolicy=Foreground`);
     await world.untilExpectedState(
