@@ -79,9 +79,11 @@ export async function remainingMembers(
       const answer = await access.proxy.recover(path, request, token);
       if (answer.ok) {
         const { number } = answer.value.generation;
-        await labelClaim(access, path, number).finally(async () =>
-          announce(access, name, generationPatch(clusterId, number), warn),
-        );
+        try {
+          await labelClaim(access, path, number);
+        } finally {
+          await announce(access, name, generationPatch(clusterId, number), warn);
+        }
         return answer.value;
       }
       const { kind, message } = answer.reason;

@@ -340,7 +340,8 @@ export class Operator {
     const { signal } = this.#stopped;
     for (let attempt = 0; attempt < GIVE_BACK_ATTEMPTS_MAX; attempt += 1) {
       try {
-        return await this.#reconciler.giveVolumesBack(deleted, signal);
+        await this.#reconciler.giveVolumesBack(deleted, signal);
+        return;
       } catch (error) {
         this.#parts.log.warn(
           { event: 'volumes-not-released', namespace, name, err: error },

@@ -64,11 +64,12 @@ test('an operator without the lease still reads and competes for the lease, but 
   const writes = new WritesInFlight(new VirtualTime(), () => false);
   const inner = {
     request: async ({ verb, resource, signal }: Parameters<KubernetesTransport['request']>[0]) =>
-      signal?.aborted || sent.push(`${verb} ${resource.kind}`),
+      signal.aborted || sent.push(`${verb} ${resource.kind}`),
   };
   const transport = writes.transport(inner as unknown as KubernetesTransport);
   for (const resource of [SECRETS, LEASES])
-    for (const verb of ['get', 'patch']) await transport.request({ verb, resource } as never);
+    for (const verb of ['get', 'patch'])
+      await transport.request({ verb, resource, signal: new AbortController().signal } as never);
   const nodes = writes.nodes({ admin: async () => sent.push('admin') } as never);
   expect(await nodes.admin({} as never, { type: 'pod-gone' } as never, { token: '' })).toMatchObject({ ok: false });
   expect(sent).toEqual(['get Secret', 'get Lease', 'patch Lease']);
