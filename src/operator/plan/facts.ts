@@ -149,8 +149,7 @@ function caughtUpVoters(observation: Observation, leader: ConfirmedLeader): Read
   const caughtUp = new Set(leader.replication.progress.filter((progress) => progress.caughtUp).map(({ id }) => id));
   const counted = voters.filter(({ id, name }) => {
     const member = observation.members.find((candidate) => candidate.name === name);
-    // A late answer can look recent to the leader, although the member has lost contact.
-    if (member === undefined || !takesPart(member) || answerOf(member)?.replication?.leader === null) return false;
+    if (member === undefined || !takesPart(member) || hasLostLeader(member)) return false;
     return answerOf(member)?.memberId === id && (id === leader.member.id || caughtUp.has(id));
   });
   return new Set(counted.map(({ id }) => id));
@@ -196,4 +195,9 @@ function podsFloorOf(observation: Observation, identity: Identity | null, leader
   if (status?.bootstrap !== undefined) return podsFor(status.bootstrap.members);
   const expected = identity?.clusterId ?? ownClusterId(cluster);
   return podsFor(members.filter(({ claim }) => claim?.clusterId === expected));
+}
+
+/** A late answer can look recent to the leader, although the member has lost contact. */
+export function hasLostLeader(member: MemberObservation): boolean {
+  return answerOf(member)?.replication?.leader === null;
 }

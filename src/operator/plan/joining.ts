@@ -5,7 +5,7 @@
  * (S1).
  */
 import { memberName } from '../render/names.ts';
-import { belongsTo, quorumOf, votersOf } from './facts.ts';
+import { hasLostLeader, belongsTo, quorumOf, votersOf } from './facts.ts';
 import type { Facts, Identity } from './facts.ts';
 import { isHandsOff, maintenanceGate } from './maintenance.ts';
 import { answerOf, memberNamed } from './observation.ts';
@@ -80,7 +80,7 @@ function planPromotion(facts: Facts, leader: ConfirmedLeader, member: MemberObse
   const { committedConfiguration, progress } = leader.replication;
   const id = answerOf(member)?.memberId;
   const learnerProgress = progress.find((candidate) => candidate.id === id);
-  if (id === undefined || learnerProgress?.caughtUp !== true || answerOf(member)?.replication?.leader === null) {
+  if (id === undefined || learnerProgress?.caughtUp !== true || hasLostLeader(member)) {
     const message = `${member.name} is a learner and has not caught up yet.`;
     return proposal({ blockedBy: [gate('CaughtUp', member.name, message, 'Waiting for it to catch up with the log.')] });
   }
