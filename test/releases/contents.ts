@@ -6,7 +6,7 @@ import type { LocalMember } from '../support/local-cluster.ts';
 import { describeReply, RespClient } from '../support/resp-client.ts';
 import type { RespReply } from '../support/resp-client.ts';
 import { S3Client } from '../support/s3-client.ts';
-import { allCommands, LOADED_SHA } from './redis-data.ts';
+import { allCommands, level2Commands, LOADED_SHA } from './redis-data.ts';
 import type { Words } from './redis-data.ts';
 
 /** Each key, object and so on, by name. Long values are replaced by their digest. */
@@ -22,6 +22,7 @@ const READS: Readonly<Record<string, Words>> = {
   hash: ['HGETALL'],
   zset: ['ZRANGE', 0, -1, 'WITHSCORES'],
   stream: ['XRANGE', '-', '+'],
+  'ReJSON-RL': ['JSON.GET'],
 };
 
 export function connectTo({ clientPort }: LocalMember): Promise<RespClient> {
@@ -86,6 +87,14 @@ async function readKey(client: RespClient, key: Buffer): Promise<string> {
   else if (type === 'hash')
     parts.push(...items.flatMap((field, at) => (at % 2 === 0 ? `${field}=${items[at + 1]}` : [])).toSorted());
   else parts.push(textOf(value));
+  if (type === 'hash')
+    parts.push(
+      ...(await fieldDeadlines(
+        client,
+        key,
+        items.filter((_, at) => at % 2 === 0),
+      )),
+    );
   if (type === 'stream') {
     // Without idle times and the lag, which are computed.
     for (const group of itemsOf(await client.ask('XINFO', 'GROUPS', key))) parts.push(...itemsOf(group).slice(0, 8).map(textOf));
@@ -93,6 +102,14 @@ async function readKey(client: RespClient, key: Buffer): Promise<string> {
       parts.push(...itemsOf(pending).toSpliced(2, 1).map(textOf));
   }
   return parts.join(' ');
+}
+
+/** None at feature level 1, which answers with an error. */
+async function fieldDeadlines(client: RespClient, key: Buffer, fields: readonly string[]): Promise<readonly string[]> {
+  const outcome = await client.call('HPEXPIRETIME', key, 'FIELDS', fields.length, ...fields);
+  assert(outcome.type === 'replied', `HPEXPIRETIME: ${outcome.type}`);
+  const deadlines = itemsOf(outcome.reply).map(textOf);
+  return deadlines.flatMap((deadline, at) => (deadline === '-1' ? [] : `${fields[at]}@${deadline}`)).toSorted();
 }
 
 export async function readScripts(member: LocalMember): Promise<Contents> {
@@ -128,9 +145,35 @@ export async function writeS3(member: LocalMember, bucket: string): Promise<void
   await s3(member, `POST /${bucket}/parts?uploadId=${upload}`, `<CompleteMultipartUpload>${parts}</CompleteMultipartUpload>`);
 }
 
+const VERSIONED = '-versioned';
+
+/** An object from before versioning, replaced and deleted versions, and a delete marker. */
+async function writeVersions(member: LocalMember, bucket: string): Promise<void> {
+  await s3(member, `PUT /${bucket}`);
+  await s3(member, `PUT /${bucket}/changed`, 'without a version');
+  await s3(member, `PUT /${bucket}?versioning`, '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+  const { headers } = await s3(member, `PUT /${bucket}/changed`, 'deleted for good');
+  for (const content of [`${bucket} older `.repeat(8000), 'newest']) await s3(member, `PUT /${bucket}/changed`, content);
+  await s3(member, `DELETE /${bucket}/changed?versionId=${headers.get('x-amz-version-id')}`);
+  await s3(member, `PUT /${bucket}/hidden`, 'behind a delete marker');
+  await s3(member, `DELETE /${bucket}/hidden`);
+}
+
+async function readVersions(member: LocalMember, bucket: string): Promise<Contents> {
+  const listing = await s3(member, `GET /${bucket}?versions`);
+  const [ids, latest] = [listing.all('VersionId'), listing.all('IsLatest')];
+  const contents: Contents = { [`s3 ${bucket}`]: (await s3(member, `GET /${bucket}?versioning`)).all('Status').join() };
+  for (const [at, key] of listing.all('Key').entries()) {
+    const { status, bytes } = await new S3Client(member).ask(`GET /${bucket}/${key}?versionId=${ids[at]}`);
+    contents[`s3 ${bucket}/${key} ${ids[at]}`] = `${latest[at]} ${status === 200 ? shortened(bytes.toString()) : status}`;
+  }
+  return contents;
+}
+
 export async function readS3(member: LocalMember): Promise<Contents> {
   const contents: Contents = {};
   for (const bucket of (await s3(member, 'GET /')).all('Name')) {
+    if (bucket.endsWith(VERSIONED)) Object.assign(contents, await readVersions(member, bucket));
     for (const key of (await s3(member, `GET /${bucket}?list-type=2`)).all('Key')) {
       const { bytes, headers } = await s3(member, `GET /${bucket}/${key}`);
       const tags = await s3(member, `GET /${bucket}/${key}?tagging`);
@@ -186,15 +229,28 @@ export async function readEtcd(member: LocalMember): Promise<Contents> {
   return Object.fromEntries([...rows, ['etcd leases', JSON.stringify(leases)] as const]);
 }
 
-/** Everything in a cluster with all three interfaces. */
-export async function readEverything(member: LocalMember): Promise<Contents> {
-  const parts = await Promise.all([readRedis(member, [0, 3]), readScripts(member), readS3(member), readEtcd(member)]);
+/** What a snapshot file and a standby hold. */
+export async function readAllButS3(member: LocalMember): Promise<Contents> {
+  const parts = await Promise.all([readRedis(member, [0, 3]), readScripts(member), readEtcd(member)]);
   return Object.fromEntries(parts.flatMap((part) => Object.entries(part)));
 }
 
-/** Runs `allCommands`, also in a second database, and fills the other interfaces. `name` is a valid name for a bucket. */
-export async function writeEverything(member: LocalMember, name: string): Promise<void> {
-  await writeRedis(member, [...allCommands(`{${name}}:`), ['SELECT', 3], ['SET', name, 'in another database']]);
-  await writeS3(member, name);
+/** Everything in a cluster with all three interfaces. */
+export async function readEverything(member: LocalMember): Promise<Contents> {
+  const [others, objects] = await Promise.all([readAllButS3(member), readS3(member)]);
+  return { ...others, ...objects };
+}
+
+/** Runs `allCommands`, also in a second database, and writes etcd keys. */
+export async function writeAllButS3(member: LocalMember, name: string, featureLevel: number): Promise<void> {
+  const commands = [...allCommands(`{${name}}:`), ...(featureLevel > 1 ? level2Commands(`{${name}}:`) : [])];
+  await writeRedis(member, [...commands, ['SELECT', 3], ['SET', name, 'in another database']]);
   await writeEtcd(member, name);
+}
+
+/** Fills all interfaces with what the feature level allows. `name` is a valid name for a bucket. */
+export async function writeEverything(member: LocalMember, name: string, featureLevel: number): Promise<void> {
+  await writeAllButS3(member, name, featureLevel);
+  await writeS3(member, name);
+  if (featureLevel > 1) await writeVersions(member, name + VERSIONED);
 }

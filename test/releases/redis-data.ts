@@ -129,3 +129,23 @@ function* collectionCommands(key: (type: string) => string, size: number): Gener
   yield ['XAUTOCLAIM', key('stream'), 'workers', 'two', 0, 0, 'COUNT', 1];
   yield ['XTRIM', key('stream'), 'MAXLEN', '~', Math.floor(size * 0.7)];
 }
+
+/** What needs feature level 2: JSON documents, and hashes whose fields expire, each in a small and a large form. */
+export function* level2Commands(prefix: string): Generator<Words> {
+  for (const size of [5, 700]) {
+    const [json, hash] = [`${prefix}json:${size}`, `${prefix}expiring-fields:${size}`];
+    const numbers = Array.from({ length: size }, (_, number) => number);
+    const items = numbers.map((number) => ({ number, price: number / 8, name: `é "${number}"`, sold: number % 2 === 0 }));
+    yield ['JSON.SET', json, '$', JSON.stringify({ items, note: null, count: 0, text: 'a', gone: {} })];
+    yield ['JSON.NUMINCRBY', json, '$.count', 0.1];
+    yield ['JSON.STRAPPEND', json, '$.text', '"b"'];
+    yield ['JSON.ARRINSERT', json, '$.items', 1, '9007199254740993', '[1e100]'];
+    yield ['JSON.MERGE', json, '$', '{"gone":null,"added":{"deep":[true]}}'];
+    yield ['JSON.DEL', json, '$.items[0]'];
+    yield ['HSET', hash, ...numbers.flatMap((number) => [`field ${number}`, `value ${number}`])];
+    yield ['HPEXPIREAT', hash, LATER_MS, 'FIELDS', 3, 'field 0', 'field 1', 'field 2'];
+    yield ['HEXPIRE', hash, 5_000_000_000, 'FIELDS', 1, 'field 3'];
+    yield ['HPERSIST', hash, 'FIELDS', 1, 'field 1'];
+    yield ['HPEXPIREAT', hash, 1, 'FIELDS', 1, 'field 4'];
+  }
+}

@@ -3,8 +3,11 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-export const RELEASES = { '0.1.0': 'db041267', '0.2.0': '108df549' } as const;
+export const RELEASES = { '0.1.0': 'db041267', '0.2.0': '108df549', '0.3.0': '0591e015' } as const;
 export type Release = keyof typeof RELEASES;
+
+/** The level at which a release creates a cluster. */
+export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2 };
 
 const CACHE = resolve('.cache/releases');
 
@@ -12,6 +15,16 @@ const CACHE = resolve('.cache/releases');
 export function buildRelease(release: Release): string {
   const program = join(CACHE, release, 'quorate.cjs');
   if (existsSync(program)) return program;
+  return withSources(release, (cwd) => {
+    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd, env: { PATH: process.env['PATH'], VERSION: release } });
+    mkdirSync(join(CACHE, release), { recursive: true });
+    renameSync(join(cwd, 'dist/quorate.cjs'), program);
+    return program;
+  });
+}
+
+/** Calls `use` with a temporary folder that has the sources of the release, and its packages. */
+export function withSources<Value>(release: Release, use: (folder: string) => Value): Value {
   const commit = RELEASES[release];
   if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`]).status !== 0)
     throw new Error(
@@ -26,13 +39,10 @@ export function buildRelease(release: Release): string {
     if ([...packagesIn(cwd)].every((each) => installed.has(each)))
       symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
     else execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd });
-    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd, env: { PATH: process.env['PATH'], VERSION: release } });
-    mkdirSync(join(CACHE, release), { recursive: true });
-    renameSync(join(cwd, 'dist/quorate.cjs'), program);
+    return use(cwd);
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
-  return program;
 }
 
 /** The path and the version of each package in the lock file of a folder. */

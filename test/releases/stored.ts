@@ -14,6 +14,14 @@ export const SAMPLES = {
   '0.2.0/primary-replica': { members: 1, protocol: 'PrimaryReplica' },
   '0.2.0/three-phase-commit': { members: 1, protocol: 'ThreePhaseCommit' },
   '0.2.0/encrypted': { members: 1 },
+  '0.3.0/cluster': { members: 3, interfaces: ['s3', 'etcd'] },
+  '0.3.0/shards': { members: 1, shards: 2, interfaces: ['s3', 'etcd'] },
+  '0.3.0/multi-paxos': { members: 1, protocol: 'MultiPaxos' },
+  '0.3.0/primary-replica': { members: 1, protocol: 'PrimaryReplica' },
+  '0.3.0/three-phase-commit': { members: 1, protocol: 'ThreePhaseCommit' },
+  '0.3.0/encrypted': { members: 1 },
+  // The folder of its primary is `primary`.
+  '0.3.0/standby': { members: 1, interfaces: ['etcd'], clusterId: 'west' },
 } as const satisfies Record<string, Omit<LocalClusterOptions, 'program'>>;
 export type Sample = keyof typeof SAMPLES;
 
@@ -22,6 +30,8 @@ export interface Recorded {
   readonly last: Contents;
   /** When `saved.snapshot` was saved. */
   readonly saved?: Contents;
+  /** Of a standby: what its primary had by then, which is more. */
+  readonly primary?: Contents;
 }
 
 export function pathOf(sample: Sample, extension: 'tar.gz' | 'json'): string {

@@ -11,6 +11,7 @@ import { FORMER_CHAOS_FLAGS } from '../../src/cli/dev-aliases.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
 import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
 import { OPERATOR_SETTINGS } from '../../src/operator/settings.ts';
+import { ROUTES } from '../../src/s3/api/routes.ts';
 import { filesUnder } from '../tidy/source-files.ts';
 import { commandByOpcode } from '../../src/redis/command-table.ts';
 import { aclCommands } from '../../src/users/commands.ts';
@@ -49,6 +50,7 @@ export function currentSurface(): ReadonlySet<string> {
       ].join(' '),
     ),
     route: [
+      ...[...ROUTES.keys()].map((name) => `s3 ${name}`),
       ...Object.values(ADMIN_PATHS).map((path) => `member ${path}`),
       ...Object.entries({ member: 'src/server', operator: 'src/operator', archiver: 'src/backup/archive' }).flatMap(
         ([server, folder]) => namesIn(folder, /(?<=app\.(?:get|post)\(')[^']+/g).map((path) => `${server} ${path}`),

@@ -4,23 +4,27 @@
  *     npx esbuild test/releases/write.ts --bundle --platform=node --format=esm --packages=external | node --input-type=module
  */
 import { execFileSync, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { assert, present } from '../../src/base/assert.ts';
 import { LocalCluster } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
 import { useShards } from '../support/local-shards.ts';
+import { LocalSite } from '../support/local-site.ts';
 import { runProgram } from '../support/run-program.ts';
 import { eventually } from '../support/system.ts';
-import { connectTo, readEverything, readRedis, UNCERTAIN, writeEverything, writeRedis } from './contents.ts';
+import { connectTo, readAllButS3, readEverything, readRedis, UNCERTAIN } from './contents.ts';
+import { writeAllButS3, writeEverything, writeRedis } from './contents.ts';
 import { stringCommands } from './redis-data.ts';
-import { buildRelease } from './releases.ts';
+import { buildRelease, FEATURE_LEVELS } from './releases.ts';
 import type { Release } from './releases.ts';
 import { pathOf, SAMPLES } from './stored.ts';
 import type { Recorded, Sample } from './stored.ts';
 
-type Writer = (cluster: LocalCluster, program: string) => Promise<Recorded>;
+type Writer = (cluster: LocalCluster, program: string, featureLevel: number) => Promise<Recorded>;
 
 async function start(cluster: LocalCluster): Promise<LocalMember> {
   await cluster.startAll();
@@ -38,7 +42,7 @@ async function saveSnapshot(cluster: LocalCluster, program: string, ...flags: re
   assert(code === 0, err);
 }
 
-/** Archives a backup, and then the log of `write`. */
+/** Archives a backup of each shard, and then the log of `write`. */
 async function archive(
   cluster: LocalCluster,
   program: string,
@@ -46,11 +50,15 @@ async function archive(
   write: () => Promise<void>,
 ): Promise<void> {
   const storage = [join(cluster.folder, 'archive'), ...flags];
-  const words = ['archive', 'run', ...storage, ...access(cluster, await cluster.leader()), '--log-interval', '1'];
-  const archiver = spawn(process.execPath, [program, ...words], { stdio: 'ignore' });
+  const archivers: ChildProcess[] = [];
+  for (const shard of new Set(cluster.members.map((member) => member.shard))) {
+    const words = ['archive', 'run', ...storage, ...access(cluster, await cluster.leader(shard)), '--log-interval', '1'];
+    if (shard > 0) words.push('--shard', String(shard), '--cluster-id', 'local-test');
+    archivers.push(spawn(process.execPath, [program, ...words], { stdio: 'ignore' }));
+  }
   const isArchived = (timeMs: number) => async (): Promise<boolean> => {
     const { out } = await runProgram(program, ['archive', 'list', ...storage]);
-    return Date.parse(/ to (\S+)/.exec(out)?.[1] ?? '') > timeMs;
+    return Date.parse([...out.matchAll(/Recoverable from \S+ to (\S+)/g)].at(-1)?.[1] ?? '') > timeMs;
   };
   try {
     await eventually('a backup', isArchived(0));
@@ -62,8 +70,7 @@ async function archive(
       return isArchived(endMs)();
     });
   } finally {
-    archiver.kill();
-    await once(archiver, 'exit');
+    await Promise.all(archivers.filter((archiver) => archiver.kill()).map((archiver) => once(archiver, 'exit')));
   }
 }
 
@@ -119,22 +126,50 @@ const writeFirstRelease: Writer = async (cluster, program) => {
   return { saved, last };
 };
 
-const writeCluster: Writer = async (cluster, program) => {
+const writeCluster: Writer = async (cluster, program, level) => {
   const leader = await start(cluster);
-  await writeEverything(leader, 'first');
+  await writeEverything(leader, 'first', level);
   await saveSnapshot(cluster, program, '--without-objects');
   const saved = await readEverything(leader);
-  await archive(cluster, program, [], () => writeEverything(leader, 'second'));
+  await archive(cluster, program, [], () => writeEverything(leader, 'second', level));
   return { saved, last: await readEverything(leader) };
 };
 
-const writeShards: Writer = async (cluster) => {
+/** The archived log has the move of the slots. Release 0.2.0 can't archive shards. */
+const writeShards: Writer = async (cluster, program, level) => {
   const leader = await start(cluster);
   await useShards(cluster, 1);
-  for (const name of ['first', 'second']) await writeEverything(leader, name);
-  await useShards(cluster, 2);
-  for (const name of ['third', 'fourth']) await writeEverything(leader, name);
+  for (const name of ['first', 'second']) await writeEverything(leader, name, level);
+  const grow = async (): Promise<void> => {
+    await useShards(cluster, 2);
+    for (const name of ['third', 'fourth']) await writeEverything(leader, name, level);
+  };
+  await (level > 1 ? archive(cluster, program, [], grow) : grow());
   return { last: await readEverything(leader) };
+};
+
+/** The standby's log has a copy and entries of the primary, which then writes more. */
+const writeStandby: Writer = async (cluster, program, level) => {
+  const standby = await start(cluster);
+  const east = await LocalSite.create('east', { ...SAMPLES['0.3.0/standby'], program });
+  const west = await LocalSite.of('west', program, cluster);
+  try {
+    const primary = await east.cluster.leader();
+    await writeAllButS3(primary, 'first', level);
+    await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+    await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
+    await writeAllButS3(primary, 'second', level);
+    const last = await readAllButS3(primary);
+    await eventually('the standby has everything', async () => isDeepStrictEqual(await readAllButS3(standby), last));
+    await west.kill('link');
+    await writeAllButS3(primary, 'third', level);
+    const recorded = { last, primary: await readAllButS3(primary) };
+    await east.cluster.kill(primary);
+    cpSync(primary.folder, join(cluster.folder, 'primary'), { recursive: true });
+    return recorded;
+  } finally {
+    await Promise.all([west.kill('link'), east.stop()]);
+  }
 };
 
 const writeProtocol: Writer = async (cluster) => {
@@ -160,16 +195,24 @@ const WRITERS: Readonly<Record<Sample, Writer>> = {
   '0.2.0/primary-replica': writeProtocol,
   '0.2.0/three-phase-commit': writeProtocol,
   '0.2.0/encrypted': writeEncrypted,
+  '0.3.0/cluster': writeCluster,
+  '0.3.0/shards': writeShards,
+  '0.3.0/multi-paxos': writeProtocol,
+  '0.3.0/primary-replica': writeProtocol,
+  '0.3.0/three-phase-commit': writeProtocol,
+  '0.3.0/encrypted': writeEncrypted,
+  '0.3.0/standby': writeStandby,
 };
 
 for (const sample of Object.keys(SAMPLES) as Sample[]) {
   if (existsSync(pathOf(sample, 'json'))) continue;
-  const program = buildRelease(dirname(sample) as Release);
+  const release = dirname(sample) as Release;
+  const program = buildRelease(release);
   const cluster = await LocalCluster.prepare({ ...SAMPLES[sample], program });
   try {
-    const recorded = await WRITERS[sample](cluster, program);
+    const recorded = await WRITERS[sample](cluster, program, FEATURE_LEVELS[release]);
     await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-    const names = readdirSync(cluster.folder).filter((name) => /^(data-\d|saved\.snapshot|archive|keys)$/.test(name));
+    const names = readdirSync(cluster.folder).filter((name) => /^(data-\d|saved\.snapshot|archive|keys|primary)$/.test(name));
     mkdirSync(dirname(pathOf(sample, 'json')), { recursive: true });
     // A lock names the machine, and another one would have to remove it by hand.
     execFileSync('tar', ['-czf', pathOf(sample, 'tar.gz'), '--exclude=lock', '--numeric-owner', '-C', cluster.folder, ...names]);

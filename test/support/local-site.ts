@@ -17,16 +17,21 @@ export class LocalSite {
   readonly cluster: LocalCluster;
   readonly linkPort: number;
   orders: LinkOrders = { primary: 'east' };
-  readonly #program: string;
+  /** Of the link and the archiver, from their next start on. */
+  program: string;
   readonly #port: number;
   readonly #processes = new Map<string, ChildProcess>();
 
   private constructor(name: string, program: string, cluster: LocalCluster, [port = 0, linkPort = 0]: readonly number[]) {
-    [this.name, this.#program, this.cluster, this.#port, this.linkPort] = [name, program, cluster, port, linkPort];
+    [this.name, this.program, this.cluster, this.#port, this.linkPort] = [name, program, cluster, port, linkPort];
   }
 
   static async create(name: string, options: LocalClusterOptions): Promise<LocalSite> {
-    return new LocalSite(name, options.program, await LocalCluster.create({ ...options, clusterId: name }), await freePorts(2));
+    return LocalSite.of(name, options.program, await LocalCluster.create({ ...options, clusterId: name }));
+  }
+
+  static async of(name: string, program: string, cluster: LocalCluster): Promise<LocalSite> {
+    return new LocalSite(name, program, cluster, await freePorts(2));
   }
 
   get archive(): string {
@@ -87,7 +92,7 @@ export class LocalSite {
     const stdio = ['ignore', process.env['TRACE'] ? 'inherit' : 'ignore', 'inherit'] as const;
     this.#processes.set(
       command,
-      spawn(process.execPath, [this.#program, command, ...words, ...access], { env, stdio: [...stdio] }),
+      spawn(process.execPath, [this.program, command, ...words, ...access], { env, stdio: [...stdio] }),
     );
   }
 }

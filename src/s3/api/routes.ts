@@ -17,7 +17,7 @@ import { getVersioning, listVersions, putVersioning } from './versioning.ts';
 type Route = readonly [Access | null, Handler];
 
 /** By method, target and the parameter that selects the operation. */
-const ROUTES: ReadonlyMap<string, Route> = new Map(
+export const ROUTES: ReadonlyMap<string, Route> = new Map(
   Object.entries<Route>({
     'GET service': [null, listBuckets],
     'PUT bucket': ['set', createBucket],

@@ -1,4 +1,4 @@
-/** The archiver of this build, with the real members of the last release. */
+/** The archiver of this build, with the real members of the releases. */
 import { afterAll, expect, test } from '@jest/globals';
 import { restore } from '../../../src/backup/archive/restore.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
@@ -16,8 +16,8 @@ async function call(cluster: LocalCluster, ...words: readonly string[]): Promise
   return outcome.type === 'replied' ? textOf(outcome.reply) : outcome.type;
 }
 
-test('a member of 0.2.0 is archived, and another one accepts the restore', async () => {
-  const options = { program: buildRelease('0.2.0'), members: 1 };
+test.each(['0.2.0', '0.3.0'] as const)('a member of %s is archived, and another one accepts the restore', async (release) => {
+  const options = { program: buildRelease(release), members: 1 };
   const [source, target] = [await LocalCluster.create(options), await LocalCluster.prepare(options)];
   clusters.push(source, target);
   const { archive, round } = archiverOf(source);

@@ -1,15 +1,17 @@
 /** This build opens everything that the releases have stored (test/releases), and returns what they returned. */
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { readEtcd, readEverything, readRedis, readScripts, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
-import type { Contents } from '../../releases/contents.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { readAllButS3, readEverything, readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
 import { expectEqualStates } from '../../releases/equal-states.ts';
 import { stringCommands } from '../../releases/redis-data.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import type { Recorded, Sample } from '../../releases/stored.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
+import { useShards } from '../../support/local-shards.ts';
+import { LocalSite } from '../../support/local-site.ts';
 import { buildProgram } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
@@ -45,6 +47,16 @@ async function restoreSaved(): Promise<void> {
   await start(first);
 }
 
+/** Replaces a member with an empty one, and restores `archive` into it. */
+async function seed(member: LocalMember, ...flags: readonly string[]): Promise<void> {
+  rmSync(member.folder, { recursive: true });
+  await cluster.start(member);
+  const { memberId = '' } = (await cluster.status(member)) ?? {};
+  const access = ['--address', `127.0.0.1:${member.httpPort}`, '--token-file', join(cluster.folder, 'admin-token')];
+  const identity = ['--member-id', memberId, '--new-cluster-id', `new-${member.shard}`];
+  await quorate('archive', 'seed', join(cluster.folder, 'archive'), ...access, ...identity, ...flags);
+}
+
 describe('of release 0.1.0', () => {
   test('a snapshot file is inspected and restored', async () => {
     const { saved = {} } = await prepare('0.1.0/cluster');
@@ -74,57 +86,76 @@ describe('of release 0.1.0', () => {
   });
 });
 
-describe('of release 0.2.0', () => {
-  test.each(['0.2.0/cluster', '0.2.0/shards'] as const)('the data folders of %s open with all interfaces', async (sample) => {
-    const { last } = await prepare(sample);
+describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
+  test.each(['cluster', 'shards'] as const)('the data folders of the sample %s open with all interfaces', async (sample) => {
+    const { last } = await prepare(`${release}/${sample}`);
     await start(...cluster.members);
     const members = cluster.members.filter(({ shard }) => shard === 0);
     for (const member of members) expect(await readEverything(member)).toEqual(last);
     await expectEqualStates(cluster);
   });
 
-  test.each(['0.2.0/multi-paxos', '0.2.0/primary-replica', '0.2.0/three-phase-commit'] as const)(
-    'the data folder of %s opens',
-    async (sample) => {
-      const { last } = await prepare(sample);
-      await start(first);
-      expect(await readRedis(first)).toEqual(last);
-    },
-  );
+  test.each(['multi-paxos', 'primary-replica', 'three-phase-commit'] as const)('the data folder of %s opens', async (sample) => {
+    const { last } = await prepare(`${release}/${sample}`);
+    await start(first);
+    expect(await readRedis(first)).toEqual(last);
+  });
 
   test('a snapshot file is restored with everything but S3 objects', async () => {
-    const { saved = {} } = await prepare('0.2.0/cluster');
+    const { saved = {} } = await prepare(`${release}/cluster`);
     await restoreSaved();
-    const restored: Contents = { ...(await readRedis(first, [0, 3])), ...(await readScripts(first)), ...(await readEtcd(first)) };
-    expect(restored).toEqual(Object.fromEntries(Object.entries(saved).filter(([name]) => !name.startsWith('s3 '))));
+    expect(await readAllButS3(first)).toEqual(
+      Object.fromEntries(Object.entries(saved).filter(([name]) => !name.startsWith('s3 '))),
+    );
   });
 
   // A restore compares the state hash after each entry with the one that the release had.
   test('an archive is restored to its end', async () => {
-    const { last } = await prepare('0.2.0/cluster');
-    rmSync(first.folder, { recursive: true });
-    await cluster.start(first);
-    const { memberId = '' } = (await cluster.status(first)) ?? {};
-    const access = ['--address', `127.0.0.1:${first.httpPort}`, '--token-file', join(cluster.folder, 'admin-token')];
-    await quorate(
-      'archive',
-      'seed',
-      join(cluster.folder, 'archive'),
-      ...access,
-      '--member-id',
-      memberId,
-      '--new-cluster-id',
-      'new',
-    );
+    const { last } = await prepare(`${release}/cluster`);
+    await seed(first);
     await start();
     expect(await readEverything(first)).toEqual(last);
   });
 
   test('an encrypted archive is exported', async () => {
-    const { last } = await prepare('0.2.0/encrypted');
+    const { last } = await prepare(`${release}/encrypted`);
     const [archive = '', keys = '', out = ''] = ['archive', 'keys', 'saved.snapshot'].map((name) => join(cluster.folder, name));
     await quorate('archive', 'export', archive, '--keys', keys, '--out', out);
     await restoreSaved();
     expect(await readRedis(first)).toEqual(last);
+  });
+});
+
+describe('of release 0.3.0 only', () => {
+  test('an archive with shards and a move of slots is restored to its end', async () => {
+    const { last } = await prepare('0.3.0/shards');
+    const listed = await quorate('archive', 'list', join(cluster.folder, 'archive'));
+    const [, time = ''] = /all shards\n(?:.*\n)* {2}Recoverable from \S+ to (\S+)/.exec(listed) ?? [];
+    for (const member of cluster.members) await seed(member, '--shards', '2', '--shard', String(member.shard), '--time', time);
+    await start();
+    await useShards(cluster, 2);
+    expect(await readEverything(first)).toEqual(last);
+  });
+
+  test('the folder of a standby opens read-only, follows its primary again without a confirmation, and takes over', async () => {
+    const { last, primary } = await prepare('0.3.0/standby');
+    await start(first);
+    expect(await readAllButS3(first)).toEqual(last);
+    await expect(writeRedis(first, [['SET', 'a', 1]])).rejects.toThrow('READONLY');
+    const program = buildProgram();
+    const other = await LocalCluster.prepare({ ...SAMPLES['0.3.0/standby'], program });
+    const [east, west] = [await LocalSite.of('east', program, other), await LocalSite.of('west', program, cluster)];
+    try {
+      renameSync(join(cluster.folder, 'primary'), other.member('member-1').folder);
+      await other.startAll();
+      await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+      await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
+      await eventually('the standby has caught up', async () => isDeepStrictEqual(await readAllButS3(first), primary));
+      east.orders = west.orders = { primary: 'west' };
+      await Promise.all([west.until('Primary', 'Connected'), east.until('Standby', 'Connected')]);
+      await writeRedis(first, [['SET', 'a', 1]]);
+    } finally {
+      await Promise.all([west.kill('link'), east.stop()]);
+    }
   });
 });

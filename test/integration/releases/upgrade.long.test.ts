@@ -1,11 +1,12 @@
-/** The real program of the last release and this build, in one cluster under load. */
+/** The real program of a release and this build, in one cluster under load. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { connectTo, itemsOf, readEverything, textOf, UNCERTAIN, writeEverything } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
 import { expectEqualStates } from '../../releases/equal-states.ts';
-import { buildRelease } from '../../releases/releases.ts';
+import { buildRelease, FEATURE_LEVELS } from '../../releases/releases.ts';
+import type { Release } from '../../releases/releases.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -13,12 +14,12 @@ import type { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
 
-const RELEASE = '0.2.0';
 const LIST = `${UNCERTAIN}list`;
 const PUSH_SCRIPT = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
 const WRITE_PAUSE_MS = 10;
 
 let cluster: LocalCluster;
+let featureLevel = 0;
 /** Everything that has been written so far, except for the load. */
 let known: Contents = {};
 let rounds = 0;
@@ -26,21 +27,22 @@ let pushes = 0;
 const acknowledged: string[] = [];
 
 function programOf(version: string): string {
-  return version === RELEASE ? buildRelease(RELEASE) : buildProgram();
+  return version === VERSION ? buildProgram() : buildRelease(version as Release);
 }
 
-beforeAll(async () => {
+async function createWith(release: Release): Promise<void> {
   buildProgram();
+  featureLevel = FEATURE_LEVELS[release];
+  acknowledged.length = 0;
   // Snapshots are frequent, so that members also start from those of the other version.
   cluster = await LocalCluster.create({
-    program: programOf(RELEASE),
+    program: buildRelease(release),
     interfaces: ['s3', 'etcd'],
     limits: { snapshotLogBytes: 400_000 },
   });
-  await writeEverything(await cluster.leader(), 'first');
+  await writeEverything(await cluster.leader(), 'first', featureLevel);
   known = await readEverything(await cluster.leader());
-});
-afterAll(() => cluster.stop());
+}
 
 /** Appends to a list through each member, with and without a script, while `change` runs. Then checks every member. */
 async function underLoad(version: string, change: () => Promise<void>): Promise<void> {
@@ -94,7 +96,7 @@ async function awaitWrites(): Promise<void> {
 
 async function writeMore(member: LocalMember): Promise<void> {
   rounds += 1;
-  await writeEverything(member, `round-${rounds}`);
+  await writeEverything(member, `round-${rounds}`, featureLevel);
 }
 
 /** Like the operator, it restarts the leader last. Before that, it writes everything through a follower of the other version. */
@@ -110,39 +112,46 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-test('a rolling update loses no write, and the members of both versions have the same state', () =>
-  underLoad(VERSION, () => roll(VERSION)));
+describe.each(['0.2.0', '0.3.0'] as const)('from release %s', (release) => {
+  beforeAll(() => createWith(release));
+  afterAll(() => cluster.stop());
 
-test('a rollback loses no write, and the members of both versions have the same state', () =>
-  underLoad(RELEASE, () => roll(RELEASE)));
+  test('a rolling update loses no write, and the members of both versions have the same state', () =>
+    underLoad(VERSION, () => roll(VERSION)));
 
-test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
-  underLoad(VERSION, async () => {
-    await writeMore(await cluster.leader());
-    known = await readEverything(await cluster.leader());
-    await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-    await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-  }));
+  test('a rollback loses no write, and the members of both versions have the same state', () =>
+    underLoad(release, () => roll(release)));
 
-test('raising the feature level loses no write, and lifts the limits of the release', async () => {
-  const setLongKey = async (): Promise<string> => {
-    const client = await connectTo(await cluster.leader());
-    const outcome = await client.call(
-      'EVAL',
-      "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
-      1,
-      'k'.repeat(70_000),
-    );
-    client.close();
-    return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
-  };
-  expect(await setLongKey()).toBe('error');
-  await underLoad(VERSION, async () => {
-    expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
-    await writeMore(await cluster.leader());
-    // The logs now have entries of both formats.
-    await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-    await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-  });
-  expect(await setLongKey()).toBe('integer');
+  test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
+    underLoad(VERSION, async () => {
+      await writeMore(await cluster.leader());
+      known = await readEverything(await cluster.leader());
+      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+    }));
+
+  if (FEATURE_LEVELS[release] === 1)
+    test('raising the feature level loses no write, and lifts the limits of the release', async () => {
+      const setLongKey = async (): Promise<string> => {
+        const client = await connectTo(await cluster.leader());
+        const outcome = await client.call(
+          'EVAL',
+          "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
+          1,
+          'k'.repeat(70_000),
+        );
+        client.close();
+        return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
+      };
+      expect(await setLongKey()).toBe('error');
+      await underLoad(VERSION, async () => {
+        expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
+        featureLevel = 2;
+        await writeMore(await cluster.leader());
+        // The logs now have entries of both formats.
+        await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+        await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+      });
+      expect(await setLongKey()).toBe('integer');
+    });
 });
