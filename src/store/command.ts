@@ -120,6 +120,8 @@ export interface WriteAction {
   readonly wait: Wait | null;
   /** Returns BLOCKED if the command has to wait. If it then changes something while `isServingWaiter`, it runs forever. */
   readonly run: (writer: KeyspaceWriter) => Reply;
+  /** What a standby runs instead, for a command that may not need to write (rule S28). */
+  readonly onStandby?: (view: KeyspaceView) => Reply;
 }
 
 export interface Wait {
@@ -308,6 +310,11 @@ export function blocking(wait: Wait, grows: boolean, run: (writer: KeyspaceWrite
 /** A write that adds no data, and works while memory is full. */
 export function write(run: (writer: KeyspaceWriter) => Reply): WriteAction {
   return { type: 'write', grows: false, wait: null, run };
+}
+
+/** Like `write`, for a command that also works on a standby. */
+export function writeOrRead(run: WriteAction['run'], onStandby: (view: KeyspaceView) => Reply): WriteAction {
+  return { type: 'write', grows: false, wait: null, run, onStandby };
 }
 
 /** Whether there is room for a new deadline, which stores the key again. */

@@ -4,7 +4,7 @@ import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { MemoryBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
-import { COPYING, WRONG_TYPE } from './errors.ts';
+import { COPYING, READ_ONLY, WRONG_TYPE } from './errors.ts';
 import type { PausedScript } from './executor.ts';
 import type { Keyspace } from './keyspace.ts';
 import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
@@ -72,6 +72,7 @@ export class Reader {
 
   #run(command: Command): Reply {
     const { action, keys, definition, arguments: words } = command;
+    if (action.type === 'write' && this.#keyspace.isStandby) return action.onStandby?.(this.view) ?? READ_ONLY;
     if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
     this.#keyspace.pace.count(words.length);
     this.#keyspace.countUse(command, this.view.nowMs);

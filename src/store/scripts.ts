@@ -82,6 +82,12 @@ export class Scripts {
   #evaluated = 0;
   #evaluatedBytes = 0;
   #bytes = 0;
+  #unlogged: Scripts | null = null;
+
+  /** What the clients of a standby have stored, which can log nothing. Only this member has them, until it restarts. */
+  get unlogged(): Scripts {
+    return (this.#unlogged ??= new Scripts());
+  }
 
   /** Size of all scripts and libraries. */
   get bytes(): number {
@@ -89,7 +95,7 @@ export class Scripts {
   }
 
   find(sha: string): Buffer | undefined {
-    return this.#scripts.get(sha.toLowerCase())?.source;
+    return this.#scripts.get(sha.toLowerCase())?.source ?? this.#unlogged?.find(sha);
   }
 
   /** False if there is no room for further scripts. */
@@ -164,6 +170,7 @@ export class Scripts {
   }
 
   flushScripts(): void {
+    this.#unlogged = null;
     for (const sha of [...this.#scripts.keys()]) this.drop(sha);
   }
 
@@ -228,6 +235,7 @@ export class Scripts {
     copy.#evaluated = this.#evaluated;
     copy.#evaluatedBytes = this.#evaluatedBytes;
     copy.#bytes = this.#bytes;
+    copy.#unlogged = this.unlogged;
     return copy;
   }
 

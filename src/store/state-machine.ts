@@ -129,7 +129,9 @@ export class StateMachine {
 
   /** What a standby answers instead of running an operation. Some clients send every cached read in a transaction. */
   standbyReply(operation: Operation, nowMs: number): Reply {
-    if (operation.type !== 'transaction' || operation.commands.some(({ action }) => action.type === 'write')) return READ_ONLY;
+    const mustWrite = ({ action }: Command): boolean => action.type === 'write' && !action.onStandby;
+    if (operation.type === 'command' && !mustWrite(operation)) return this.read(operation, nowMs);
+    if (operation.type !== 'transaction' || operation.commands.some(mustWrite)) return READ_ONLY;
     if (operation.watches.some(({ key, modRevision }) => this.modRevision(key) !== modRevision)) return NULL_ARRAY;
     return arrayReply(operation.commands.map((command) => this.read(command, nowMs)));
   }

@@ -241,12 +241,7 @@ export class Leader implements ReplicaComponent {
   #runSlowly(script: Command, done: OutcomeCallback, origin?: Origin): void {
     const { state } = this.#replica;
     const { watchdog } = this.#parts;
-    if (script.action.type === 'write' && state.isStandby) {
-      const reply = this.#write(script);
-      this.round.waiters.push((failure) => done(failure ?? { type: 'replied', reply }));
-      return;
-    }
-    if (script.action.type !== 'write') {
+    if (script.action.type !== 'write' || state.isStandby) {
       const paused = state.startRead(script, this.#timeForRead(script));
       this.round.waiters.push((failure) => {
         if (failure) done(failure);

@@ -9,7 +9,7 @@ import type { Library, RunLimits } from '../../lua/engine.ts';
 import { argumentAt, optionAt, textOf } from '../../store/arguments.ts';
 import { countedKeys } from '../command-row.ts';
 import type { Parse, CommandRow } from '../command-row.ts';
-import { growingWrite, invalid, read, write } from '../../store/command.ts';
+import { growingWrite, invalid, read, write, writeOrRead } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../../store/errors.ts';
 import { PATTERN_BYTES_MAX, RESTORED_LIBRARIES_MAX, SCRIPT_BYTES_MAX } from '../../store/limits.ts';
@@ -50,7 +50,7 @@ function parseFcall(isReadOnly: boolean): Parse {
         start: (host, options) => scriptEngine().startFunction(library, found.name, given.keys, given.values, host, options),
       });
     };
-    return isReadOnly ? read(run) : write(run);
+    return isReadOnly ? read(run) : writeOrRead(run, run);
   };
 }
 

@@ -8,12 +8,13 @@ import { argumentAt, integerAt, optionAt, textOf } from '../../store/arguments.t
 import { commandNameOf } from '../command-name.ts';
 import { countedKeys } from '../command-row.ts';
 import type { Parse, CommandRow } from '../command-row.ts';
-import { fitsArity, invalid, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import { fitsArity, invalid, read, write, writeOrRead } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { choiceAt } from './collections.ts';
 import { COMPARISONS } from './comparisons.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
 import { scriptEngine, sha1 } from '../../store/scripts.ts';
+import type { Scripts } from '../../store/scripts.ts';
 import { sortDenied } from '../../users/permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
 import type { Program } from '../../store/budget.ts';
@@ -165,16 +166,16 @@ function parseEval(isSha: boolean, isReadOnly: boolean): Parse {
         return found ? run(view, ...found) : NO_SCRIPT;
       });
     }
-    return write((writer) => {
-      const found = find(writer);
+    return storingScripts((view, scripts) => {
+      const found = find(view);
       if (!found) return NO_SCRIPT;
       const [source, sha] = found;
       if (!isSha) {
-        const error = compile(writer, source, sha);
+        const error = compile(view, source, sha);
         if (error) return error;
-        writer.scripts.evaluated(sha, source);
+        scripts.evaluated(sha, source);
       }
-      return run(writer, source, sha);
+      return run(view, source, sha);
     });
   };
 }
@@ -198,7 +199,7 @@ function parseScript(command: CommandArguments, rows: readonly CommandRow[]): Ac
         return OK;
       });
     case 'LOAD':
-      return write((writer) => load(writer, argumentAt(command, 2)));
+      return storingScripts((view, scripts) => load(view, scripts, argumentAt(command, 2)));
     case 'SHOW':
       return read((view) => {
         const source = view.scripts.find(textOf(argumentAt(command, 2).subarray(0, 41)).toLowerCase());
@@ -211,19 +212,26 @@ function parseScript(command: CommandArguments, rows: readonly CommandRow[]): Ac
   }
 }
 
-function load(writer: KeyspaceWriter, source: Buffer): Reply {
+function storingScripts(run: (view: KeyspaceView, scripts: Scripts) => Reply): Action {
+  return writeOrRead(
+    (writer) => run(writer, writer.scripts),
+    (view) => run(view, view.scripts.unlogged),
+  );
+}
+
+function load(view: KeyspaceView, scripts: Scripts, source: Buffer): Reply {
   const sha = sha1(source);
-  return compile(writer, source, sha) ?? (writer.scripts.load(source) ? bulkReply(sha) : TOO_MANY_SCRIPTS);
+  return compile(view, source, sha) ?? (scripts.load(source) ? bulkReply(sha) : TOO_MANY_SCRIPTS);
 }
 
 /** Checks a script before it is stored, and returns the error if there is one. The steps of the compiler count like those of a script. */
-function compile(writer: KeyspaceWriter, source: Buffer, sha: string): Reply | null {
-  if (writer.scripts.find(sha)) return null;
-  const refusal = writer.budget.beginLoading(source.length >> 2);
+function compile(view: KeyspaceView, source: Buffer, sha: string): Reply | null {
+  if (view.scripts.find(sha)) return null;
+  const refusal = view.budget.beginLoading(source.length >> 2);
   if (refusal) return refusal;
   const engine = scriptEngine();
   const compiled = engine.compile(source);
-  writer.budget.endLoading(engine.loadingCost);
+  view.budget.endLoading(engine.loadingCost);
   return compiled.ok ? null : compiled.reason;
 }
 

@@ -6,6 +6,7 @@ import { encode } from '../../../src/etcd/messages/protobuf.ts';
 import { Operation as EtcdOperation } from '../../../src/etcd/store/machine.ts';
 import { copyEntries } from '../../../src/store/changes/copy.ts';
 import type { Operation } from '../../../src/store/operation.ts';
+import { sha1 } from '../../../src/store/scripts.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';
 import { commandOf } from '../../support/commands.ts';
 import { contentsOf } from '../../support/state-contents.ts';
@@ -61,7 +62,7 @@ test.each([1, 2, 3])('a copy replaces all other data, and the entries of the pri
     applyAll(west, write(east, (east.timeMs += 50)));
   }
   expect(west.keys).toBeGreaterThan(5);
-  expect([west.primarySite, west.waitingMembers]).toEqual([EAST, east.state.waitingMembers]);
+  expect([west.primarySite, west.waitingMembers]).toEqual([east.state.primarySite, east.state.waitingMembers]);
 });
 
 test('large collections are copied in short entries, and no client reads a part of the copy', () => {
@@ -111,4 +112,26 @@ test('a standby hides what has expired without removing it, and answers only tra
   const exec = (...words: string[]) =>
     show(west.state.standbyReply({ type: 'transaction', watches: [], commands: [commandOf(...words)] }, later));
   expect([exec('HGET', 'fields', 'b'), exec('DEL', 'fields')]).toEqual([['2'], expect.stringMatching(/^-READONLY /)]);
+});
+
+test('a standby runs scripts until they write, and keeps them outside its replicated state', () => {
+  const east = primary();
+  east.line('SET order paid');
+  const library = `#!lua name=l
+    redis.register_function('get', function(keys) return redis.call('GET', keys[1]) end)`;
+  east.apply(commandOf('FUNCTION', 'LOAD', library));
+  const { state } = new Driver(supervised(stateAt(2)), east.timeMs);
+  applyAll(state, copyOf(east.state, state));
+  const before = snapshotOf(state);
+  const run = (...words: string[]) => show(state.standbyReply(commandOf(...words), east.timeMs));
+  const [get, change] = ["return redis.call('GET', KEYS[1])", 'return redis.call(ARGV[1], KEYS[1])'];
+  const [getSha, changeSha] = [sha1(Buffer.from(get)), sha1(Buffer.from(change))];
+  expect(run('EVALSHA', getSha, '1', 'order')).toMatch(/^-NOSCRIPT /);
+  expect([run('SCRIPT', 'LOAD', get), run('EVALSHA', getSha, '1', 'order')]).toEqual([getSha, 'paid']);
+  expect([run('EVAL', change, '1', 'order', 'GET'), run('FCALL', 'get', '1', 'order')]).toEqual(['paid', 'paid']);
+  expect(run('EVALSHA', changeSha, '1', 'order', 'DEL')).toMatch(/^-READONLY /);
+  expect(run('SCRIPT', 'FLUSH')).toMatch(/^-READONLY /);
+  const commands = [commandOf('EVAL', get, '1', 'order')];
+  expect(show(state.standbyReply({ type: 'transaction', watches: [], commands }, east.timeMs))).toEqual(['paid']);
+  expect(snapshotOf(state)).toEqual(before);
 });
