@@ -161,12 +161,14 @@ export const logPage = z.object({
   generation,
   /** The last entry that this member can send. */
   lastIndex: z.int(),
-  /** Only from a leader that a quorum has confirmed: no write that was acknowledged by this log time has a higher index. */
+  /** Only from a leader that a quorum has confirmed: no write that was acknowledged by this log time has a higher index. On a standby, this is about the writes of the primary. */
   confirmed: z.object({ index: z.int(), timeMs: z.int() }).nullable(),
   /** Set once the cluster has had a bucket. From then on, entries may refer to chunks. */
   hasObjects: z.boolean().optional(),
-  /** Null if this member no longer has them. Payloads are in base64, and empty unless the entry is a command. */
-  entries: z.array(z.object({ timeMs: z.int(), stateHash: z.string(), payload: z.string() })).nullable(),
+  /** Null if this member no longer has them. Payloads are in base64, and empty unless the entry is a command. `isCopying`: after it, a standby has only a part of a copy. */
+  entries: z
+    .array(z.object({ timeMs: z.int(), stateHash: z.string(), payload: z.string(), isCopying: z.boolean().optional() }))
+    .nullable(),
 });
 export type LogPage = DeepReadonly<z.output<typeof logPage>>;
 

@@ -83,6 +83,9 @@ export const ANNOTATIONS = {
   foundAnew: 'quorate.io/found-anew',
 } as const;
 
+/** An annotation that accepts a loss expires if there is nothing to accept for this long. */
+export const CONFIRMATION_UNUSED_MS_MAX = 120_000;
+
 /** `cluster` is for clients of Redis Cluster. Sentinel clients read from `replica`. On `chunk`, members exchange the content of objects. */
 export const PORTS = {
   client: 6379,

@@ -39,10 +39,14 @@ export const siteState = z.object({
 });
 export type SiteState = DeepReadonly<z.output<typeof siteState>>;
 
+/** With this hash, a standby has every write that the primary had acknowledged by this time. */
+const completeness = z.object({ stateHash: name, throughMs: count });
+export type Completeness = DeepReadonly<z.output<typeof completeness>>;
+
 /** Sent to the leader. */
 export const siteRequest = z.discriminatedUnion('type', [
   /** Also returns the entries after this index, or from the oldest one that it has. With null, none. */
-  z.object({ type: z.literal('read'), after: count.nullable() }),
+  z.object({ type: z.literal('read'), after: count.nullable(), complete: completeness.optional() }),
   /** Logs entries of the other site. Rejected unless the cluster is a standby whose state has this hash. */
   z.object({ type: z.literal('follow'), stateHash: name, payloads: z.array(z.string().min(1)).min(1) }),
   /** Replaces the record, if it still is the expected one. */
@@ -123,7 +127,7 @@ export const linkReport = z.object({
   role: z.enum(SITE_ROLES).optional(),
   state: z.enum(SITE_STATES),
   message: printableText.optional(),
-  /** The value with which an annotation confirms a loss. It changes with every change of a role. */
+  /** The value with which an annotation confirms a loss. It changes with every change of a role, and when an incident ends. */
   confirmation: name.optional(),
   lagMs: count.optional(),
   lagBytes: count.optional(),

@@ -111,7 +111,7 @@ export const sitesStatusSchema = z.object({
   lostAfter: timeField('After a promotion: later writes of the previous primary may be lost.'),
   confirmation: field(
     z.string().max(128).optional(),
-    'The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with every change of a role.',
+    'The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with every change of a role, when the standby follows again, and when the link restarts.',
   ),
 });
 export type SitesStatus = DeepReadonly<z.output<typeof sitesStatusSchema>>;

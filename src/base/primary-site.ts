@@ -3,7 +3,7 @@
  * Every cluster that it doesn't name is read-only.
  */
 export interface PrimarySite {
-  /** Changes whenever a site begins to write without having all writes of the previous primary. */
+  /** A name, which changes whenever a site begins to write without having all writes of the previous primary, and its branches (site-history.ts). */
   readonly history: string;
   /** Of two primaries, the one with the higher epoch stays. A switchover adds to it; a promotion sets it to the Unix time in ms. */
   readonly epoch: number;

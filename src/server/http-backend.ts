@@ -22,7 +22,7 @@ import type {
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
-import type { SiteRequest } from '../api/site-calls.ts';
+import type { Completeness, SiteRequest } from '../api/site-calls.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { ShardStep } from '../store/shard/steps.ts';
 import { refuse, succeed } from '../base/result.ts';
@@ -40,7 +40,7 @@ import type { StorageNode } from '../member/storage-node.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
-import { answerSiteCall } from './site-calls.ts';
+import { answerSiteCall, completeThroughMs } from './site-calls.ts';
 import { emptyShardState, NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
 import { configuredInterfaces } from './configured-interfaces.ts';
 import type { Interface } from '../member/interface.ts';
@@ -86,6 +86,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',
+  'disk-full': "the disk of this site's leader is full, so the standby takes no entries; raise spec.storage.size (S17)",
   unknown: 'leadership was lost before the outcome was known; check the state before you retry',
 };
 
@@ -96,6 +97,7 @@ type RenderedMetrics = ReturnType<NodeMetrics['render']>;
 
 export class NodeHttpBackend implements HttpBackend {
   readonly #parts: HttpBackendParts;
+  #completeness: Completeness | null = null;
   /** Each takes a round trip to a majority, but no disk write. */
   readonly #confirmations = new Durations();
   readonly #upload = new RestoreUpload();
@@ -248,7 +250,8 @@ export class NodeHttpBackend implements HttpBackend {
     if (!serving) return notServing(node);
     const { replica, tail, admin } = serving;
     // More writes may follow in this millisecond. PrimaryReplica acknowledges a write once it is applied.
-    const [timeMs, appliedIndex] = [replica.timeMs() - 1, replica.appliedIndex];
+    const { state, appliedIndex } = replica;
+    const timeMs = state.isStandby ? completeThroughMs(state, this.#completeness) : replica.timeMs() - 1;
     const index = await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmIndex(), null);
     if (replica.isStopped) return notServing(node);
     const { clusterId, generation } = serving.identity();
@@ -263,6 +266,7 @@ export class NodeHttpBackend implements HttpBackend {
 
   async site(request: SiteRequest): Promise<AdminOutcome> {
     const { dataBytesMax } = this.#parts.node.config.limits;
+    if (request.type === 'read' && request.complete) this.#completeness = request.complete;
     return this.#ask(
       (serving) => answerSiteCall(serving, request, dataBytesMax),
       (answer) => answer,

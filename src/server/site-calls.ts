@@ -1,6 +1,6 @@
 /** What the leader does for the link of its site (rule S28). */
 import { isDeepStrictEqual } from 'node:util';
-import type { SiteAnswer, SiteRequest } from '../api/site-calls.ts';
+import type { Completeness, SiteAnswer, SiteRequest } from '../api/site-calls.ts';
 import { revisionJumpOperations } from '../backup/offline-spaces.ts';
 import { describeSite } from '../backup/sites/site-state.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
@@ -8,8 +8,9 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import { holdsChanges } from '../store/changes/entry.ts';
+import type { StateMachine } from '../store/state-machine.ts';
 
-type Refusal = 'not-leader' | 'busy' | 'site-changed' | 'unknown';
+type Refusal = 'not-leader' | 'busy' | 'site-changed' | 'disk-full' | 'unknown';
 type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
 
 /** Answers with the state after the request has taken effect. */
@@ -37,6 +38,15 @@ export async function answerSiteCall(
   });
 }
 
+/**
+ * A standby has every write that was acknowledged by this time. Its own clock says nothing about that.
+ *
+ * @param told by its link, which also knows when the primary had no writes
+ */
+export function completeThroughMs({ primarySite, stateHash, timeMs }: StateMachine, told: Completeness | null): number {
+  return primarySite?.isCopying ? 0 : Math.max(0, timeMs - 1, told?.stateHash === stateHash ? told.throughMs : 0);
+}
+
 function logAfter({ tail }: RunningMember, wanted: number): SiteAnswer['log'] {
   const after = wanted >= tail.baseIndex && wanted <= tail.lastIndex ? wanted : tail.baseIndex;
   return {
@@ -55,6 +65,8 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
   if (request.type === 'follow') {
     const payloads = request.payloads.map((payload) => Buffer.from(payload, 'base64'));
     if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
+    // These entries can't be told apart or reordered, so all of them wait, including deletes (rule S17).
+    if (member.diskWatch.isFull) return 'disk-full';
     return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));
   }
   const { record, expected } = request;

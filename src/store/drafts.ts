@@ -23,6 +23,7 @@ import type { NotifiedEvents } from './notifications.ts';
 import type { Operation, Origin } from './operation.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import type { ShardState } from './shard/shard-state.ts';
+import { hasBranchOf, withBranch } from './site-history.ts';
 import type { Spaces } from './spaces/spaces.ts';
 import type { StateHash } from './state-hash.ts';
 
@@ -157,6 +158,7 @@ export class Drafts {
     const keyspace = this.#keyspace;
     const { undo, term, commands } = present(this.#open, 'only an open entry is sealed');
     const spaces = keyspace.spacesBefore;
+    if (keyspace.primarySite) this.#beginBranch(keyspace.primarySite, term);
     keyspace.endRecording();
     const payloads = commands ? [commands.seal()] : sealEntry(keyspace, term, this.#recorder.out, payloadBytesMax);
     this.#recorder.out.clear();
@@ -164,6 +166,14 @@ export class Drafts {
     const facts = factsOf(keyspace);
     this.#sealed.push({ undo, facts, lastPayload: payloads.at(-1), spaces });
     return { payloads, index: commands && keyspace.index, hash: facts.hash };
+  }
+
+  /** The first entry of a term begins a branch of the history. So does a new role, because the other site may have had the same term. */
+  #beginBranch(record: PrimarySite, term: number): void {
+    const keyspace = this.#keyspace;
+    const before = this.#sealed.at(-1)?.facts ?? this.committed;
+    if (record !== before.primarySite || !hasBranchOf(record, term))
+      keyspace.primarySite = withBranch(record, keyspace.link, term, keyspace.nowMs + (keyspace.hash.first >>> 0));
   }
 
   /** False unless the payload ends the oldest draft. */

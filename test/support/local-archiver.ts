@@ -65,5 +65,5 @@ export function archiverOf(cluster: LocalCluster, store = storeOf(cluster), numb
     );
     return ship();
   };
-  return { parts, archive, verifier, ship, round, timeline: () => archive.timeline(folderOf(shipper.leader!)) };
+  return { parts, archive, shipper, verifier, ship, round, timeline: () => archive.timeline(folderOf(shipper.leader!)) };
 }

@@ -44,6 +44,8 @@ export class LogShipper {
   #throughMs = 0;
   #hasObjects = false;
   #isClusterBehind = false;
+  /** The log time at which a standby last began to copy its primary; 0 if it never did. */
+  #copiedAtMs = 0;
   #sentAtMs = -Infinity;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -68,7 +70,7 @@ export class LogShipper {
   }
 
   async #ship(isUrgent: boolean): Promise<Leader> {
-    const { clock, logIntervalMs } = this.#parts;
+    const { clock } = this.#parts;
     if (this.#unsentBytes >= UNSENT_BYTES_MAX) await this.#upload();
     try {
       const { lastIndex } = await this.#read();
@@ -81,10 +83,16 @@ export class LogShipper {
       if (this.#unsent.length > 0) await this.#upload();
       throw error;
     }
-    const dueMs =
-      this.#unsent.length > 0 || this.isOneOfSeveral ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
-    if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || clock.monotonicMs() - this.#sentAtMs >= dueMs) await this.#upload();
+    const isDue = clock.monotonicMs() - this.#sentAtMs >= this.#intervalMs();
+    if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || isDue) await this.#upload();
     return present(this.#leader, 'a leader has answered');
+  }
+
+  #intervalMs(): number {
+    const { logIntervalMs } = this.#parts;
+    // The next upload causes a backup of the copy. If that had an earlier time, it would hide the data that the copy has replaced.
+    if (this.#throughMs < this.#copiedAtMs) return IDLE_MS_MAX;
+    return this.#unsent.length > 0 || this.isOneOfSeveral ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
   }
 
   async #read(): Promise<Leader> {
@@ -97,7 +105,11 @@ export class LogShipper {
     this.#checkHistory(leader);
     const page = leader.entries ? leader : await this.#askOthers(leader);
     if (!page) await this.#skipTo(leader.lastIndex);
-    for (const entry of page?.entries ?? []) {
+    for (const { isCopying, ...entry } of page?.entries ?? []) {
+      if (isCopying) {
+        await this.#skipCopy(entry.timeMs);
+        continue;
+      }
       this.#hasObjects ||= page?.hasObjects === true;
       const payload = Buffer.from(entry.payload, 'base64');
       this.#unsent.push({ ...entry, payload });
@@ -167,6 +179,13 @@ export class LogShipper {
     );
     this.#after = index;
     this.#sentAtMs = -Infinity;
+  }
+
+  /** A standby that copies has missed writes, and can't restore the times in between. So its archive gets a gap, too. */
+  async #skipCopy(timeMs: number): Promise<void> {
+    if (this.#unsent.length > 0) await this.#upload();
+    this.#after += 1;
+    this.#copiedAtMs = timeMs;
   }
 
   async #upload(): Promise<void> {

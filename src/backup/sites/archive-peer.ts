@@ -1,5 +1,5 @@
 /** The other site, seen only through its archive. Like a restore, this applies every entry and compares the hash before it passes it on. */
-import type { LinkAnswer, LinkRequest, Page, Position } from '../../api/site-calls.ts';
+import type { LinkRequest, Page, Position } from '../../api/site-calls.ts';
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Archive, ArchivedEntry, LockedBackup } from '../archive/archive.ts';
@@ -8,7 +8,7 @@ import { chooseBackup } from '../archive/restore.ts';
 import { endsWithGap, folderOf, runsOf } from '../archive/timeline.ts';
 import type { Manifest } from '../archive/timeline.ts';
 import { LogBuffer } from './log-buffer.ts';
-import type { Peer, SiteCopy } from './peer.ts';
+import type { Peer, PeerAnswer, SiteCopy } from './peer.ts';
 import { describeSite } from './site-state.ts';
 
 /** How often the whole archive is listed, to find new backups and generations. In between, only new segments are. */
@@ -39,7 +39,7 @@ export class ArchivePeer implements Peer {
     this.#clock = clock;
   }
 
-  async read({ greeting, after }: LinkRequest): Promise<LinkAnswer> {
+  async read({ greeting, after }: LinkRequest): Promise<PeerAnswer> {
     try {
       const newest = await this.#list();
       let page = this.#reading && (await this.#advance(this.#reading, after));
@@ -50,7 +50,8 @@ export class ArchivePeer implements Peer {
       // Beyond a gap, only a later backup continues.
       if (!page?.payloads.length && (this.#reading?.replay.index ?? -1) < newest.index)
         page = await this.#advance(await this.#start(newest, Infinity), after);
-      return { greeting: { site: '', state: (await this.copy()).described, wants: 'nothing', lagMs: null }, page };
+      const silentMs = this.#clock.wallMs() - (this.#reading?.replay.throughMs ?? 0);
+      return { greeting: { site: '', state: (await this.copy()).described, wants: 'nothing', lagMs: null }, page, silentMs };
     } catch (error) {
       // A file may have expired or been marked as damaged, and a failed replay is unusable.
       [this.#reading, this.#searched] = [null, ''];

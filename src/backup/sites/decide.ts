@@ -1,6 +1,7 @@
 /** Decides the next step of a link from what it has just read (rule S28). No I/O, no clock. */
-import type { Greeting, LinkOrders, LinkReport, Page, SiteAnswer, SiteState } from '../../api/site-calls.ts';
+import type { Greeting, LinkReport, Page, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { PrimarySite } from '../../base/primary-site.ts';
+import { continues, historyName } from '../../store/site-history.ts';
 
 /** A primary only stops its writes for a standby that is this close, so that the pause is short. */
 export const SWITCHOVER_LAG_MS_MAX = 2000;
@@ -13,10 +14,17 @@ const SILENCE_MS_MAX = { direct: 10_000, archive: 600_000 } as const;
 /** Scripts may take the primary a little beyond its limit. */
 const DATA_SLACK = 1.125;
 
+/** `spec.sites.primary`, and what a person has confirmed for the current incident. */
+export interface Orders {
+  readonly primary: string;
+  readonly mayPromote: boolean;
+  readonly mayDiscard: boolean;
+}
+
 export interface Situation {
   readonly site: string;
   /** Null until the operator has called. */
-  readonly orders: LinkOrders | null;
+  readonly orders: Orders | null;
   readonly own: SiteAnswer;
   /** The other site, or why it can't be reached. */
   readonly peer: Greeting | string;
@@ -24,6 +32,8 @@ export interface Situation {
   readonly page: Page | null;
   /** False if the other site is only seen through its archive. */
   readonly isDirect: boolean;
+  /** How long ago its archive ends. */
+  readonly silentMs?: number | undefined;
   /** How long ago a person confirmed a promotion. */
   readonly promotingMs: number;
   /** How long the link has been failing; 0 if its last step worked. */
@@ -56,24 +66,15 @@ export function roleOf(state: SiteState): NonNullable<LinkReport['role']> {
   return record.site === null && !record.isCopying && !isEmpty ? 'Fenced' : 'Standby';
 }
 
-export function confirmationOf({ record }: SiteState): string | undefined {
-  return record && !record.isCopying ? `${record.history}-${record.epoch}` : undefined;
-}
-
-export function wishOf(site: string, orders: LinkOrders | null, state: SiteState): Greeting['wants'] {
+export function wishOf(site: string, orders: Orders | null): Greeting['wants'] {
   if (orders?.primary !== site) return 'nothing';
-  return orders.promote !== undefined && orders.promote === confirmationOf(state) ? 'promotion' : 'switchover';
+  return orders.mayPromote ? 'promotion' : 'switchover';
 }
 
-/** Whether a copy of the source may replace our data: it loses nothing, or a person has accepted the loss. */
-export function mayReplace(own: SiteState, source: SiteState, orders: LinkOrders | null): boolean {
+/** Whether a copy of the source may replace our data: it provably loses nothing, or a person has accepted the loss. */
+export function mayReplace(own: SiteState, source: SiteState, orders: Orders | null): boolean {
   if (own.record === null || isPrimary(own) || !isSource(source)) return false;
-  // A recovery that loses the acceptance of a switchover leaves no record to renew, so the history keeps its name.
-  const writer = own.record.cluster;
-  const wasRecovered = writer?.id === source.cluster.id && writer.generation !== source.cluster.generation;
-  const continuesOurs = own.record.history === source.record?.history && !wasRecovered && source.link.count >= own.link.count;
-  const isConfirmed = orders?.discard !== undefined && orders.discard === confirmationOf(own);
-  return own.record.isCopying === true || own.isEmpty || continuesOurs || isConfirmed;
+  return own.record.isCopying === true || own.isEmpty || continues(source, own) || orders?.mayDiscard === true;
 }
 
 /** After a recovery, the record is outdated until the site's own link has renewed it. */
@@ -115,22 +116,23 @@ function firstRole(situation: Situation): Decision {
 }
 
 function asPrimary(situation: Situation, record: PrimarySite): Decision {
-  const { site, orders, own, peer, isDirect, newHistory } = situation;
+  const { site, orders, own, peer, isDirect, silentMs = 0, newHistory } = situation;
   const other = typeof peer === 'string' ? null : peer;
   const theirs = other && (isPrimary(other.state) || isHandedOver(other.state)) ? other.state.record : null;
   const successor = orders !== null && orders.primary !== site ? orders.primary : null;
   if (theirs && theirs.epoch > record.epoch) return stepDown(situation, 'the other site was promoted');
   if (record.cluster?.generation !== own.state.cluster.generation)
     return accept(situation, { ...record, history: newHistory }, 'this cluster was recovered, and may have lost writes');
-  const isRival = other && theirs && isPrimary(other.state) && theirs.history !== record.history;
+  const isRival = other && theirs && isPrimary(other.state) && historyName(theirs) !== historyName(record);
   // The archive of a lost primary shows it as the primary for ever, but without later writes.
   if (isRival && (theirs.epoch === record.epoch || other.state.timeMs > record.epoch)) {
     if (successor !== null) return stepDown(situation, 'the other site is already a primary');
+    if (silentMs > SILENCE_MS_MAX.archive) return wait('ArchiveOnly', silentRivalText(other.state));
     return wait('TwoPrimaries', 'both sites take writes; set spec.sites.primary to the same name in both');
   }
   if (!isDirect) return successor === null ? wait('ArchiveOnly') : handOver(record, successor);
   if (typeof peer === 'string') return wait('Disconnected', peer);
-  if (peer.lagMs === null || peer.state.record?.history !== record.history)
+  if (peer.lagMs === null || historyName(peer.state.record) !== historyName(record))
     return wait('Disconnected', `site ${peer.site} does not follow this one; see its status`);
   const isAgreed = peer.wants === 'promotion' || (peer.wants === 'switchover' && successor === peer.site);
   if (isAgreed && peer.lagMs <= SWITCHOVER_LAG_MS_MAX) return handOver(record, peer.site);
@@ -142,7 +144,7 @@ function asPrimary(situation: Situation, record: PrimarySite): Decision {
 
 function asStandby(situation: Situation, record: PrimarySite): Decision {
   const { site, orders, own, peer } = situation;
-  const wants = wishOf(site, orders, own.state);
+  const wants = wishOf(site, orders);
   // If the switchover was cancelled too late, this site has to accept, so that it can hand back.
   const isWanted = wants !== 'nothing' || (typeof peer !== 'string' && peer.wants !== 'nothing');
   if (isHandedOver(own.state) && record.site === site && isWanted)
@@ -167,11 +169,15 @@ function following({ own, orders, peer, page, isDirect }: Situation): Decision {
   if (peer.state.stateHash === own.state.stateHash || !isSource(peer.state))
     return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', noPrimaryText(own.state, peer.state));
   if (mayReplace(own.state, peer.state, orders)) return { type: 'copy' };
-  const isAhead = own.state.record?.history === peer.state.record?.history;
-  if (isAhead) return wait('Diverged', 'the other site lacks writes that it had sent here');
+  if (historyName(own.state.record) === historyName(peer.state.record))
+    return wait('Diverged', 'the other site may lack writes that it had sent here');
   const { lostAfterMs } = peer.state.record ?? {};
   const which = lostAfterMs === undefined ? 'the data' : `the writes after ${new Date(lostAfterMs).toISOString()}`;
   return wait('Diverged', `the primary may lack ${which} of this site`);
+}
+
+function silentRivalText({ timeMs }: SiteState): string {
+  return `the other site also took writes, the last one at ${new Date(timeMs).toISOString()}, and has stopped archiving; keep clients away from it`;
 }
 
 /** After a primary was created again, its spec names the site that must not be promoted. */

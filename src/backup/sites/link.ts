@@ -3,24 +3,16 @@
  * must remember is in the state of the members, so it can be restarted at any time.
  */
 import type { Greeting, LinkAnswer, LinkOrders, LinkReport, LinkRequest, Page, Position } from '../../api/site-calls.ts';
-import type { SiteAnswer, SiteState } from '../../api/site-calls.ts';
+import type { Completeness, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Random } from '../../base/random.ts';
 import type { StructuredLog } from '../../base/structured-log.ts';
 import { pause } from '../../base/timing.ts';
 import { copyEntries } from '../../store/changes/copy.ts';
-import {
-  confirmationOf,
-  decide,
-  FAILING_AFTER_MS,
-  isHandedOver,
-  isPrimary,
-  mayReplace,
-  misfitOf,
-  roleOf,
-  wishOf,
-} from './decide.ts';
+import { Confirmation } from './confirmation.ts';
+import { decide, FAILING_AFTER_MS, isHandedOver, isPrimary, mayReplace, misfitOf, roleOf, wishOf } from './decide.ts';
+import type { Orders, Situation } from './decide.ts';
 import type { OwnSite } from './own-site.ts';
 import type { Peer, SiteCopy } from './peer.ts';
 
@@ -32,6 +24,7 @@ const GREETING_MS_MAX = 2000;
 const COPY_CALL_BYTES = 1024 * 1024;
 /** If entries have no effect this many times in a row, their beginning is missing. */
 const MISSES_MAX = 3;
+const TROUBLES: readonly LinkReport['state'][] = ['Failing', 'Disconnected', 'Diverged', 'TwoPrimaries'];
 
 export interface LinkParts {
   readonly site: string;
@@ -46,6 +39,7 @@ type Activity = Pick<LinkReport, 'state' | 'message'>;
 
 export class Link {
   readonly #parts: LinkParts;
+  readonly #confirmation: Confirmation;
   #orders: LinkOrders | null = null;
   #state: SiteState | null = null;
   #activity: Activity = { state: 'Starting' };
@@ -61,6 +55,7 @@ export class Link {
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
+    this.#confirmation = new Confirmation(parts.random);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -89,7 +84,7 @@ export class Link {
     this.#orders = orders ?? this.#orders;
     const state = this.#state;
     if (!state) return this.#activity;
-    const facts = { ...this.#activity, role: roleOf(state), confirmation: confirmationOf(state) };
+    const facts = { ...this.#activity, role: roleOf(state), confirmation: this.#confirmation.valueFor(state) };
     if (facts.role === 'Primary')
       return { ...facts, lagMs: this.#recentGreeting()?.lagMs ?? undefined, lostAfterMs: state.record?.lostAfterMs };
     if (state.record?.site === null) return facts;
@@ -101,17 +96,17 @@ export class Link {
   /** Returns the pause before the next step. */
   async #step(): Promise<number> {
     const { site, peer, clock, random, log } = this.#parts;
-    const own = await this.#parts.own.read();
+    const own = await this.#parts.own.read(null, this.#completeness());
     const [{ state }, askedAtMs] = [own, clock.monotonicMs()];
     // A recovery of this cluster may have lost entries.
     const isSetBack = state.link.count < (this.#state?.link.count ?? 0);
     this.#state = state;
     if (isPrimary(state) || state.record?.site === null || isSetBack) this.#progress = this.#position = null;
     if (this.#copy) return this.#load(own, this.#copy);
-    const isPromoting = wishOf(site, this.#orders, state) === 'promotion';
+    const isPromoting = wishOf(site, this.#ordersFor(state)) === 'promotion';
     this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? askedAtMs) : null;
     const decision = decide({
-      ...{ site, own, orders: this.#orders, isDirect: peer.isDirect, ...(await this.#ask(state)) },
+      ...{ site, own, orders: this.#ordersFor(state), isDirect: peer.isDirect, ...(await this.#ask(state)) },
       promotingMs: askedAtMs - (this.#promotingSinceMs ?? askedAtMs),
       troubleMs: askedAtMs - (this.#troubleSinceMs ?? askedAtMs),
       throughMs: this.#throughMs(state),
@@ -137,13 +132,23 @@ export class Link {
     }
   }
 
-  async #ask(state: SiteState): Promise<{ readonly peer: Greeting | string; readonly page: Page | null }> {
+  #ordersFor(state: SiteState): Orders | null {
+    return this.#confirmation.check(this.#orders, state);
+  }
+
+  #completeness(): Completeness | undefined {
+    return this.#position && this.#progress
+      ? { stateHash: this.#position.stateHash, throughMs: this.#progress.throughMs }
+      : undefined;
+  }
+
+  async #ask(state: SiteState): Promise<Pick<Situation, 'peer' | 'page' | 'silentMs'>> {
     const canContinue = state.record !== null && state.record.site !== null && !isPrimary(state) && this.#misses < MISSES_MAX;
     const position = this.#position?.stateHash === state.stateHash ? this.#position : { stateHash: state.stateHash };
     try {
       const request = { greeting: this.#greeting(state), after: canContinue ? position : null };
-      const { greeting, page } = await this.#parts.peer.read(request);
-      return { peer: greeting, page: canContinue ? page : null };
+      const { greeting, page, silentMs } = await this.#parts.peer.read(request);
+      return { peer: greeting, page: canContinue ? page : null, silentMs };
     } catch (error) {
       // A primary is also fenced if only the other site can connect.
       const heard = roleOf(state) === 'Primary' ? this.#recentGreeting() : null;
@@ -164,15 +169,24 @@ export class Link {
     }
     if (state.stateHash !== before.stateHash) this.#misses = 0;
     [this.#position, this.#progress] = [end, { throughMs, atMs: askedAtMs - behindMs, behindBytes }];
+    this.#expireConfirmation(state, askedAtMs);
     const isWaiting = isHandedOver(state) || this.#orders?.primary === site;
     this.#show(isWaiting ? { state: 'SwitchingOver', message: switchoverText(site, state) } : { state: 'Connected' });
     return payloads.length > 0 && (behindBytes > 0 || isHandedOver(state)) ? 0 : peer.pollMs;
   }
 
+  /** The standby follows, so the incident that it has reported is over. A promotion that was ordered during it still happens. */
+  #expireConfirmation(state: SiteState, nowMs: number): void {
+    const orders = this.#ordersFor(state);
+    if (wishOf(this.#parts.site, orders) === 'promotion') return;
+    if (TROUBLES.includes(this.#activity.state)) this.#confirmation.endIncident();
+    else this.#confirmation.expireIfUnused(orders, nowMs);
+  }
+
   /** After a failure, the next step begins again with the same copy. */
   async #load(own: SiteAnswer, { state: source, described }: SiteCopy): Promise<number> {
-    const { clock, log } = this.#parts;
-    if (!mayReplace(own.state, described, this.#orders) || misfitOf(own, described) !== null) {
+    const { site, clock, log } = this.#parts;
+    if (!mayReplace(own.state, described, this.#ordersFor(own.state)) || misfitOf(own, described) !== null) {
       this.#copy = null;
       return IDLE_POLL_MS;
     }
@@ -183,6 +197,9 @@ export class Link {
       this.#state = state = (await this.#parts.own.change({ type: 'follow', stateHash: state.stateHash, payloads })).state;
     if (state.stateHash !== described.stateHash) throw new Error('the copy was interrupted');
     [this.#copy, this.#misses] = [null, 0];
+    // A promotion may have been waiting for this copy, and has to stay valid.
+    const orders = this.#ordersFor(state);
+    if (orders?.mayDiscard || wishOf(site, orders) !== 'promotion') this.#confirmation.endIncident();
     log.info({ event: 'site-copied', keys: source.keys, dataBytes: source.dataBytes }, 'copied the data of the other site');
     return 0;
   }
@@ -190,7 +207,7 @@ export class Link {
   #greeting(state: SiteState): Greeting {
     const { site } = this.#parts;
     const isFollowing = this.#troubleSinceMs === null && !isPrimary(state);
-    return { site, state, wants: wishOf(site, this.#orders, state), lagMs: isFollowing ? this.#lagMs() : null };
+    return { site, state, wants: wishOf(site, this.#ordersFor(state)), lagMs: isFollowing ? this.#lagMs() : null };
   }
 
   #recentGreeting(): Greeting | null {
@@ -208,9 +225,7 @@ export class Link {
 
   #wait(activity: Activity): number {
     const nowMs = this.#parts.clock.monotonicMs();
-    const sinceMs = ['Failing', 'Disconnected', 'Diverged', 'TwoPrimaries'].includes(activity.state)
-      ? (this.#troubleSinceMs ?? nowMs)
-      : null;
+    const sinceMs = TROUBLES.includes(activity.state) ? (this.#troubleSinceMs ?? nowMs) : null;
     if (sinceMs === null || nowMs - sinceMs >= FAILING_AFTER_MS) this.#show(activity);
     this.#troubleSinceMs = sinceMs;
     return Math.max(IDLE_POLL_MS, this.#parts.peer.pollMs);

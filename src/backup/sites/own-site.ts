@@ -1,6 +1,6 @@
 /** The cluster of a link: calls its leader, and keeps its newest entries for the other site. */
 import { siteAnswer } from '../../api/site-calls.ts';
-import type { Page, Position, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
+import type { Completeness, Page, Position, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
 import { ADMIN_PATHS } from '../../api/admin-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
@@ -23,7 +23,9 @@ export class OwnSite {
   #leader: SiteMember | null = null;
   #buffer: LogBuffer | null = null;
   /** The last answer, for which the buffer has all entries. */
-  #seen: { readonly answer: SiteAnswer; readonly atMs: number } | null = null;
+  #seen: SiteAnswer | null = null;
+  /** The last answer. Under load, the buffer may not reach its end for a long time. */
+  #latest: { readonly answer: SiteAnswer; readonly atMs: number } | null = null;
 
   constructor(members: readonly SiteMember[], clock: Clock) {
     this.#members = members;
@@ -32,7 +34,7 @@ export class OwnSite {
 
   /** What the other site is told. Null until a leader has answered. */
   get state(): SiteAnswer['state'] | null {
-    return this.#seen?.answer.state ?? null;
+    return this.#seen?.state ?? null;
   }
 
   get isBuffering(): boolean {
@@ -40,9 +42,9 @@ export class OwnSite {
   }
 
   /** Finds the leader if necessary. */
-  async read(after: number | null = null): Promise<SiteAnswer> {
+  async read(after: number | null = null, complete?: Completeness): Promise<SiteAnswer> {
     const ask = async (member: SiteMember): Promise<SiteAnswer> => {
-      const answer = await this.#call(member, { type: 'read', after }, READ_CALL_MS);
+      const answer = await this.#call(member, { type: 'read', after, complete }, READ_CALL_MS);
       this.#leader = member;
       return answer;
     };
@@ -77,19 +79,26 @@ export class OwnSite {
       const answer = await this.read(after);
       const isSource = keepsEntries && (isPrimary(answer.state) || isHandedOver(answer.state));
       if (!isSource) this.#buffer = null;
+      this.#latest = { answer, atMs };
       if (isSource && !this.#keep(answer)) continue;
-      this.#seen = { answer, atMs };
+      this.#seen = answer;
       return;
     }
   }
 
-  /** Null if this site isn't the source, or no longer has the entries. */
+  /** Null if this site isn't the source, or no longer has the entries. @throws if the position may be among those that it hasn't read yet */
   pageAfter(position: Position): Page | null {
-    const { log, confirmed } = this.#seen?.answer ?? {};
-    if (!this.#seen || !log || !confirmed) return null;
-    const nowMs = confirmed.timeMs + this.#clock.monotonicMs() - this.#seen.atMs;
-    const throughMs = log.lastIndex >= confirmed.index ? confirmed.timeMs : null;
-    return this.#buffer?.pageAfter(position, { index: log.lastIndex, throughMs, nowMs }) ?? null;
+    const { log, confirmed } = this.#latest?.answer ?? {};
+    if (!this.#latest || !this.#buffer || !log || !confirmed) return null;
+    const { index } = this.#buffer.end;
+    const nowMs = confirmed.timeMs + this.#clock.monotonicMs() - this.#latest.atMs;
+    const page = this.#buffer.pageAfter(position, {
+      index,
+      throughMs: index >= confirmed.index ? confirmed.timeMs : null,
+      nowMs,
+    });
+    if (!page && index < log.lastIndex) throw new Error('its link is still reading the newest entries');
+    return page;
   }
 
   /** True if the buffer now has all entries of the answer's state. */

@@ -11,11 +11,16 @@ export interface SiteCopy {
   readonly described: SiteState;
 }
 
+export interface PeerAnswer extends LinkAnswer {
+  /** How long ago the archive ends. */
+  readonly silentMs?: number | undefined;
+}
+
 export interface Peer {
   readonly isDirect: boolean;
   /** How often a standby that has caught up asks again. */
   readonly pollMs: number;
-  read(request: LinkRequest): Promise<LinkAnswer>;
+  read(request: LinkRequest): Promise<PeerAnswer>;
   /** All of its data, in memory. It doesn't change until the next `read`. */
   copy(): Promise<SiteCopy>;
 }

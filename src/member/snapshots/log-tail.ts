@@ -23,6 +23,7 @@ interface AppliedEntry {
   readonly timeMs: number;
   readonly stateHash: string;
   readonly payload: Uint8Array;
+  readonly isCopying: boolean | undefined;
 }
 
 export class LogTail implements ReplicaComponent {
@@ -65,9 +66,9 @@ export class LogTail implements ReplicaComponent {
   }
 
   applied(entry: Entry): void {
-    const { timeMs, stateHash } = this.#replica.state;
+    const { timeMs, stateHash, primarySite } = this.#replica.state;
     const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
-    this.#entries.set(entry.index, { timeMs, stateHash, payload });
+    this.#entries.set(entry.index, { timeMs, stateHash, payload, isCopying: primarySite?.isCopying });
     this.#bytes += payload.length + ENTRY_MEMORY_BYTES;
     if (isPart(payload)) {
       this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;

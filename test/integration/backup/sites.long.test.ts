@@ -1,8 +1,13 @@
 /** Two sites of real processes, directly and through their archives. test/simulation/sites has the faults. */
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { restore } from '../../../src/backup/archive/restore.ts';
+import { folderOf } from '../../../src/backup/archive/timeline.ts';
+import { buildRelease } from '../../releases/releases.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
+import { archiverOf } from '../../support/local-archiver.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
+import type { LocalClusterOptions } from '../../support/local-cluster.ts';
 import { LocalSite } from '../../support/local-site.ts';
 import { buildProgram } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
@@ -20,8 +25,8 @@ function redisOf({ members }: LocalCluster): Redis {
   return client.on('error', () => undefined);
 }
 
-async function siteNamed(name: string) {
-  const site = await LocalSite.create(name, { program, members: 1, interfaces: ['etcd'] });
+async function siteNamed(name: string, options: Partial<LocalClusterOptions> = {}) {
+  const site = await LocalSite.create(name, { program, members: 1, interfaces: ['etcd'], ...options });
   const etcd = await new EtcdClient(site.cluster.members[0]!.etcdPort).logIn('default', PASSWORD);
   ends.push(
     () => site.stop(),
@@ -47,6 +52,7 @@ test('a standby gets long values and etcd keys over TLS, and its promotion moves
   expect((await west.etcd.range('name')).kvs[0]?.value.toString()).toBe('value');
   await expect(west.redis.set('a', '1')).rejects.toThrow(/^READONLY /);
   await expect(west.redis.eval('return redis.call("INCR", KEYS[1])', 1, 'a')).rejects.toThrow(/^READONLY /);
+  expect(await west.redis.eval('for n = 1, 3e7 do end return redis.call("GET", KEYS[1])', 1, 'after')).toBe('1');
   await expect(west.etcd.put('name', 'other')).rejects.toThrow('READONLY');
 
   await east.stop();
@@ -87,4 +93,61 @@ test('a standby follows an archive across restarts and a gap, both switch over, 
   await restored.startAll();
   await restored.leader();
   expect(await redisOf(restored).incr('first')).toBe(2);
+});
+
+test("a standby's archive offers no time whose writes it lacks, and its backups have the time of their data", async () => {
+  const limits = { trailingBytesMax: 1024 * 1024 };
+  const [east, west] = await Promise.all([siteNamed('east', { limits }), siteNamed('west')]);
+  await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+  await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
+  const { archive, parts, shipper, verifier } = archiverOf(west.cluster);
+  const latestMs = async (...names: readonly string[]): Promise<number> => {
+    await verifier.run(
+      folderOf(await shipper.ship(true)),
+      names.map((name) => ({ uid: name, name })),
+    );
+    return Date.parse(verifier.recoverable?.latestRecoverableTime ?? '');
+  };
+  const reachesNow = async (): Promise<number> => {
+    const nowMs = parts.clock.wallMs();
+    await eventually('the present is recoverable, also without writes', async () => (await latestMs()) > nowMs);
+    return nowMs;
+  };
+  await east.redis.set('first', '1');
+  await reachesNow();
+  const beforeMs = await reachesNow();
+
+  await east.kill('link');
+  await east.redis.set('order', 'paid');
+  const orderMs = Date.now();
+  await west.until('Standby', 'Disconnected');
+  expect(await latestMs('manual')).toBeLessThan(orderMs);
+  expect(archive.timelines[0]?.backups.at(-1)).toMatchObject({ requests: [{ name: 'manual' }], keys: 1 });
+  expect(archive.timelines[0]?.backups.at(-1)?.timeMs).toBeLessThan(orderMs);
+  await expect(restore(archive, { timeMs: orderMs })).rejects.toThrow('outside the archive');
+
+  // The primary forgets the entry, so the standby gets it with a copy.
+  for (let round = 0; round < 3; round += 1) await east.redis.set('long', Buffer.alloc(900_000, round));
+  await east.startLink(west.linkPort);
+  await west.until('Standby', 'Connected');
+  await reachesNow();
+  await expect(restore(archive, { timeMs: orderMs })).rejects.toThrow('outside the archive');
+  expect((await restore(archive, { timeMs: beforeMs })).state.keys).toBe(1);
+  expect((await restore(archive, {})).state.keys).toBe(3);
+});
+
+test('a site of release 0.3.0 and one of this build follow each other, and switch over in both directions', async () => {
+  const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease('0.3.0') }), siteNamed('west')]);
+  await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+  for (const [round, [primary, standby]] of (
+    [
+      [east, west],
+      [west, east],
+      [east, west],
+    ] as const
+  ).entries()) {
+    east.orders = west.orders = { primary: primary.name };
+    await Promise.all([primary.until('Primary', 'Connected'), standby.until('Standby', 'Connected')]);
+    expect(await primary.redis.incr('rounds')).toBe(round + 1);
+  }
 });

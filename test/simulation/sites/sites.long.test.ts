@@ -1,8 +1,10 @@
 /** A primary and its standby under load, with partitions and crashes (rule S28). `SEEDS=100` runs more; `TRACE=yes` shows one. */
 import { describe, expect, test } from '@jest/globals';
+import { CONFIRMATION_UNUSED_MS_MAX } from '../../../src/api/constants.ts';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { contentsOf } from '../../support/state-contents.ts';
+import { CAPACITY_BYTES } from '../machine.ts';
 import { ask, Load, textOf } from './load.ts';
 import { TwoSites } from './world.ts';
 import type { Site } from './world.ts';
@@ -148,6 +150,96 @@ test('a primary that was created again without its data takes no writes, and the
     west.orders = { primary: 'west', promote: west.report.confirmation };
     east.orders = { primary: 'west' };
     await connected(world, west);
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test.each([
+  ['in the term of the lost writes', false],
+  ['in an earlier term', true],
+])('a primary whose volumes go back to a time %s never replaces the standby, however much it writes', (_, restarts) =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await converged(world, load);
+    const volumes = east.machines.map((machine) => machine.copyVolume()!);
+    if (restarts) {
+      east.lose();
+      east.revive();
+    }
+    const write = async (key: string): Promise<void> => {
+      while (!east.leader || textOf(await ask(world, east, ['SET', key, 'paid'])) !== 'OK') await world.scheduler.sleep(100);
+    };
+    await write('order');
+    await world.until('west has the order', () => west.state?.stateHash === east.state?.stateHash);
+    east.lose();
+    west.stopLink();
+    for (const [at, machine] of east.machines.entries()) machine.restoreVolume(volumes[at]!);
+    east.revive();
+    for (let count = 0; count < 20; count += 1) await write(`visit-${count}`);
+    west.restartLink();
+    await world.until('west has decided', () => ['Diverged', 'Connected'].includes(west.report.state));
+    expect([west.report.state, textOf(await ask(world, west, ['GET', 'order']))]).toEqual(['Diverged', 'paid']);
+    const { confirmation } = west.report;
+    west.orders = { primary: 'east', discard: confirmation };
+    await connected(world, east);
+    expect(west.report.confirmation).not.toBe(confirmation);
+  }),
+);
+
+test('a standby copies without a confirmation after it has missed restarts of the primary and of both links', () =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await world.scheduler.sleep(1000);
+    west.stopLink();
+    for (let count = 0; count < 3; count += 1) {
+      east.lose();
+      east.revive();
+      await world.scheduler.sleep(8000);
+    }
+    west.restartLink();
+    await connected(world, east);
+    expect(world.counts['site-copied']).toBe(2);
+    expectNothingLost(await converged(world, load), load.acknowledged);
+  }));
+
+test.each(['during an outage', 'without an outage'])(
+  'a promotion that was confirmed %s never forces a later switchover',
+  (when) =>
+    simulate(async (world, load) => {
+      const { east, west } = world;
+      await converged(world, load);
+      const outage = async (): Promise<void> => {
+        world.partition(true);
+        await world.until('west reports the outage', () => west.report.state === 'Disconnected');
+      };
+      if (when === 'during an outage') await outage();
+      const promote = west.report.confirmation;
+      west.orders = { primary: 'east', promote };
+      await world.scheduler.sleep(when === 'during an outage' ? 2000 : CONFIRMATION_UNUSED_MS_MAX + 3000);
+      world.partition(false);
+      await connected(world, east);
+      await outage();
+      expect(textOf(await ask(world, east, ['SET', 'order', 'paid']))).toBe('OK');
+      east.orders = west.orders = { primary: 'west', promote };
+      await world.scheduler.sleep(40_000);
+      expect(west.report.role).toBe('Standby');
+      world.partition(false);
+      await connected(world, west);
+      expect(textOf(await ask(world, west, ['GET', 'order']))).toBe('paid');
+    }),
+);
+
+test('S17: a standby takes no entries while its disks are down to their reserve, and says so', () =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await world.scheduler.sleep(1000);
+    await converged(world, load);
+    for (const machine of west.machines) machine.capacityBytes = machine.disk!.usedBytes + 1;
+    await world.until('the disks are full', () => west.machines.every(({ node }) => node?.serving?.diskWatch.isFull));
+    expect(textOf(await ask(world, east, ['SET', 'order', 'paid']))).toBe('OK');
+    await world.until('west reports it', () => west.report.message?.includes('spec.storage.size') === true);
+    expect(west.state?.stateHash).not.toBe(east.state?.stateHash);
+    for (const machine of west.machines) machine.capacityBytes = CAPACITY_BYTES;
+    await connected(world, east);
     expectNothingLost(await converged(world, load), load.acknowledged);
   }));
 

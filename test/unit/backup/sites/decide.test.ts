@@ -1,11 +1,11 @@
 /** The decisions that test/simulation/sites doesn't reach. */
 import { expect, test } from '@jest/globals';
 import type { SiteState } from '../../../../src/api/site-calls.ts';
-import { confirmationOf, decide } from '../../../../src/backup/sites/decide.ts';
-import type { Situation } from '../../../../src/backup/sites/decide.ts';
+import { decide } from '../../../../src/backup/sites/decide.ts';
+import type { Orders, Situation } from '../../../../src/backup/sites/decide.ts';
 
 const EAST = { id: 'east', generation: '1-0' };
-const RECORD = { history: 'h', epoch: 0, site: 'east', cluster: EAST };
+const RECORD = { history: 'h.a_1', epoch: 0, site: 'east', cluster: EAST };
 const PRIMARY: SiteState = {
   ...{ cluster: EAST, record: RECORD, stateHash: 'later', link: { term: 1, count: 20 }, timeMs: 5000 },
   ...{ isEmpty: false, dataBytes: 100, featureLevel: 2, obstacle: null },
@@ -17,12 +17,14 @@ const STANDBY: SiteState = {
   link: { term: 1, count: 10 },
 };
 
+const ordering = (primary: string): Orders => ({ primary, mayPromote: false, mayDiscard: false });
+
 function decided(own: SiteState, other: Partial<SiteState>, changes: Partial<Situation> = {}) {
   const site = own.cluster.id;
   const decision = decide({
     ...{
       site,
-      orders: { primary: 'east' },
+      orders: ordering('east'),
       page: null,
       isDirect: true,
       promotingMs: 0,
@@ -45,6 +47,14 @@ function decided(own: SiteState, other: Partial<SiteState>, changes: Partial<Sit
 test.each<[string, Partial<SiteState>, RegExp]>([
   ['a later state of its history', {}, /^copy/],
   ['an earlier state', { link: { term: 1, count: 9 } }, /^Diverged/],
+  ['a later term', { record: { ...RECORD, history: 'h.a-a.b_2' }, link: { term: 2, count: 20 } }, /^copy/],
+  [
+    'a later term that began before its last entry',
+    { record: { ...RECORD, history: 'h.a-9.b_2' }, link: { term: 2, count: 20 } },
+    /^Diverged/,
+  ],
+  ['more entries in another term with the same number', { record: { ...RECORD, history: 'h.b_1' } }, /^Diverged/],
+  ['a later term of a leader that began no branch', { link: { term: 2, count: 20 } }, /^Diverged/],
   ['another history', { record: { ...RECORD, history: 'other' } }, /^Diverged/],
   ['a recovered cluster', { cluster: { ...EAST, generation: '2-a' } }, /^Disconnected/],
   ['another standby', { cluster: { id: 'north', generation: '1-0' } }, /^Disconnected/],
@@ -67,28 +77,29 @@ test('a recovered primary begins a new history, so that its standby keeps what t
 
 test('a standby keeps its writes if a recovery took the primary back to the switchover, which it accepts again', () => {
   const cluster = { ...EAST, generation: '2-a' };
-  const standby = { ...STANDBY, record: { ...RECORD, epoch: 2 } };
-  const accepted = decided({ ...PRIMARY, cluster, record: { ...RECORD, epoch: 1, cluster: null } }, standby);
-  expect(accepted).toEqual({ ...standby.record, cluster });
-  const orders = { primary: 'east', discard: confirmationOf(standby) };
-  const handedBack = { ...RECORD, epoch: 3, site: 'west', cluster: null };
-  for (const record of [{ ...standby.record, cluster }, handedBack]) {
-    expect(decided(standby, { cluster, record })).toBe('Diverged: the other site lacks writes that it had sent here');
+  const standby = { ...STANDBY, record: { ...RECORD, history: 'h.west-5.lost_1', epoch: 2 } };
+  const accepted = { ...standby.record, history: 'h.west-5.again_1', cluster };
+  const handedBack = { ...accepted, epoch: 3, site: 'west', cluster: null };
+  const orders = { ...ordering('east'), mayDiscard: true };
+  for (const record of [accepted, handedBack]) {
+    expect(decided(standby, { cluster, record })).toBe('Diverged: the other site may lack writes that it had sent here');
     expect(decided(standby, { cluster, record }, { orders })).toBe('copy');
   }
-  expect(decided(standby, { record: handedBack })).toBe('copy');
+  expect(decided(standby, { record: { ...handedBack, history: standby.record.history } })).toBe('copy');
 });
 
 test('a promotion waits for the end of a short failure, so that the primary can still hand over', () => {
-  const orders = { primary: 'west', promote: confirmationOf(STANDBY) };
+  const orders = { ...ordering('west'), mayPromote: true };
   const after = (troubleMs: number, promotingMs = 0) =>
     decided(STANDBY, {}, { orders, peer: 'no answer', troubleMs, promotingMs });
   expect([after(0), after(4999)]).toEqual(['Disconnected: no answer', 'Disconnected: no answer']);
   for (const promoted of [after(5000), after(0, 30_000)]) expect(promoted).toMatchObject({ site: 'west', lostAfterMs: 1 });
 });
 
-test('the archive of a lost primary is no second primary, unless it has writes after the promotion', () => {
+test('the archive of a lost primary is no second primary, unless it has later writes and still grows', () => {
   const promoted = { ...STANDBY, record: { history: 'new', epoch: 6000, site: 'west', cluster: STANDBY.cluster } };
-  const stateAt = (timeMs: number) => decided(promoted, { timeMs }, { isDirect: false, orders: { primary: 'west' } });
+  const stateAt = (timeMs: number, silentMs = 0) =>
+    decided(promoted, { timeMs }, { isDirect: false, silentMs, orders: ordering('west') });
   expect([stateAt(5000), stateAt(7000)]).toEqual([expect.stringMatching(/^ArchiveOnly/), expect.stringMatching(/^TwoPrimaries/)]);
+  expect(stateAt(7000, 601_000)).toMatch(/^ArchiveOnly: .*1970-01-01T00:00:07/);
 });

@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+import type { SiteAnswer } from '../../../../src/api/site-calls.ts';
+import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
+import { systemClock } from '../../../../src/system/clock.ts';
+
+const EAST = { id: 'east', generation: '1-0' };
+
+/** The leader sends one entry for each call, and always has more. */
+function answerAfter(after: number): SiteAnswer {
+  const lastIndex = after + 5;
+  const state = {
+    ...{ cluster: EAST, record: { history: 'h', epoch: 0, site: 'east', cluster: EAST }, stateHash: `hash-${lastIndex}` },
+    ...{ link: { term: 1, count: lastIndex }, timeMs: 1, isEmpty: false, dataBytes: 100, featureLevel: 2, obstacle: null },
+  };
+  const entries = [{ timeMs: 1000 + after, stateHash: `hash-${after + 1}`, payload: 'BQ==' }];
+  const log = { after, stateHash: `hash-${after}`, entries, lastIndex };
+  return { state, dataBytesMax: 1_000_000, featureLevelMax: 2, confirmed: { index: lastIndex, timeMs: 9000 }, log };
+}
+
+test('a link that is behind its own leader serves what it has, and sends no standby into a copy', async () => {
+  const lost = (): Promise<never> => Promise.reject(new Error('no more answers'));
+  let calls = 0;
+  const post = async (): Promise<SiteAnswer> => (calls < 3 ? answerAfter(calls++) : lost());
+  const own = new OwnSite([{ post, snapshot: lost }], systemClock);
+  await expect(own.update(true)).rejects.toThrow('no more answers');
+  expect(own.pageAfter({ stateHash: 'hash-1' })).toMatchObject({ end: { index: 3 }, throughMs: 1001 });
+  expect(() => own.pageAfter({ stateHash: 'hash-6' })).toThrow('still reading');
+});
