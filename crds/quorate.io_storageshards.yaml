@@ -427,6 +427,42 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - request
+                confirmations:
+                  description: The annotations that accept a loss of data. Each applies to one incident only.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      annotation:
+                        description: Name of the annotation, such as quorate.io/promote-site.
+                        type: string
+                        maxLength: 64
+                      value:
+                        description: Its value, or one of several.
+                        type: string
+                        maxLength: 256
+                      shard:
+                        description: The shard that it concerns.
+                        type: integer
+                        format: int32
+                      state:
+                        description: 'Armed: it can take effect. Expired: it was used, or its incident is over.'
+                        type: string
+                        enum:
+                          - Armed
+                          - Expired
+                      since:
+                        description: When the state last changed.
+                        type: string
+                        maxLength: 64
+                        format: date-time
+                    required:
+                      - annotation
+                      - value
+                      - shard
+                      - state
+                      - since
+                  x-kubernetes-list-type: atomic
                 lastHealthyTemplate:
                   description: The last pod template with which every member was ready.
                   type: object

@@ -3,6 +3,7 @@
  * `clusterId`, `generation` (S5), `bootstrap` (S6) and `restoreInPlace` (S29) are records that must survive the operator.
  */
 import * as z from 'zod';
+import { confirmationsField } from './confirmation-fields.ts';
 import type { MemberId } from '../base/ids.ts';
 import { CONDITION_STATUSES, PHASES } from './conditions.ts';
 import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } from './conditions.ts';
@@ -270,6 +271,7 @@ export const storageClusterStatusSchema = field(
         listMapKeys: ['request'],
       },
     ),
+    confirmations: confirmationsField,
     lastHealthyTemplate: field(lastHealthyTemplateSchema.optional(), 'The last pod template with which every member was ready.'),
     rolledBack: field(
       rolledBackSchema.optional(),

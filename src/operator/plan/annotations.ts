@@ -12,11 +12,6 @@ import type { Observation } from './observation.ts';
 export const MAINTENANCE_MODES = ['hands-off', 'no-leadership'] as const;
 export type MaintenanceMode = (typeof MAINTENANCE_MODES)[number];
 
-/** The annotation contains IDs, which are never reused (S2), so it can't apply to a later member with the same name. */
-export function acceptsObjectLoss(cluster: StorageCluster, id: string): boolean {
-  return wordsOf(cluster.metadata.annotations?.[ANNOTATIONS.acceptObjectLoss]).includes(id);
-}
-
 /** The orders in `quorate.io/replace` on the resource, as written. */
 export function replaceRequestsOf(cluster: StorageCluster): readonly string[] {
   return [...new Set(wordsOf(cluster.metadata.annotations?.[ANNOTATIONS.replace]))];
@@ -82,7 +77,7 @@ function modeOf(word: string): MaintenanceMode {
   return word.trim() === 'no-leadership' ? 'no-leadership' : 'hands-off';
 }
 
-function wordsOf(text: string | undefined): readonly string[] {
+export function wordsOf(text: string | undefined): readonly string[] {
   return (text ?? '')
     .split(',')
     .map((word) => word.trim())

@@ -1,7 +1,7 @@
 /** The operator removes no member while chunks of objects would lack copies without it (S26). The leader enforces this too. */
 import type { NodeMember } from '../../api/node-status.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import { acceptsObjectLoss } from './annotations.ts';
+import { confirmationFor, unusedName } from './confirmations.ts';
 import { foreignClusterOf } from './evidence.ts';
 import type { Facts } from './facts.ts';
 import { answerOf, memberNamed } from './observation.ts';
@@ -15,7 +15,7 @@ export function awaitChunkCopies(facts: Facts, leader: ConfirmedLeader, listed: 
   if (chunks === 0 || mayIgnoreCopies(facts, listed)) return null;
   const { name, namespace } = facts.cluster.metadata;
   const message = `Without ${listed.name}, ${chunks} chunks of objects would not be on a majority of the voters.`;
-  const unblock = `Waiting for the other members to copy them. If the number does not fall, check their logs and free disk space. To remove the member anyway, which can lose objects: kubectl -n ${namespace} annotate --overwrite stc ${name} ${ANNOTATIONS.acceptObjectLoss}=${listed.id}`;
+  const unblock = `Waiting for the other members to copy them. If the number does not fall, check their logs and free disk space. To remove the member anyway, which can lose objects: kubectl -n ${namespace} annotate --overwrite stc ${name} ${ANNOTATIONS.acceptObjectLoss}=${unusedName(facts.cluster, ANNOTATIONS.acceptObjectLoss, listed.id)}`;
   return proposal({ blockedBy: [gate('ChunkCopies', listed.name, message, unblock)] });
 }
 
@@ -30,7 +30,7 @@ function chunksNeeding({ status }: ConfirmedLeader, { id }: NodeMember): number 
 
 /** Keeping a member whose volume is gone or wiped protects no copies, and only delays its replacement. */
 function mayIgnoreCopies(facts: Facts, { id, name }: NodeMember): boolean {
-  if (acceptsObjectLoss(facts.cluster, id)) return true;
+  if (confirmationFor(facts.cluster, ANNOTATIONS.acceptObjectLoss, id) !== undefined) return true;
   const member = memberNamed(facts.observation, name);
   if (member === null) return false;
   const status = answerOf(member);

@@ -8,6 +8,7 @@ import type { NodeStatus } from '../../api/node-status.ts';
 import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
 import { belongsTo, quorumOf } from './facts.ts';
+import { confirmationFor, unusedName } from './confirmations.ts';
 import type { Facts, Identity } from './facts.ts';
 import { initialFeatureLevel } from './feature-level.ts';
 import { answerOf, memberNamed } from './observation.ts';
@@ -140,7 +141,7 @@ function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): P
   const { cluster } = facts;
   const epoch = cluster.status?.bootstrap?.epoch ?? 0;
   const isRetryRequested = [ANNOTATIONS.retryBootstrap, ANNOTATIONS.foundAnew].some(
-    (name) => cluster.metadata.annotations?.[name] === String(epoch),
+    (name) => confirmationFor(cluster, name, String(epoch)) !== undefined,
   );
   if (isRetryRequested) return planBootstrapRetry(facts, epoch);
   const { name, namespace } = cluster.metadata;
@@ -151,7 +152,7 @@ function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): P
         'InitialMembers',
         null,
         `Fewer than half of the initial members are left, so the cluster cannot be created. Missing: ${namesAndIds(lost)}.`,
-        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate ${resource} --overwrite ${ANNOTATIONS.retryBootstrap}=${epoch}`,
+        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate ${resource} --overwrite ${ANNOTATIONS.retryBootstrap}=${unusedName(cluster, ANNOTATIONS.retryBootstrap, String(epoch))}`,
       ),
     ],
   });

@@ -14,6 +14,7 @@ import type { SlotClaim } from '../../base/slots.ts';
 import { memberName, shardNumber } from '../render/names.ts';
 import { restoreSourceOf } from '../render/restore-source.ts';
 import { reportOf } from './facts.ts';
+import { confirmationFor, shardSubjectOf, unusedName } from './confirmations.ts';
 import type { Facts, Identity } from './facts.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import { gate } from './proposal.ts';
@@ -117,8 +118,8 @@ function furtherRestores(
 }
 
 /** Silence proves nothing: every member must answer that it is empty. */
-function lostShard({ metadata }: StorageCluster, facts: Facts): LostShard | null {
-  const { identity, configuration, newestGeneration } = facts;
+function lostShard(cluster: StorageCluster, facts: Facts): LostShard | null {
+  const { identity, configuration } = facts;
   const memberId = emptyMember(facts, memberName(facts.cluster, 0));
   if (identity === null || configuration === null || memberId === null || facts.observation.leader !== null) return null;
   // The operator first tries to bring back the volumes that it has kept (restoring.ts).
@@ -126,9 +127,11 @@ function lostShard({ metadata }: StorageCluster, facts: Facts): LostShard | null
     configuration.members.some((listed) => emptyMember(facts, listed.name) === null || recordedVolumeOf(facts, listed) !== null)
   )
     return null;
-  const name = `${identity.clusterId}/${newestGeneration}`;
-  const words = (metadata.annotations?.[ANNOTATIONS.lostShards] ?? '').split(',').map((word) => word.trim().split('='));
-  return { facts, number: shardNumber(facts.cluster), identity, memberId, name, request: words.find(([id]) => id === name)?.[1] };
+  // The annotation is the cluster's, and the status is the shard's.
+  const [view, subject] = [{ ...facts.cluster, metadata: cluster.metadata }, shardSubjectOf(facts)];
+  const request = confirmationFor(view, ANNOTATIONS.lostShards, subject)?.split('=')[1];
+  const name = unusedName(view, ANNOTATIONS.lostShards, subject);
+  return { facts, number: shardNumber(facts.cluster), identity, memberId, name, request };
 }
 
 /** One at a time, so that each gets only slots that no other shard has. Restores come first, because an empty shard takes all that are left. */

@@ -5,6 +5,7 @@
 import { BLOCKED_BY_MAX, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { withWithdrawals } from '../plan/annotations.ts';
+import { confirmationsOf } from '../plan/confirmations.ts';
 import { configurationOf, factsOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import { isHandsOff } from '../plan/maintenance.ts';
@@ -25,7 +26,7 @@ import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
-import { differsOnlyInLag, sitesStatusOf } from './sites.ts';
+import { differsOnlyInLag, siteConfirmationsOf, sitesStatusOf } from './sites.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
@@ -42,6 +43,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
   const site = sitesStatusOf(facts, nowMs);
   const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, users: usersStatus.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
+  const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(observation.cluster, site.sites, nowMs)];
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
     ...countsOf(facts),
@@ -59,6 +61,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...provenOf(facts, previous),
     ...archive,
     ...site,
+    ...(confirmations.length === 0 ? {} : { confirmations }),
     ...crossSlotWarningOf(observation),
     ...placementWarningOf(facts),
     blockedBy,

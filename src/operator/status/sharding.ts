@@ -77,6 +77,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
   );
   const versions = shards.flatMap(({ status }) => status.version ?? []);
   const sharding = shardingOf(snapshot);
+  const confirmations = shards.flatMap(({ status }) => status.confirmations ?? []);
   const next = {
     ...shards[0]?.status,
     ready,
@@ -84,6 +85,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     quorum: weakestQuorum(shards.filter(hasDataIn(snapshot))),
     version: versions.sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))[0],
     sharding,
+    ...(confirmations.length === 0 ? {} : { confirmations }),
     restore: restoreOf(snapshot, nowMs),
     ...(sharding === undefined && { slots: undefined }),
     blockedBy: gatesOf(shards, ownGates),

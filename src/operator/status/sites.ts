@@ -1,10 +1,13 @@
 /** `status.sites`, from the report of the cluster's link. Without a report, a standby never counts as following (S20). */
+import { CONFIRMATION_CHARACTERS_MAX } from '../../api/confirmation-fields.ts';
+import type { ConfirmationStatus } from '../../api/confirmation-fields.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import type { SitesStatus } from '../../api/site-fields.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
+import { inState, recordedConfirmations } from '../plan/confirmations.ts';
 import type { Facts } from '../plan/facts.ts';
 import { hashOf } from '../render/applied.ts';
 import { truncate } from './text.ts';
@@ -62,6 +65,21 @@ function adviceFor({ metadata, spec }: StorageCluster, { role, state, confirmati
   const through = exactTime(throughMs);
   const loss = through === undefined ? 'all writes of the other site' : `the writes after ${through}`;
   return `if the primary is lost for good, accept that ${loss} may be lost, and run ${confirm(ANNOTATIONS.promoteSite)}`;
+}
+
+/** The link decides when they expire. While it doesn't tell, they count as armed, unless they had expired before. */
+export function siteConfirmationsOf(
+  cluster: StorageCluster,
+  sites: SitesStatus | undefined,
+  nowMs: number,
+): readonly ConfirmationStatus[] {
+  return [ANNOTATIONS.promoteSite, ANNOTATIONS.discardSiteData].flatMap((annotation) => {
+    const value = cluster.metadata.annotations?.[annotation]?.slice(0, CONFIRMATION_CHARACTERS_MAX);
+    if (sites === undefined || !value) return [];
+    const before = recordedConfirmations(cluster, annotation).find((each) => each.value === value);
+    const isArmed = sites.confirmation === undefined ? before?.state !== 'Expired' : sites.confirmation === value;
+    return inState({ annotation, value, shard: 0 }, isArmed ? 'Armed' : 'Expired', before, nowMs);
+  });
 }
 
 /** For the conditions Ready and Degraded. A primary works without its standby, so only the standby reports a broken connection. */

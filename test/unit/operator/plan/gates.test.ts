@@ -123,6 +123,20 @@ test.each([
   expect(removalIn(accepting(`${idOf(0)},${id}`))).toMatchObject({ id, ignoresChunkCopies: true });
 });
 
+test('a loss that was accepted for a cancelled scale-in opens no later gate (S26)', () => {
+  const accepting = (replicas: 3 | 5, status?: StorageClusterStatus): Observation => {
+    const observation = withNeededChunks(annotated(healthy(5, { replicas }), { 'quorate.io/accept-object-loss': idOf(4) }));
+    return { ...observation, cluster: { ...observation.cluster, status: status ?? observation.cluster.status } };
+  };
+  const statusOf = (observation: Observation, afterMs: number) =>
+    deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS + afterMs);
+  const armed = statusOf(accepting(5), 0);
+  expect(removalIn(accepting(3, armed))).toMatchObject({ ignoresChunkCopies: true });
+  const later = accepting(3, statusOf(accepting(5, armed), 3_600_000));
+  expect(removalIn(later)).toBeUndefined();
+  expect(planOf(later).blockedBy[0]?.unblock).toContain(`accept-object-loss=${idOf(4)}@2`);
+});
+
 test.each([
   ['gone', only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) })],
   ['wiped', only(2, { node: answered(nodeStatus(2, { memberId: idOf(9) })) })],

@@ -102,3 +102,13 @@ test("with the guide's example of an archive, the link reads the other site's fo
   );
   expect(linkService(cluster)).toBeNull();
 });
+
+test.each(['promote-site', 'discard-site-data'])('status shows whether %s is still armed', (name) => {
+  const annotation = `quorate.io/${name}`;
+  const stateWith = (report: LinkReport): string | undefined => {
+    const observation = reporting(report);
+    const metadata = { ...observation.cluster.metadata, annotations: { [annotation]: 'h-0' } };
+    return statusOf({ ...observation, cluster: { ...observation.cluster, metadata } }).confirmations?.[0]?.state;
+  };
+  expect([stateWith(FOLLOWING), stateWith({ ...FOLLOWING, confirmation: 'h-1' })]).toEqual(['Armed', 'Expired']);
+});
