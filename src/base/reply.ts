@@ -90,18 +90,3 @@ export function bulkReply(value: Uint8Array | string): Reply {
 export function arrayReply(items: readonly Reply[], memory: readonly Buffer[] = []): Reply {
   return memory.length === 0 ? { type: 'array', items } : { type: 'array', items, memory };
 }
-
-/** As Redis writes coordinates. */
-export function decimalText(value: number): string {
-  return value.toFixed(17).replace(/\.?0+$/, '');
-}
-
-/** The shortest text that reads back as the same number. */
-export function doubleText(value: number): string {
-  if (Number.isNaN(value)) return 'nan';
-  if (value === Infinity) return 'inf';
-  if (value === -Infinity) return '-inf';
-  // As in Redis, numbers with more than 17 digits have an exponent.
-  if (Math.abs(value) >= 1e17) return value.toExponential();
-  return Object.is(value, -0) ? '-0' : String(value);
-}

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 
 import { freeMemory } from '../base/free-memory.ts';
 import type { Reply } from '../base/reply.ts';
-import { argumentText } from './argument-text.ts';
+import { argumentText } from './command-numbers.ts';
 import type { Native } from './libraries/library.ts';
 import { callerSite, LuaError } from './language/errors.ts';
 import { newString } from './language/memory.ts';

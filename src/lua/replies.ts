@@ -1,8 +1,10 @@
 /** Converts between the replies of commands and Lua's values, as Redis documents it for RESP2 and RESP3. */
 import { assertNever } from '../base/assert.ts';
 import { BufferView } from '../base/bytes.ts';
-import { decimalText, doubleText, errorReply, integerReply, NULL, materialize } from '../base/reply.ts';
+import { decimalText } from '../base/double-text.ts';
+import { errorReply, integerReply, NULL, materialize } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
+import { repliedText } from './command-numbers.ts';
 import { newString } from './language/memory.ts';
 import { beforeZeroByte, toInteger } from './language/numbers.ts';
 import { rawSet } from './language/operations.ts';
@@ -110,7 +112,7 @@ export function valueOfReply(reply: Reply, protocol: Protocol): Value {
     case 'decimal':
       return protocol === 3
         ? wrapped('double', () => reply.value)
-        : (reply.type === 'double' ? doubleText : decimalText)(reply.value);
+        : (reply.type === 'double' ? repliedText : decimalText)(reply.value);
     case 'big-number':
       return protocol === 3 ? wrapped('big_number', () => reply.text) : reply.text;
     case 'verbatim':

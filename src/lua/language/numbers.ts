@@ -1,4 +1,5 @@
 /** Numbers as text, as the C library reads and writes them (ISO C, strtod and printf). */
+import { binaryParts } from '../../base/grisu.ts';
 import { chargeIfOnce } from './run-state.ts';
 
 const DECIMAL = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?/i;
@@ -66,14 +67,6 @@ export function scaleByPowerOfTwo(value: number, exponent: number): number {
     left -= step;
   }
   return result;
-}
-
-/** The size of a finite number is `mantissa * 2^exponent`. The mantissa has 53 bits unless the number is subnormal. */
-export function binaryParts(value: number): { readonly mantissa: bigint; readonly exponent: number } {
-  scratch.setFloat64(0, value);
-  const biased = (scratch.getUint16(0) >> 4) & 0x7ff;
-  const fraction = scratch.getBigUint64(0) & 0xf_ffff_ffff_ffffn;
-  return { mantissa: biased === 0 ? fraction : fraction | (1n << 52n), exponent: Math.max(biased, 1) - 1075 };
 }
 
 /** `value * 10^power`, rounded to an integer. A tie goes to the even one, where JavaScript's conversions round up. */

@@ -2,7 +2,8 @@
  * Powers and logarithms with the same result everywhere. Those of JavaScript differ in the last bit between releases of Node.js, and
  * members must agree. These compute with pairs of doubles, which hold about 100 bits (Dekker 1971), and round once at the end.
  */
-import { binaryParts, scaleByPowerOfTwo } from './numbers.ts';
+import { binaryParts } from '../../base/grisu.ts';
+import { scaleByPowerOfTwo } from './numbers.ts';
 import { chargeIfOnce } from './run-state.ts';
 
 /** The value is `high + low`, and `high` is the nearest double. */

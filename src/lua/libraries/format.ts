@@ -10,8 +10,9 @@ import {
   isNegative,
   withoutTrailingZeros,
 } from '../language/numbers.ts';
-import { charge, run } from '../language/run-state.ts';
+import { charge } from '../language/run-state.ts';
 import type { Value } from '../language/values.ts';
+import { toInt, toLong, toUnsignedLong } from './casts.ts';
 
 const CONVERSION = /([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?(.?)/sy;
 const FLAGS_MAX = 5;
@@ -65,7 +66,7 @@ function convert(conversion: Conversion, values: readonly Value[], at: number): 
   }
   if (letter === 'q') return quoted(checkText(values, at));
   if (letter === 'c')
-    return beforeZeroByte(padded(conversion, '', String.fromCharCode(clamped32(checkNumber(values, at)) & 255), false));
+    return beforeZeroByte(padded(conversion, '', String.fromCharCode(toInt(checkNumber(values, at)) & 255), false));
   if (/^[diouxX]$/.test(letter)) return integerText(conversion, checkNumber(values, at));
   if (/^[eEfgG]$/.test(letter)) return floatText(conversion, checkNumber(values, at));
   throw libraryError(`invalid option '%${beforeZeroByte(letter)}' to 'format'`);
@@ -96,26 +97,11 @@ function signOf({ flags }: Conversion, hasMinus: boolean): string {
   return hasMinus ? '-' : flags.includes('+') ? '+' : flags.includes(' ') ? ' ' : '';
 }
 
-function clamped32(number: number): number {
-  return Math.max(-(2 ** 31), Math.min(2 ** 31 - 1, number));
-}
-
-/** C leaves open what a number becomes that doesn't fit. Here it becomes the nearest one that does, and NaN becomes 0. */
-export function clamped64(number: number, isSigned: boolean): bigint {
-  const [least, most] = isSigned ? [-(2n ** 63n), 2n ** 63n - 1n] : [0n, 2n ** 64n - 1n];
-  return Number.isNaN(number) ? 0n : number < least ? least : number > most ? most : BigInt(Math.trunc(number));
-}
-
-/** A negative number wraps around, as on x86-64. In old logs it became 0. */
-function unsigned64(number: number): bigint {
-  return BigInt.asUintN(64, clamped64(number, run.isOnce && number < 0));
-}
-
 function integerText(conversion: Conversion, number: number): string {
   const { flags, precision, letter } = conversion;
   const base = BASES[letter];
   const isSmall = Math.abs(number) < 2 ** 53 && (base === undefined || number >= 0);
-  const text = (isSmall ? Math.trunc(number) : base === undefined ? clamped64(number, true) : unsigned64(number)).toString(base);
+  const text = (isSmall ? Math.trunc(number) : base === undefined ? toLong(number) : toUnsignedLong(number)).toString(base);
   const size = text.startsWith('-') ? text.slice(1) : text;
   let digits = precision === undefined ? size : (size === '0' ? '' : size).padStart(precision, '0');
   if (letter === 'o' && flags.includes('#') && !digits.startsWith('0')) digits = `0${digits}`;

@@ -8,7 +8,7 @@ import { charge, chargeIfOnce } from '../language/run-state.ts';
 import type { Table } from '../language/table.ts';
 import type { Value } from '../language/values.ts';
 import { floatBytes, integerBytes, readFloat, readInteger } from './binary.ts';
-import { clamped64 } from './format.ts';
+import { toLong, toUnsignedLong } from './casts.ts';
 import { tableOf } from './library.ts';
 
 const SIZES: Readonly<Record<string, number>> = {
@@ -78,7 +78,10 @@ function packedItem(item: Item, values: readonly Value[], at: number): string {
   }
   const number = checkNumber(values, at);
   if (letter === 'f' || letter === 'd') return ordered(floatBytes(number, letter === 'f' ? 4 : 8), item);
-  return ordered(integerBytes(clamped64(number, number < 0), Math.min(size, 8)).padStart(size, '\0'), item);
+  return ordered(
+    integerBytes(number < 0 ? toLong(number) : toUnsignedLong(number), Math.min(size, 8)).padStart(size, '\0'),
+    item,
+  );
 }
 
 function pack(values: Value[]): string {

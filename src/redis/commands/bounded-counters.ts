@@ -64,7 +64,10 @@ const FLOATS: Arithmetic<LongDouble> = {
     return left.significand << BigInt(left.exponent - exponent) < right.significand << BigInt(right.exponent - exponent);
   },
   text: formatLongDouble,
-  reply: (value) => bulkReply(formatLongDouble(value)),
+  reply(value) {
+    const text = formatLongDouble(value);
+    return { type: 'by-protocol', resp2: bulkReply(text), resp3: { type: 'double', value: Number(text) } };
+  },
 };
 
 const FLAGS = ['SATURATE', 'PERSIST', 'ENX'];

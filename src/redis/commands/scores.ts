@@ -1,4 +1,5 @@
 /** Creates replies that contain scores, and stores sorted sets that are the result of a command. */
+import { doubleText } from '../../base/double-text.ts';
 import { arrayReply, bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { KeyspaceView } from '../../store/command.ts';
@@ -9,9 +10,9 @@ export function scoreReply(score: number): Reply {
   return { type: 'double', value: score };
 }
 
-/** As in replies. */
-export function scoreText(score: number): string {
-  return Number.isFinite(score) ? String(score) : score > 0 ? 'inf' : '-inf';
+/** For ZSCAN. Scripts can store the text, so entries of format 2 keep that of release 0.2.0 (rule S16). */
+export function scoreText({ budget }: KeyspaceView, score: number): string {
+  return budget.isFormat2 && Number.isFinite(score) ? String(score) : doubleText(score);
 }
 
 /** Returns REPLY_TOO_LONG if the members don't fit into the reply. */

@@ -5,7 +5,7 @@ import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY, READ, WRITE } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceWriter } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { NOT_A_FLOAT, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import { hashOf } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
@@ -243,15 +243,15 @@ function parseZscan(command: CommandArguments, keys: readonly Key[], hasNewOptio
     command,
     (view, position) => {
       const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
-      return { isPacked: set.packed !== null, elements: scannable(set.byPosition(position)) };
+      return { isPacked: set.packed !== null, elements: scannable(view, set.byPosition(position)) };
     },
     hasNewOptions ? 'NOSCORES' : null,
   );
 }
 
-function* scannable(members: Iterable<Scored>): Generator<Scannable, void, undefined> {
+function* scannable(view: KeyspaceView, members: Iterable<Scored>): Generator<Scannable, void, undefined> {
   for (const { member, score } of members)
-    yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(score), 'latin1') };
+    yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(view, score), 'latin1') };
 }
 
 const BLOCKING = ['write', 'blocking'];

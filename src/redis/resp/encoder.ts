@@ -6,7 +6,8 @@ import { assertNever } from '../../base/assert.ts';
 import { SHARED_BYTES_MIN } from '../../base/bytes.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
-import { decimalText, doubleText, isPaired, itemsOf } from '../../base/reply.ts';
+import { decimalText, doubleText } from '../../base/double-text.ts';
+import { isPaired, itemsOf } from '../../base/reply.ts';
 import type { LazyReply, Reply } from '../../base/reply.ts';
 import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
 

@@ -1,9 +1,23 @@
 /**
- * A number as the argument of a command. Redis finds its digits with Grisu2 (Loitsch, "Printing Floating-Point Numbers Quickly and
- * Accurately with Integers", 2010). They always read back as the same number, but aren't always the fewest, unlike those of JavaScript.
- * Commands store this text, so it has to be the same.
+ * The digits of a double, as Redis finds them with Grisu2 (Loitsch, "Printing Floating-Point Numbers Quickly and Accurately with
+ * Integers", 2010). They always read back as the same number, but aren't always the fewest, unlike those of JavaScript.
  */
-import { binaryParts, numberText } from './language/numbers.ts';
+
+/** The number is `digits * 10^exponent`. */
+export interface Decimal {
+  readonly digits: string;
+  readonly exponent: number;
+}
+
+const scratch = new DataView(new ArrayBuffer(8));
+
+/** The size of a finite number is `mantissa * 2^exponent`. The mantissa has 53 bits unless the number is subnormal. */
+export function binaryParts(value: number): { readonly mantissa: bigint; readonly exponent: number } {
+  scratch.setFloat64(0, value);
+  const biased = (scratch.getUint16(0) >> 4) & 0x7ff;
+  const fraction = scratch.getBigUint64(0) & 0xf_ffff_ffff_ffffn;
+  return { mantissa: biased === 0 ? fraction : fraction | (1n << 52n), exponent: Math.max(biased, 1) - 1075 };
+}
 
 /** The powers of ten that it scales with are those from 10^-348 on, in steps of 8. */
 const [FIRST_POWER, POWER_STEP] = [-348, 8];
@@ -50,8 +64,8 @@ function powerFor(exponent: number): Power {
   }
 }
 
-/** The number is `digits * 10^exponent`. */
-function grisu(value: number): { readonly digits: bigint; readonly exponent: number } {
+/** The algorithm itself, which takes microseconds. @param value finite and above 0 */
+export function grisu(value: number): Decimal {
   const { mantissa, exponent } = binaryParts(value);
   // In quarters of the last place, the number and the midpoints to its neighbours are integers.
   const shift = mantissa >= 1n << 52n ? 9 : 62 - bitLength(mantissa);
@@ -76,19 +90,49 @@ function grisu(value: number): { readonly digits: bigint; readonly exponent: num
   let digits = top / unit;
   for (let rest = top % unit; rest < distance && width - rest >= unit && 2n * (distance - rest) > unit; rest += unit)
     digits -= 1n;
-  return { digits, exponent: place - FINEST_PLACES - power.decimal };
+  return { digits: String(digits), exponent: place - FINEST_PLACES - power.decimal };
 }
 
-export function argumentText(value: number): string {
-  if (Number.isSafeInteger(value)) return String(value);
-  if (!Number.isFinite(value)) return numberText(value);
-  if (Number.isInteger(value) && value >= -(2 ** 63) && value < 2 ** 63) return BigInt(value).toString();
-  const found = grisu(Math.abs(value));
-  const [digits, { exponent }] = [found.digits.toString(), found];
-  const leading = exponent + digits.length - 1;
-  let text = `${digits.charAt(0)}${digits.length > 1 ? '.' : ''}${digits.slice(1)}e${leading < 0 ? '-' : '+'}${Math.abs(leading)}`;
-  if (exponent >= 0 && leading < digits.length + 7) text = digits + '0'.repeat(exponent);
-  else if (exponent < 0 && (exponent > -7 || Math.abs(leading) < 4))
-    text = `${digits.slice(0, exponent) || '0'}.${digits.slice(exponent).padStart(-exponent, '0')}`;
-  return value < 0 ? `-${text}` : text;
+/** The powers of ten that a double holds exactly. */
+const EXACT_POWERS = POWERS_OF_TEN.slice(0, 23).map(Number);
+
+/** The upper 26 bits of a number (Dekker, "A Floating-Point Technique for Extending the Available Precision", 1971). */
+function upperHalf(value: number): number {
+  const spread = value * (2 ** 27 + 1);
+  return spread - (spread - value);
+}
+
+/** The distance of the exact product from the nearest integer. */
+function distanceFromInteger(left: number, right: number): number {
+  const product = left * right;
+  const leftUpper = upperHalf(left);
+  const rightUpper = upperHalf(right);
+  const leftLower = left - leftUpper;
+  const rightLower = right - rightUpper;
+  const lost = leftUpper * rightUpper - product + leftUpper * rightLower + leftLower * rightUpper + leftLower * rightLower;
+  const rest = product - Math.round(product) + lost;
+  return Math.abs(rest - Math.round(rest));
+}
+
+/** Half of the distance to the next smaller double. */
+function halfGap(value: number): number {
+  scratch.setFloat64(0, value * (1 - 2 ** -53));
+  scratch.setUint32(0, scratch.getUint32(0) & 0x7ff0_0000);
+  scratch.setUint32(4, 0);
+  return scratch.getFloat64(0) * 2 ** -53;
+}
+
+/**
+ * Gives the result of `grisu`, usually much faster. Grisu2 is off by about a thousandth of the gap between two doubles. So it finds the
+ * digits of JavaScript unless those are close to the midpoint between two doubles, or the value is close to that between two decimals.
+ */
+export function decimalOf(value: number): Decimal {
+  const text = value.toExponential();
+  const end = text.indexOf('e');
+  const digits = text.charAt(0) + text.slice(2, end);
+  const exponent = Number(text.slice(end + 1)) - digits.length + 1;
+  const scale = EXACT_POWERS[-exponent];
+  if (scale === undefined) return grisu(value);
+  const reach = halfGap(value) * scale;
+  return distanceFromInteger(value, scale) < Math.min(reach, 0.5) - reach / 64 ? { digits, exponent } : grisu(value);
 }
