@@ -6,13 +6,14 @@ import { cmsgpackLibrary } from './libraries/cmsgpack.ts';
 import { coroutineLibrary } from './libraries/coroutine.ts';
 import { tableOf } from './libraries/library.ts';
 import { mathLibrary } from './libraries/math.ts';
+import { osLibrary } from './libraries/os.ts';
 import { stringLibrary } from './libraries/string.ts';
 import { structLibrary } from './libraries/struct.ts';
 import { tableLibrary } from './libraries/table.ts';
 import { libraryError } from './language/errors.ts';
 import { beforeZeroByte } from './language/numbers.ts';
 import { stringType, toText } from './language/operations.ts';
-import { begin, end } from './language/run-state.ts';
+import { begin, end, run } from './language/run-state.ts';
 import { Table } from './language/table.ts';
 import type { Value } from './language/values.ts';
 import { BASIC_API, SCRIPT_API } from './redis-api.ts';
@@ -35,8 +36,10 @@ function missingGlobal(values: Value[]): never {
   throw libraryError(`Script attempted to access nonexistent global variable '${beforeZeroByte(name)}'`);
 }
 
-function withoutMissing(table: Table): Table {
-  table.metatable = tableOf({ __index: missingGlobal });
+/** @param newer globals that release 0.2.0 lacks. Scripts in old logs must not find them, not even with `pairs` (rule S16) */
+function withoutMissing(table: Table, newer?: ReadonlyMap<Value, Table>): Table {
+  const find = (values: Value[]): Value => (run.isOnce ? newer?.get(values[1]) : undefined) ?? missingGlobal(values);
+  table.metatable = tableOf({ __index: find });
   return table;
 }
 
@@ -64,9 +67,15 @@ export function sharedGlobals(): Globals {
   ofScripts.set('_G', ofScripts);
   for (const name of ['KEYS', 'ARGV']) ofScripts.set(name, undefined);
   const loading = withoutMissing(tableOf({ ...BASIC_API, register_function: registerFunction }));
-  globals = { ofScripts: withoutMissing(ofScripts), ofLoading: withoutMissing(tableOf({ redis: loading, server: loading })) };
+  const newer = new Map<Value, Table>();
+  globals = {
+    ofScripts: withoutMissing(ofScripts, newer),
+    ofLoading: withoutMissing(tableOf({ redis: loading, server: loading })),
+  };
   stringType.metatable = tableOf({ __index: string });
-  for (const table of [globals.ofScripts, globals.ofLoading, stringType.metatable]) makeReadOnly(table);
+  // They come last, so that all other objects keep their numbers.
+  newer.set('os', osLibrary());
+  for (const table of [globals.ofScripts, globals.ofLoading, stringType.metatable, ...newer.values()]) makeReadOnly(table);
   end();
   return globals;
 }

@@ -126,6 +126,10 @@ export class Watchdog implements Supervisor {
     return this.#askedMs >= this.#limit.pauseMs || this.#questions >= this.#limit.pauseQuestions;
   }
 
+  monotonicMs(): number {
+    return this.#clock.monotonicMs();
+  }
+
   onWork(expectedMs: number): void {
     this.#noteWork(this.#clock.monotonicMs(), expectedMs);
   }

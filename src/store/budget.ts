@@ -203,12 +203,14 @@ export class MemoryBudget implements Budget {
       seed: draw(),
     };
     host.shouldContinue = this.#mayContinue;
+    host.monotonicMs = this.#monotonicMs;
     if (!this.onPausableRun) return this.endScript(program.run(host, options));
     host.shouldPause = () => this.#keyspace.pace.supervisor.shouldScriptPause();
     this.onPausableRun(program.start(host, options));
     return OK;
   }
 
+  readonly #monotonicMs = (): number => this.#keyspace.pace.supervisor.monotonicMs();
   readonly #mayContinue = (): boolean => this.stop === null && this.#keyspace.pace.supervisor.mayScriptContinue();
 
   endScript({ reply, isStopped, isInterrupted }: RunResult): Reply {

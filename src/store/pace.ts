@@ -8,6 +8,8 @@ export interface Supervisor {
   mayScriptContinue(): boolean;
   /** The same for a script that can pause. */
   shouldScriptPause(): boolean;
+  /** For `os.clock` in scripts. */
+  monotonicMs(): number;
   /** How many clients of all members would get a message. */
   subscribersOf(channel: Buffer, isSharded: boolean): number;
 }
@@ -17,6 +19,7 @@ const UNSUPERVISED: Supervisor = {
   onWork: () => undefined,
   mayScriptContinue: () => true,
   shouldScriptPause: () => false,
+  monotonicMs: () => 0,
   subscribersOf: () => 0,
 };
 

@@ -31,7 +31,7 @@ export function nativeCode(
         return pausingBody(values, self);
       }
     : null;
-  return { call, start: null, pausing, frameBytes: 0, shared: null };
+  return { call, start: null, startWatched: null, pausing, frameBytes: 0, shared: null };
 }
 
 /** `coroutine.yield`. Only the loop of a coroutine can do what it stands for. */
@@ -42,7 +42,10 @@ export const YIELD = nativeCode(() => {
 /** For library functions and operators. @param site of the operator; the caller has the depth `run.depth` */
 export function callNested(callee: LuaFunction, values: Value[], site: Site | null = null): Results {
   const depth = enterNested(site);
-  const results = depth < DIRECT_DEPTH_MAX ? callee.code.call(callee, depth + 1, values) : callDeep(callee, depth + 1, values);
+  const isLua = callee.code.start !== null;
+  if (site !== null && isLua && run.isOnce && run.memory !== 'light') run.isWatched = true;
+  const isDirect = depth < DIRECT_DEPTH_MAX && !(isLua && run.isWatched);
+  const results = isDirect ? callee.code.call(callee, depth + 1, values) : callDeep(callee, depth + 1, values);
   run.nativeCalls -= 1;
   run.depth = depth;
   return results;
@@ -132,8 +135,9 @@ export function drive(driver: Driver, start: Results | PendingCall): Results {
         driver.countedFrames += 1;
         if (frames.length > 0) allocate(code.frameBytes);
       }
-      if (code.start === null) results = code.call(callee, depth, values);
-      else if (driver.levelsBelow + frames.length < DEPTH_MAX) frames.push(code.start(callee, depth, values));
+      const begin = run.isWatched ? code.startWatched : code.start;
+      if (begin === null) results = code.call(callee, depth, values);
+      else if (driver.levelsBelow + frames.length < DEPTH_MAX) frames.push(begin(callee, depth, values));
       else throw operationError('stack overflow', run.sites[depth - 1] ?? null);
     }
     const top = frames.at(-1);

@@ -3,9 +3,10 @@ import { compileFunction } from 'node:vm';
 import { callDeep, pendingCall, tailCall } from './calls.ts';
 import { shortName } from './errors.ts';
 import { FunctionText } from './function-text.ts';
+import type { Form } from './function-text.ts';
 import { callIterator, loopKind, nextSlot } from './iteration.ts';
 import { LuaSyntaxError } from './lexer.ts';
-import { checkpoint, report } from './memory.ts';
+import { checkpoint, LiveValues, report } from './memory.ts';
 import { append, arithmetic, callable, concat, concatTwo, equal, field, index, length, less } from './operations.ts';
 import { loopNumber, rawSet, setField, setIndex } from './operations.ts';
 import { Parser } from './parser.ts';
@@ -29,7 +30,7 @@ function argumentTable(values: readonly Value[]): Table {
 
 /** All that compiled code can reach. */
 const RUNTIME = {
-  ...{ R: run, Box, LuaFunction, Table, NO_VALUES, first, listOf, append, argumentTable, checkpoint, report },
+  ...{ R: run, Box, LiveValues, LuaFunction, Table, NO_VALUES, first, listOf, append, argumentTable, checkpoint, report },
   ...{ callable, callDeep, pendingCall, tailCall, callIterator, loopKind, loopNumber, nextSlot },
   ...{ field, index, rawSet, setField, setIndex, arithmetic, power, concat, concatTwo, equal, less, length },
 };
@@ -65,17 +66,18 @@ function codeOf(syntax: FunctionSyntax, source: string, shared: Code['shared']):
     inner.set(each, known);
     return known;
   };
-  const translate = (isResumable: boolean): unknown => {
-    const out = new FunctionText(syntax, source, isResumable, innerCode);
+  const translate = (form: Form): unknown => {
+    const out = new FunctionText(syntax, source, form, innerCode);
     writeFunction(out);
     // In parentheses, V8 compiles the function at once instead of parsing it twice.
-    const text = `${PROLOGUE}return(function${isResumable ? '*' : ''}(f,d,a){${out.finish()}});`;
+    const text = `${PROLOGUE}return(function${out.isResumable ? '*' : ''}(f,d,a){${out.finish()}});`;
     const create = compileFunction(text, ['runtime', 'K', 'S', 'P']) as (...parts: readonly unknown[]) => unknown;
     return create(RUNTIME, out.constants, out.sites, out.inner);
   };
   const code: Code = {
-    call: (...call) => (code.call = translate(false) as Code['call'])(...call),
-    start: (...call) => (code.start = translate(true) as NonNullable<Code['start']>)(...call),
+    call: (...call) => (code.call = translate('direct') as Code['call'])(...call),
+    start: (...call) => (code.start = translate('resumable') as NonNullable<Code['start']>)(...call),
+    startWatched: (...call) => (code.startWatched = translate('watched') as NonNullable<Code['start']>)(...call),
     pausing: null,
     frameBytes: FRAME_BYTES + 8 * syntax.slots,
     shared,

@@ -22,6 +22,9 @@ export interface Atom {
   readonly number?: number;
 }
 
+/** For `call`, `start` and `startWatched` of Code. */
+export type Form = 'direct' | 'resumable' | 'watched';
+
 export class FunctionText {
   readonly syntax: FunctionSyntax;
   readonly isResumable: boolean;
@@ -38,6 +41,7 @@ export class FunctionText {
   readonly otherNames = new Set<string>();
   readonly codeOf: (syntax: FunctionSyntax) => Code;
   readonly #source: string;
+  readonly #isWatched: boolean;
   readonly #lines: string[] = [];
   readonly #constantPositions = new Map<string, number>();
   #slotsMax = 0;
@@ -45,17 +49,21 @@ export class FunctionText {
   #pendingSteps = 0;
   #labels = 0;
 
-  constructor(syntax: FunctionSyntax, source: string, isResumable: boolean, codeOf: (syntax: FunctionSyntax) => Code) {
+  constructor(syntax: FunctionSyntax, source: string, form: Form, codeOf: (syntax: FunctionSyntax) => Code) {
     this.syntax = syntax;
     this.#source = source;
-    this.isResumable = isResumable;
+    this.isResumable = form !== 'direct';
+    this.#isWatched = form === 'watched';
     this.codeOf = codeOf;
   }
 
   /** The body of the function. */
   finish(): string {
-    const names = [...namesOf('v', this.#slotsMax), ...namesOf('t', this.#temporariesMax), ...this.otherNames];
-    return `${names.length === 0 ? '' : `let ${names.join()};\n`}${this.#lines.join('\n')}`;
+    const variables = [...namesOf('v', this.#slotsMax), ...namesOf('t', this.#temporariesMax)];
+    const names = [...variables, ...this.otherNames];
+    const live = [...variables, this.syntax.isVararg ? 'rest' : 'null'];
+    const watching = this.#isWatched ? `const live=R.held[d]=[new LiveValues(()=>[${live.join()}])];\n` : '';
+    return `${names.length === 0 ? '' : `let ${names.join()};\n`}${watching}${this.#lines.join('\n')}`;
   }
 
   write(line: string, steps = 0): void {
@@ -78,7 +86,7 @@ export class FunctionText {
       ...(this.syntax.isVararg ? ['rest'] : []),
       ...extra,
     ];
-    const [isDue, given] = [`R.steps<R.${alarm}`, `(d,${site},[${held.join()}])`];
+    const [isDue, given] = [`R.steps<R.${alarm}`, `(d,${site},${this.#isWatched ? 'live' : `[${held.join()}]`})`];
     this.control(this.isResumable ? `if(${isDue}&&report${given})yield null;` : `if(${isDue})checkpoint${given};`, 1);
   }
 

@@ -2,11 +2,14 @@
  * Limits the memory of a script in the same way on every member. Garbage must not count, and the collector of JavaScript differs between
  * runs, so we measure what the script can still reach. Only a function itself can read its variables. Therefore, once a script has
  * allocated much, each function reports them at checkpoints: before calls, after concatenations, and in loops if a measurement is due.
+ *
+ * Almost any operator can call a metamethod, and a checkpoint before each would make the code many times as long. So once such a script
+ * calls one, it is watched: from then on, functions run in a slower form, whose variables can be read at any time.
  */
 import { allocate, askSupervisor, charge, chargeIfOnce, run, ScriptStopped, setMemory } from './run-state.ts';
 import { Table, TABLE_BYTES } from './table.ts';
 import { Box, FRAME_BYTES, FUNCTION_BYTES, LuaFunction, Thread, THREAD_BYTES, Userdata } from './values.ts';
-import type { CallStack, Pausing, Site } from './values.ts';
+import type { CallStack, Pausing, Site, Value } from './values.ts';
 
 /** Shorter strings count only through what refers to them. */
 const COUNTED_STRING_BYTES = 16;
@@ -32,6 +35,32 @@ export function report(depth: number, site: Site, variables: readonly unknown[])
   charge(0);
   run.held[depth] = variables;
   return run.memory === 'to-be-measured' || run.pause === 'wanted';
+}
+
+/** What a function holds between its checkpoints. */
+export class LiveValues {
+  readonly read: () => readonly unknown[];
+
+  constructor(read: () => readonly unknown[]) {
+    this.read = read;
+  }
+}
+
+/** By the list of a checkpoint: the newest result of each operator since then. */
+const operatorResults = new WeakMap<readonly unknown[], Map<Site, Value>>();
+
+/** A function that began before the script was watched may keep the result of a metamethod in a variable that it hasn't reported. */
+export function holdResult(depth: number, site: Site, result: Value): void {
+  const reported = run.held[depth] ?? [];
+  const results = operatorResults.get(reported) ?? new Map<Site, Value>();
+  if (results.size === 0)
+    operatorResults.set((run.held[depth] = [reported, new LiveValues(() => [...results.values()])]), results);
+  results.set(site, result);
+}
+
+/** Counts the text that the running library function builds while it calls Lua. Old logs didn't (rule S16). */
+export function hold(text: TextBuilder | null): void {
+  if (run.isOnce) run.held[run.depth] = [text];
 }
 
 /** The second half of a checkpoint where the script can't pause. @throws ScriptStopped */
@@ -137,6 +166,7 @@ function partsOf(value: object): readonly [number, ...(readonly unknown[])[]] {
   if (Array.isArray(value)) return [4 * value.length, value];
   if (value instanceof LuaFunction)
     return [FUNCTION_BYTES + 4 * value.upvalues.length, value.upvalues, [value.environment, value.code.shared]];
+  if (value instanceof LiveValues) return [0, value.read()];
   if (value instanceof Box) return [TABLE_BYTES.item, [value.value]];
   if (value instanceof Userdata) return [TABLE_BYTES.item, [value.metatable]];
   if (!(value instanceof Thread)) return [(value as { readonly bytes: number }).bytes];
@@ -149,6 +179,10 @@ export class TextBuilder {
   #current = '';
   #pieces = 0;
   #length = 0;
+
+  get bytes(): number {
+    return this.#length;
+  }
 
   /** @throws ScriptStopped */
   add(piece: string): void {

@@ -39,6 +39,8 @@ export interface Supervisor {
   shouldContinue?(): boolean;
   /** Only for a pausable run. After true, the script pauses at the next place where it can. */
   shouldPause?(): boolean;
+  /** For `os.clock`. */
+  monotonicMs?(): number;
 }
 
 /** With a limit of steps, there is a checkpoint after this many. What it reports counts as memory, so the number must not change. */
@@ -74,6 +76,8 @@ class RunState {
   bytesAlarm = 0;
   /** `light` until the script has allocated so much that its memory has to be measured. */
   memory: 'light' | 'heavy' | 'to-be-measured' = 'light';
+  /** See memory.ts. Old logs were never watched (rule S16). */
+  isWatched = false;
   /** Of some long keys of tables. */
   hashes = new Map<string, number>();
 
@@ -113,6 +117,7 @@ export function begin({ stepsMax, bytesMax }: RunLimits, supervisor: Supervisor 
   run.commands = 0;
   run.bytesMax = bytesMax;
   run.bytes = 0;
+  run.isWatched = false;
   run.bytesAlarm = bytesMax / 4;
   run.coroutine = null;
   run.sites = [null];

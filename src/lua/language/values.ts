@@ -77,6 +77,8 @@ export interface Code {
   call: (self: LuaFunction, depth: number, values: Value[]) => Results;
   /** Runs on a stack of our own, so that it can be suspended and can recurse deeply. Library functions don't have it. */
   start: ((self: LuaFunction, depth: number, values: Value[]) => Frame) | null;
+  /** The same for a script that is watched (memory.ts). */
+  startWatched: Code['start'];
   /** Of a library function that calls Lua, and lets it pause. */
   readonly pausing: ((self: LuaFunction, depth: number, values: Value[]) => Pausing<Results>) | null;
   readonly frameBytes: number;

@@ -5,7 +5,7 @@ import { callNested, callNestedPausing } from '../language/calls.ts';
 import { compile } from '../language/compile.ts';
 import { callerSite, libraryError, LuaError, operationError, placeText } from '../language/errors.ts';
 import { NEXT, NEXT_ITEM } from '../language/iteration.ts';
-import { newString, TextBuilder } from '../language/memory.ts';
+import { hold, newString, TextBuilder } from '../language/memory.ts';
 import { beforeZeroByte, numberText } from '../language/numbers.ts';
 import {
   append,
@@ -141,6 +141,7 @@ function load(source: string, name: string): Results {
 
 function readPieces(reader: LuaFunction): string {
   const source = new TextBuilder();
+  hold(source);
   for (;;) {
     const piece = first(callNested(reader, []));
     const text = piece === undefined ? '' : toText(piece);
@@ -280,6 +281,7 @@ const codeFunctions: Readonly<Record<string, Native>> = {
   load: (values) => {
     const [name, reader] = [checkText(values, 1, '=(load)'), checkFunction(values, 0)];
     const source = protect(() => readPieces(reader));
+    hold(null);
     return source instanceof LuaError ? [undefined, source.value] : load(toText(first(source)) ?? '', name);
   },
 };

@@ -2,7 +2,7 @@
 import { argumentError, checkFunction, checkInt, checkInteger, checkText, hasRoomFor } from '../language/arguments.ts';
 import { callNested, nativeCode } from '../language/calls.ts';
 import { libraryError } from '../language/errors.ts';
-import { newString, substring, TextBuilder } from '../language/memory.ts';
+import { hold, newString, substring, TextBuilder } from '../language/memory.ts';
 import { beforeZeroByte } from '../language/numbers.ts';
 import { index, toText } from '../language/operations.ts';
 import { charge, run, ScriptStopped } from '../language/run-state.ts';
@@ -142,6 +142,7 @@ function gsub(values: Value[]): Results {
   const [matcher, result] = [new Matcher(text, pattern), new TextBuilder()];
   const from = pattern.startsWith('^') ? 1 : 0;
   let [count, copied] = [0, 0];
+  if (typeof source !== 'string') hold(result);
   for (let start = 0; count < countMax && start <= text.length;) {
     const end = matcher.matchAt(start, from);
     if (end !== NO_MATCH) {
@@ -155,12 +156,21 @@ function gsub(values: Value[]): Results {
     start = Math.max(end, start + 1);
   }
   result.add(text.slice(copied));
+  hold(null);
   return [result.text(), count];
 }
 
-function dump(values: Value[]): never {
-  checkFunction(values, 0);
-  throw libraryError('unable to dump given function');
+/** Lua 5.1 in its official format, little-endian, with the sizes of int, size_t, an instruction and a number, which is a double. */
+const DUMP_HEADER = '\x1bLua\x51\x00\x01\x04\x08\x04\x08\x00';
+
+/**
+ * Redis loads no bytecode, so scripts only call this to read the header, or to tell functions apart. The number of the function takes the
+ * place of its code. In old logs, it always fails (rule S16).
+ */
+function dump(values: Value[]): string {
+  const { environment, id } = checkFunction(values, 0);
+  if (environment === null || !run.isOnce) throw libraryError('unable to dump given function');
+  return newString(DUMP_HEADER + String(id));
 }
 
 export function stringLibrary(): Table {

@@ -106,6 +106,51 @@ describe('a script that runs once', () => {
   });
 });
 
+describe('the memory of a script that runs once', () => {
+  const options = { ...ONCE, bytesMax: 8 * MIB };
+  const COUNTED = 'local n = 0 local function big() n = n + 1 return tostring(n % 10):rep(2^20 + n) end local mt = {}';
+  const recursing = (event: string, operation: string): string =>
+    `mt.${event} = function() local s = big() if n < 40 then ${operation} end return 0 end ${operation}`;
+  const texts = {
+    __index: recursing('__index', 'local x = t.x'),
+    __newindex: recursing('__newindex', 't.x = 1'),
+    __add: recursing('__add', 'local x = t + 1'),
+    __concat: recursing('__concat', 'local x = t .. 1'),
+    __lt: recursing('__lt', 'local x = t < t'),
+    'a helper of a metamethod': `local function f() local s = big() return n < 40 and t.x end mt.__index = function() f() end f()`,
+    'an iterator': 'local function f() local s = big() if n < 40 then for _ in f do end end end f()',
+    'results of metamethods': `mt.__index = big ${'local x = t.x '.repeat(40)}`,
+    'a callback of gsub':
+      "local function f(c) if c == 'a' then return big() end assert(n < 40) string.gsub('ab', '.', f) end pcall(f)",
+    'a reader of load':
+      'local function f() local i = 0 load(function() i = i + 1 if i == 1 then return big() end if n < 40 then f() end return {} end) end f()',
+  };
+
+  test.each(Object.entries(texts))('includes what is held by %s', (_, body) => {
+    const text = `${COUNTED} local t = setmetatable({}, mt) ${body} return n`;
+    expect(textOf(run(text, quiet, options))).toContain('bytes of memory');
+    expect(textOf(finish(start(text, pausing, options)).result)).toContain('bytes of memory');
+    expect(run(text).reply).toEqual(integerReply(40));
+    // Rule S16
+    expect(run(text, quiet, { ...options, stepsMax: 1e8 }).reply).toEqual(integerReply(40));
+  });
+
+  test('does not include the garbage of metamethods', () => {
+    const text = `${COUNTED} mt.__index = big local t = setmetatable({}, mt) for i = 1, 100 do local x = t.x end return n`;
+    expect(run(text, quiet, options).reply).toEqual(integerReply(100));
+  });
+
+  test.each([0, 1, 2, 3, 4, 5])('can be watched without a change of the result: program %i', (seed) => {
+    const withGarbage = (rounds: number): string =>
+      `for i = 1, ${rounds} do local s = ('x'):rep(2^20) end local _ = setmetatable({}, {__index = function() end}).x
+       return select(2, pcall(function() ${luaProgram(seed)} end))`;
+    const [light, watched] = [ONCE.bytesMax * 2, ONCE.bytesMax].map((bytesMax) =>
+      run(withGarbage(20), quiet, { ...ONCE, bytesMax }),
+    );
+    expect([runState.isWatched, watched?.reply]).toEqual([true, light?.reply]);
+  });
+});
+
 describe('a pausable run', () => {
   /** Uses up each slice of steps at once, so that the script pauses at every checkpoint. */
   const restless: ScriptHost = {
