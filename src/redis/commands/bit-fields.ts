@@ -127,6 +127,8 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
   if (length > writer.budget.valueBytesMax) return STRING_TOO_LONG;
   if (!writer.budget.spendGeneratedBytes(Math.max(0, length - value.length) + writer.bytesCopiedByChange(value)))
     return writer.budget.noRoomForResult;
+  // The string grows even if OVERFLOW FAIL prevents the change, except in entries of format 2 (rule S16).
+  if (value.length < length && !writer.budget.isFormat2) value = writeIntoValue(value, length - 1, Buffer.of(0), writer.owner);
   const replies = fields.map((field) => {
     const before = readField(value, field);
     if (field.operation === 'GET') return integerReply(narrow(before));

@@ -89,7 +89,7 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
     if (isBehind) groups.save({ ...group, lastId: options.lastId });
     const claimed: Reply[] = [];
     let consumer: Consumer | null = null;
-    let hasChanged = isBehind;
+    let hasChanged = meetConsumer(writer, key, stream, group, consumerName) || isBehind;
     for (const [at, id] of ids.entries()) {
       const pending = groups.pendingEntry(group, id);
       const reply = replies[at];
@@ -112,6 +112,12 @@ function claimedReply(writer: KeyspaceWriter, stream: StreamValue, id: StreamId,
   if (!entry) return undefined;
   if (!onlyIds) return entryReply(writer, entry);
   return writer.budget.spendReplyBytes(id.length) ? idReply(id) : null;
+}
+
+/** A consumer exists and counts as seen even if it claims nothing, except in entries of format 2 (rule S16). False for those. */
+function meetConsumer(writer: KeyspaceWriter, key: Key, stream: StreamValue, group: Group, name: Buffer): boolean {
+  if (!writer.budget.isFormat2) seenConsumer(writer, key, stream, group, name);
+  return !writer.budget.isFormat2;
 }
 
 /** The consumer that claims an entry now. */
@@ -172,7 +178,9 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         claimed.push({ pending, reply });
       }
     }
-    if (claimed.length > 0 && !hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
+    const needsConsumer = claimed.length > 0 || !writer.budget.isFormat2;
+    if (needsConsumer && !hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
+    const isMet = meetConsumer(writer, key, stream, group, consumerName);
     for (const id of deleted) groups.removePending(group, id);
     if (claimed.length > 0) {
       const consumer = activeConsumer(writer, key, stream, group, consumerName);
@@ -181,7 +189,7 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         groups.setPending(group, { id: pending.id, consumer: consumer.number, deliveredMs: nowMs, deliveries });
       }
     }
-    if (claimed.length + deleted.length > 0) writer.putQuietly(key, stream, deadlineMs);
+    if (isMet || claimed.length + deleted.length > 0) writer.putQuietly(key, stream, deadlineMs);
     return arrayReply([idReply(next), arrayReply(claimed.map(({ reply }) => reply)), arrayReply(deleted.map(idReply))]);
   });
 }

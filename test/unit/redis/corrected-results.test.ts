@@ -1,0 +1,86 @@
+/** Results that were wrong in release 0.2.0. Entries of format 2 hold commands, so they must keep them (rule S16). */
+import { expect, test } from '@jest/globals';
+import { Driver, stateAt } from '../store/driver.ts';
+import type { Shown } from '../store/driver.ts';
+
+interface Case {
+  readonly name: string;
+  /** Commands that run first. */
+  readonly given?: readonly string[];
+  /** It runs as a write, so it is in the log. */
+  readonly script: string;
+  readonly right: Shown;
+  readonly old: unknown;
+}
+
+const error = (text: string): unknown => expect.stringContaining(text);
+const GROUP = ['XGROUP CREATE s g $ MKSTREAM'];
+const SCORES = ['ZADD z 639341000000000000 a 0.00001234 b 1798600000123456789 c'];
+
+const CASES: readonly Case[] = [
+  {
+    name: 'scores',
+    given: SCORES,
+    script: "return redis.call('ZMSCORE', 'z', 'a', 'b', 'c')",
+    right: ['639341000000000000', '1.234e-5', '1798600000123456768'],
+    old: ['6.39341e+17', '0.00001234', '1.7986000001234568e+18'],
+  },
+  {
+    name: 'scores of ZSCAN',
+    given: SCORES,
+    script: "return redis.call('ZSCAN', 'z', 0, 'MATCH', 'c')[2]",
+    right: ['c', '1798600000123456768'],
+    old: ['c', '1798600000123456800'],
+  },
+  { name: 'a number as an argument', script: "return redis.call('ECHO', 9e18)", right: '9e+18', old: '9000000000000000000' },
+  {
+    name: 'integers of string.format',
+    script: "return string.format('%x %x %d', -1, 2^64, 2^63)",
+    right: 'ffffffffffffffff 0 -9223372036854775808',
+    old: '0 ffffffffffffffff 9223372036854775807',
+  },
+  { name: 'os.clock', script: 'return type(os.clock())', right: 'number', old: error("nonexistent global variable 'os'") },
+  {
+    name: 'the header of string.dump, which lua-MessagePack reads',
+    script: "return table.concat({string.dump(loadstring 'a = 1'):byte(1, 12)}, ' ')",
+    right: '27 76 117 97 81 0 1 4 8 4 8 0',
+    old: error('unable to dump'),
+  },
+  {
+    name: 'the lag of a group after unread entries were trimmed',
+    given: [
+      ...GROUP,
+      'XADD s 1 f v',
+      'XADD s 2 f v',
+      'XADD s 3 f v',
+      'XREADGROUP GROUP g c COUNT 1 STREAMS s >',
+      'XTRIM s MAXLEN 1',
+    ],
+    script: "return redis.call('XINFO', 'GROUPS', 's')[1][12]",
+    right: ':1',
+    old: ':2',
+  },
+  {
+    name: 'the consumers of XCLAIM and XAUTOCLAIM that claim nothing',
+    given: [...GROUP, 'XCLAIM s g first 0 1-1', 'XAUTOCLAIM s g second 0 0'],
+    script: "return #redis.call('XINFO', 'CONSUMERS', 's', 'g')",
+    right: ':2',
+    old: ':0',
+  },
+  {
+    name: 'the length after BITFIELD has failed',
+    given: ['BITFIELD b OVERFLOW FAIL INCRBY u8 800 -3'],
+    script: "return redis.call('STRLEN', 'b')",
+    right: ':101',
+    old: ':0',
+  },
+];
+
+test.each(CASES)('S16: right at feature level 2, and unchanged at level 1: $name', ({ given = [], script, right, old }) => {
+  const results = [2, 1].map((level) => {
+    const driver = new Driver(stateAt(level));
+    for (const line of given) driver.line(line);
+    return driver.run('EVAL', script, '0');
+  });
+  expect(results).toEqual([right, old]);
+});
