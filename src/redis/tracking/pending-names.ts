@@ -4,13 +4,17 @@ import type { KeyNames } from '../../store/changed-keys.ts';
 export const PENDING_NAMES_BYTES_MAX = 256 * 1024;
 const NAME_OVERHEAD_BYTES = 32;
 
-/** Invalidations that can't be sent yet. */
+/** Names of changed keys, such as invalidations that can't be sent yet. */
 export class PendingNames {
   bytes = 0;
   #names: Set<string> | null = new Set();
 
   get isEmpty(): boolean {
     return this.#names?.size === 0;
+  }
+
+  has(name: string): boolean {
+    return this.#names?.has(name) !== false;
   }
 
   add(names: KeyNames): void {

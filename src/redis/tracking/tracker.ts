@@ -101,10 +101,21 @@ export class Tracker {
     const isTracked = this.#tracksCurrent;
     const names = isTracked ? commands.flatMap(readNamesOf) : [];
     const scripts = isTracked ? commands.filter(({ definition }) => definition.isScript) : [];
-    if (names.length > 0 || scripts.length > 0) this.#holdUntil(slot);
+    // A slow script that only reads continues on a clone. So a key that it doesn't declare may have changed before it reads that key.
+    const changed = scripts.some(({ action }) => action.type === 'read') ? new PendingNames() : null;
+    if (names.length > 0 || scripts.length > 0) this.#holdUntil(slot, changed);
     if (this.options.mode === 'bcast') return () => undefined;
-    for (const script of scripts) script.onCall = (called) => this.#remember(readNamesOf(called));
-    return () => this.#remember(names);
+    for (const script of scripts) {
+      script.onCall = (called) => {
+        const read = readNamesOf(called);
+        this.#remember(read);
+        if (changed?.isEmpty === false) this.invalidate(read.filter((name) => changed.has(name)));
+      };
+    }
+    return () => {
+      this.#remember(names);
+      if (changed) this.#table.collectChanges(this, changed);
+    };
   }
 
   /** For reads that can't be tracked. Call it after their reply, so that the client doesn't keep that. */
@@ -173,9 +184,10 @@ export class Tracker {
     for (const name of names) this.#table.remember(this, name);
   }
 
-  #holdUntil(slot: ReplySlot): void {
+  #holdUntil(slot: ReplySlot, collected: PendingNames | null): void {
     const held = (this.#held = new PendingNames());
     slot.afterwards = () => {
+      if (collected) this.#table.stopCollecting(collected);
       if (this.#held === held) this.#held = null;
       if (!held.isEmpty) this.#send(held.take());
     };

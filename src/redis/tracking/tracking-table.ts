@@ -1,6 +1,7 @@
 /** Which clients of this member have to hear of a change of which key. As in Redis, the database of a key doesn't matter. */
 import type { ChangeListener, KeyChanges } from '../../member/key-changes.ts';
 import type { KeyNames } from '../../store/changed-keys.ts';
+import type { PendingNames } from './pending-names.ts';
 import type { Tracker } from './tracker.ts';
 
 /** Approximate memory for a key and one of its clients, besides the name. */
@@ -20,6 +21,8 @@ export class TrackingTable implements ChangeListener {
   /** Oldest first. */
   readonly #byKey = new Map<string, Set<Tracker>>();
   readonly #broadcast = new Set<Tracker>();
+  /** See `collectChanges`. */
+  readonly #collected = new Map<PendingNames, Tracker>();
   #plainClients = 0;
   #bytes = 0;
 
@@ -51,6 +54,7 @@ export class TrackingTable implements ChangeListener {
     this.#forgetKeysOf(tracker);
     this.#trackers.delete(tracker);
     this.#broadcast.delete(tracker);
+    for (const [names, owner] of this.#collected) if (owner === tracker) this.#collected.delete(names);
     if (tracker.usesAllShards) this.#plainClients -= 1;
     if (this.#trackers.size > 0) this.#changes.listen(this, this.#plainClients > 0);
     else this.#changes.forget(this);
@@ -80,7 +84,17 @@ export class TrackingTable implements ChangeListener {
     return this.#trackers.get(tracker)?.has(name) === true;
   }
 
+  /** Adds the keys that change in this member's shard to `names`, until `stopCollecting` or the tracker's end. */
+  collectChanges(tracker: Tracker, names: PendingNames): void {
+    if (this.#trackers.has(tracker)) this.#collected.set(names, tracker);
+  }
+
+  stopCollecting(names: PendingNames): void {
+    this.#collected.delete(names);
+  }
+
   changed(names: KeyNames, isOwnShard: boolean): void {
+    if (isOwnShard) for (const collected of this.#collected.keys()) collected.add(names);
     const concerns = (tracker: Tracker): boolean => isOwnShard || tracker.usesAllShards;
     if (names === null) {
       for (const tracker of [...this.#trackers.keys()].filter(concerns)) {

@@ -58,6 +58,23 @@ test('a member that installs a snapshot invalidates all keys, and then tracks si
   expect(await ask()).toBe(invalidation('price'));
 });
 
+test.each(['leader', 'follower'])('a slow script on a %s invalidates a key that changed before it read the key', async (role) => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'a leader');
+  const ask = connect(group, role === 'leader' ? leader : present(group.followers()[0], 'a follower'));
+  for (const line of ['HELLO 3', 'MSET price 1 stock 7', 'CLIENT TRACKING ON']) await ask(line);
+  // The simulated clock moves only while the script pauses.
+  const script =
+    "local t = os.clock() while os.clock() - t < 0.3 do redis.call('PING') end return redis.call('MGET', 'price', 'stock')";
+  const startedMs = group.time.monotonicMs();
+  const reply = ask(`EVAL_RO "${script}" 0`);
+  await group.until('the script has begun', () => group.time.monotonicMs() > startedMs + 50);
+  await group.run(leader, 'SET', 'price', '2');
+  expect(await reply).toBe(`*2\r\n$1\r\n1\r\n$1\r\n7\r\n${invalidation('price')}`);
+  await group.run(leader, 'SET', 'stock', '6');
+  expect(await ask()).toBe(invalidation('stock'));
+});
+
 test('S16: at feature level 1, keys are tracked, and newer server commands say to raise the level', async () => {
   const group = await NodeGroup.create(3, {}, undefined, undefined, 1);
   const ask = connect(group, present(group.followers()[0], 'a follower'));
