@@ -32,6 +32,8 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
   ['nocommands', '-@all'],
 ]);
 
+const NOT_A_PASSWORD = /^(?:[-+~%&]|db=[\d,]+$|(?:reset|resetdbs|resetpass|clearselectors)$)/i;
+
 export function wordsOf(text: string): readonly string[] {
   return text.split(/[ \t\r\n]+/).filter((word) => word !== '');
 }
@@ -43,21 +45,26 @@ function emptySelector(): Selector {
 /** The reason names the invalid rule, unless that may be a password. */
 export function parseRules(given: string): Result<Rules, string> {
   const words = wordsOf(given);
-  const text = words.join(' ');
-  const bytes = Buffer.byteLength(text);
+  const bytes = Buffer.byteLength(words.join(' '));
   if (bytes > RULES_BYTES_MAX) return refuse(`rules must have at most ${RULES_BYTES_MAX} bytes (got ${bytes})`);
   const root = emptySelector();
   const others: Selector[] = [];
+  const kept: string[] = [];
   let current = root;
   for (const [at, word] of words.entries()) {
     const opens = current === root && word.startsWith('(');
     if (opens) others.push((current = emptySelector()));
     const closes = current !== root && word.endsWith(')');
     const rule = word.slice(opens ? 1 : 0, closes ? -1 : undefined);
-    const error = rule === '' ? null : applyRule(current, ALIASES.get(rule.toLowerCase()) ?? rule);
-    if (error !== null) return refuse(`invalid rule ${/^[-+~%&]/.test(rule) ? `'${rule}'` : `at position ${at + 1}`}: ${error}`);
+    // Every user may use all databases. Members of release 0.3.0 get the text, and would reject the word.
+    const isImplied = rule.toLowerCase() === 'alldbs';
+    const error = rule === '' || isImplied ? null : applyRule(current, ALIASES.get(rule.toLowerCase()) ?? rule);
+    if (error !== null)
+      return refuse(`invalid rule ${NOT_A_PASSWORD.test(rule) ? `'${rule}'` : `at position ${at + 1}`}: ${error}`);
+    kept.push(isImplied ? word.replace(rule, '') : word);
     if (closes) current = root;
   }
+  const text = kept.filter((word) => word !== '').join(' ');
   return current === root ? succeed({ text, selectors: [root, ...others] }) : refuse("a selector lacks its closing ')'");
 }
 
@@ -77,6 +84,7 @@ function applyRule(selector: Selector, rule: string): string | null {
     if (channels.has('*')) return 'it has no effect after &*; remove one of them';
     channels.add(rule.slice(1));
   } else if (/^[-+]/.test(rule)) return applyCommandRule(selector, lowered);
+  else if (/^(db=|resetdbs$)/.test(lowered)) return 'users cannot be limited to databases; use key patterns';
   else if (lowered === 'on' || lowered === 'off') return `leave out "${lowered}"; every user in spec.users is enabled`;
   else if (/^([>#]|nopass$)/.test(lowered)) return 'rules cannot set passwords; use passwordSecretRef, or the generated password';
   else return 'expected a permission such as +get, -@dangerous, ~key:*, %R~key:* or &channel';

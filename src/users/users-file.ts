@@ -8,6 +8,9 @@ import type { Rules } from './rules.ts';
 export const DEFAULT_USER = 'default';
 export const FILE_USERS_MAX = 256;
 
+/** Some editors on Windows begin a file with it. */
+const BYTE_ORDER_MARK = /^\uFEFF/;
+
 export interface DeclaredUser {
   readonly name: string;
   readonly isEnabled: boolean;
@@ -37,7 +40,7 @@ export function revisionOf(line: string, adminToken: string): string {
 /** The reason names the first invalid line, but never a password. */
 export function parseUsersFile(text: string): Result<readonly DeclaredUser[], string> {
   const users = new Map<string, DeclaredUser>();
-  for (const [at, line] of text.split('\n').entries()) {
+  for (const [at, line] of text.replace(BYTE_ORDER_MARK, '').split('\n').entries()) {
     const [keyword, name, ...words] = wordsOf(line);
     if (keyword === undefined || keyword.startsWith('#')) continue;
     if (keyword !== 'user' || name === undefined) return refuse(`line ${at + 1}: expected \`user NAME on >PASSWORD RULES\``);
@@ -60,7 +63,7 @@ function parseUser(name: string, words: readonly string[]): Result<DeclaredUser,
     else if (word.startsWith('>')) (passwordHashes ??= []).push(passwordHash(word.slice(1)));
     else if (/^#[0-9a-f]{64}$/.test(word)) (passwordHashes ??= []).push(word.slice(1));
     else if (word.startsWith('#')) return refuse('a password hash must have 64 lower-case hex digits');
-    // Redis writes these flags to its file. They only concern RESTORE, which Quorate lacks.
+    // Redis writes these flags to its file. Here, RESTORE always checks its payload.
     else if (!/^(skip-)?sanitize-payload$/i.test(word)) permissions.push(word);
   }
   const rules = parseRules(permissions.join(' '));

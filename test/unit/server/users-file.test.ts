@@ -16,6 +16,8 @@ test.each([
   ['user a -@danger', 'unknown category'],
   ['user a %~a', "'%~a'"],
   ['user a ~* ~a', 'no effect'],
+  ['user a db=1,2', "'db=1,2': users cannot be limited to databases"],
+  ['user a resetpass', "'resetpass'"],
   ['user a (+get', 'closing'],
   ['user a\nuser a', 'line 2: user a is declared twice'],
   ['user default off ~* &* +@all', 'default user'],
@@ -25,6 +27,15 @@ test.each([
   const parsed = parseUsersFile(text);
   expect(parsed).toEqual({ ok: false, reason: expect.stringContaining(reason) });
   expect(JSON.stringify(parsed)).not.toContain('hunter2');
+});
+
+test.each([
+  ['user a on sanitize-payload >p ~a resetchannels alldbs +get', '~a resetchannels +get'],
+  ['user a on >p ALLDBS (~b alldbs -@all +get) (alldbs +set) (+del alldbs)', '(~b -@all +get) ( +set) (+del )'],
+  ['\uFEFFuser a on >p ~(alldbs) +get\r\n', '~(alldbs) +get'],
+])('%j, from Valkey or an editor on Windows, has rules that release 0.3.0 can read', (file, text) => {
+  const rules = parseRules(text);
+  expect(parseUsersFile(file)).toMatchObject({ value: [{ name: 'a', rules: rules.ok && { ...rules.value, text } }] });
 });
 
 test('a member loads a changed file, and keeps its users while the file is invalid or missing', () => {
