@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeSettings } from '../api/node-settings.ts';
-import type { NodeStatus } from '../api/node-status.ts';
 import { addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
+import { present } from '../base/assert.ts';
 import type { EvictionChoice } from '../base/eviction-policy.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { pause } from '../base/timing.ts';
@@ -23,6 +23,8 @@ const STARTING_ROUND_MS = 50;
 const ROUND_MS = 1000;
 /** A start that takes longer says what it waits for. */
 const QUIET_WAIT_MS = 3000;
+/** A member that ended before it ever answered would probably do so again, so it is started only this often. */
+const FAILED_START_RETRY_MS = 60_000;
 
 export interface StoreSettings {
   readonly folder: StoreFolder;
@@ -46,7 +48,15 @@ export interface StoreSettings {
   readonly eviction: EvictionChoice | undefined;
 }
 
+/** A local member that has halted, or whose process has ended. */
+interface FailedMember {
+  readonly name: string;
+  /** What happened, and what to do. */
+  readonly text: string;
+}
+
 export interface ReadyStore {
+  /** Those that serve. */
   readonly own: readonly MemberAddress[];
   readonly leader: Leader;
 }
@@ -114,8 +124,8 @@ export class LocalStore {
     try {
       this.#writeFiles();
       for (const { name } of this.#own) this.#start(name);
-      const leader = await this.#becomeReady(signal);
-      if (leader !== null) onReady({ own: this.#own, leader });
+      const ready = await this.#becomeReady(signal);
+      if (ready !== null) onReady(ready);
       while (await pause(systemClock, ROUND_MS, signal)) await this.#maintain();
     } finally {
       await Promise.all([...this.#processes.values()].map((member) => member.stop()));
@@ -124,7 +134,7 @@ export class LocalStore {
   }
 
   /** Null if it was stopped first. */
-  async #becomeReady(signal: AbortSignal): Promise<Leader | null> {
+  async #becomeReady(signal: AbortSignal): Promise<ReadyStore | null> {
     const startedAtMs = systemClock.monotonicMs();
     do {
       const outcome = await this.#advance();
@@ -134,14 +144,22 @@ export class LocalStore {
     return null;
   }
 
-  /** Takes one step. Returns the leader once all local members are ready voters, and until then what it waits for. */
-  async #advance(): Promise<Leader | string> {
-    for (const [name, { end }] of this.#processes) if (end !== null) throw new Error(`${name} ${end}${this.#remedyFor(name)}`);
-    const seen = await this.#seeOwn();
-    const halted = seen.find(({ status }) => status.halt !== null);
-    if (halted) throw new Error(haltText(halted.status) + this.#remedyFor(halted.status.name));
+  /**
+   * Takes one step. Returns the store once all local members that haven't failed are ready voters, and until then what it waits for.
+   * @throws if the others can't do without those that have failed
+   */
+  async #advance(): Promise<ReadyStore | string> {
+    const all = await this.#seeOwn();
+    const failed = this.#failedAmong(all);
+    const own = this.#own.filter(({ name }) => !failed.some((member) => member.name === name));
+    const seen = all.filter(({ status }) => own.some(({ name }) => name === status.name));
+    if (seen.length < own.length) return 'the members are loading their data';
+    // New members don't count: they must not create an empty cluster in place of the one that a failed member has.
+    const established = seen.filter(({ status }) => status.clusterId !== null).length;
+    const remote = this.#discovery.members.length - this.#own.length;
     const [first] = seen;
-    if (first === undefined || seen.length < this.#own.length) return 'the members are loading their data';
+    if (first === undefined || (failed.length > 0 && (established === 0 || established + remote <= failed.length)))
+      throw new Error(textOf(failed));
     // Not before: the cluster ID must be known, so that the members of another cluster are told apart.
     await this.#discovery.listen();
     const unreachable = await this.#exchangeAddresses();
@@ -150,12 +168,29 @@ export class LocalStore {
     if (this.#isAlone && this.#discovery.clusterId === null)
       return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
     const leader = await this.#membership.leaderAmong(this.#discovery.members);
-    if (leader === null) return unreachable ?? NO_LEADER;
+    if (leader === null) return unreachable ?? [NO_LEADER, ...failed.map(({ text }) => text)].join('\n');
+    // Only a start adds members, so one that has never joined would stay outside.
+    if (failed.some(({ name }) => !leader.configuration.members.some((member) => member.name === name)))
+      throw new Error(textOf(failed));
     const voters = leader.configuration.members.filter(({ role }) => role === 'voter');
     const joining = seen.find(({ status }) => !voters.some(({ id }) => id === status.memberId));
     if (joining) return `${joining.status.name} is joining: ${(await this.#membership.admit(joining, leader)) ?? 'in progress'}`;
     const waiting = seen.find(({ status }) => !status.ready)?.status;
-    return waiting ? `${waiting.name} is not ready: ${waiting.readyReason}` : leader;
+    if (waiting) return `${waiting.name} is not ready: ${waiting.readyReason}`;
+    this.#warnOf(failed);
+    return { own, leader };
+  }
+
+  #failedAmong(seen: readonly SeenMember[]): readonly FailedMember[] {
+    return [...this.#processes].flatMap(([name, { end }]) => {
+      const halt = seen.find(({ status }) => status.name === name)?.status.halt;
+      const what = end ?? (halt && `has halted (${halt.reason}): ${halt.message}`);
+      return what ? [{ name, text: `${name} ${what}${this.#remedyFor(name)}` }] : [];
+    });
+  }
+
+  #warnOf(failed: readonly FailedMember[]): void {
+    if (failed.length > 0) this.#say(`Warning: ${textOf(failed)}`);
   }
 
   get #isAlone(): boolean {
@@ -173,6 +208,7 @@ export class LocalStore {
 
   async #seeOwn(): Promise<readonly SeenMember[]> {
     const seen = (await Promise.all(this.#own.map((member) => this.#membership.see(member)))).filter((one) => one !== null);
+    for (const { status } of seen) present(this.#processes.get(status.name), 'each member has a process').hasAnswered = true;
     this.#discovery.clusterId ??= seen.find(({ status }) => status.clusterId !== null)?.status.clusterId ?? null;
     return seen;
   }
@@ -192,17 +228,16 @@ export class LocalStore {
   }
 
   async #maintain(): Promise<void> {
-    for (const [name, { end }] of this.#processes) {
-      if (end === null) continue;
+    for (const [name, { end, hasAnswered, startedAtMs }] of this.#processes) {
+      if (end === null || (!hasAnswered && systemClock.monotonicMs() - startedAtMs < FAILED_START_RETRY_MS)) continue;
       this.#context.stdout.write(`${name} ${end}; restarting it\n`);
       this.#start(name);
     }
     await this.#exchangeAddresses();
-    const statuses = (await this.#seeOwn()).map(({ status }) => status);
-    const configuration = statuses.find(({ ready }) => ready)?.replication?.configuration;
+    const seen = await this.#seeOwn();
+    const configuration = seen.find(({ status }) => status.ready)?.status.replication?.configuration;
     if (configuration) this.#discovery.keepOnly(configuration.members.map(({ name }) => name));
-    const halted = statuses.find(({ halt }) => halt !== null);
-    if (halted) this.#say(`Warning: ${haltText(halted)}`);
+    this.#warnOf(this.#failedAmong(seen));
   }
 
   #start(name: string): void {
@@ -257,6 +292,6 @@ export class LocalStore {
   }
 }
 
-function haltText({ name, halt }: NodeStatus): string {
-  return `${name} has halted (${halt?.reason}): ${halt?.message}`;
+function textOf(failed: readonly FailedMember[]): string {
+  return failed.map(({ text }) => text).join('\n');
 }

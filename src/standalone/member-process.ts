@@ -2,6 +2,7 @@ import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { environmentOfMemory } from '../api/sizing.ts';
+import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
 
 /**
@@ -11,6 +12,9 @@ import type { CommandContext } from '../system/command.ts';
 export class MemberProcess {
   /** How the process ended; null while it runs. */
   end: string | null = null;
+  /** Whether it has ever reported its status. */
+  hasAnswered = false;
+  readonly startedAtMs = systemClock.monotonicMs();
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
 

@@ -1,6 +1,6 @@
 /** `quorate serve`, with real processes. Other machines are further loopback addresses. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -137,6 +137,42 @@ test('one member grows to a local cluster, which survives a crash and the loss o
   rmSync(join(home, 'quorate-data/member-1'), { recursive: true });
   await serve(`--port ${port} --members 3`).ready();
   expect(await askStore({ port }, 'GET', 'key')).toBe('second');
+});
+
+/** Overwrites the files in a member's folder whose path matches. */
+function damage(name: string, pattern: RegExp): void {
+  const folder = join(home, 'quorate-data', name, 'current');
+  for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
+    if (pattern.test(path) && statSync(join(folder, path)).isFile()) writeFileSync(join(folder, path), 'damaged'.repeat(100));
+}
+
+test('three members start without one that is damaged, but not without two', async () => {
+  const first = await serve(`--port ${port} --members 3`).ready();
+  await askStore({ port }, 'SET', 'key', 'kept');
+  await first.stop();
+  damage('member-1', /^(?!identity)/);
+  const second = await serve(`--port ${port}`).ready();
+  expect(second.output).toMatch(/^Warning: member-1 has halted.*\nIf its data is damaged, move /m);
+  expect(second.output).not.toContain('member-1: Redis');
+  expect(await askStore({ port: port + 1 }, 'APPEND', 'key', ' and changed')).toContain('16');
+  expect(await second.stop()).toBe(0);
+
+  damage('member-1', /identity/);
+  const third = await serve(`--port ${port}`).ready();
+  expect(third.output).toMatch(/^Warning: member-1 /m);
+  expect(await askStore({ port: port + 2 }, 'GET', 'key')).toBe('kept and changed');
+  await third.stop();
+
+  damage('member-2', /./);
+  const fourth = serve(`--port ${port}`);
+  expect([await fourth.closed, fourth.output]).toEqual([1, expect.stringMatching(/member-1 [^]*member-2 /)]);
+});
+
+test('new members do not create an empty cluster in place of a damaged one', async () => {
+  await (await serve(`--port ${port}`).ready()).stop();
+  damage('member-1', /./);
+  const more = serve(`--port ${port} --members 3`);
+  expect([await more.closed, more.output]).toEqual([1, expect.stringContaining('member-1 ')]);
 });
 
 test('members on other machines join with the secret, find each other again, and can be removed', async () => {
