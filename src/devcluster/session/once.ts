@@ -12,12 +12,14 @@ import type { Display } from './display.ts';
 import { PROGRAM_FILES } from './programs.ts';
 import type { StopRequest } from './stop.ts';
 
-interface SessionStep {
+export interface SessionStep {
   /** The arguments of `quorate`, or `kubectl` followed by its arguments. */
   readonly words: (cluster: ClusterView) => readonly string[];
-  /** Describes the expected result, which `holds` checks. */
+  /** Describes the expected result, which `prints` and `holds` check. */
   readonly until: string;
-  readonly holds: (now: ClusterView | null, before: ClusterView) => boolean;
+  /** All that it must write to its standard output. */
+  readonly prints?: string;
+  readonly holds?: (now: ClusterView | null, before: ClusterView) => boolean;
 }
 
 export const ONCE_LIMITS = {
@@ -36,7 +38,7 @@ function inNamespace(namespace: string): readonly string[] {
   return namespace === 'default' ? [] : ['-n', namespace];
 }
 
-function sessionSteps(members: number): readonly SessionStep[] {
+export function sessionSteps(members: number): readonly SessionStep[] {
   const whole = (now: ClusterView | null): boolean => now !== null && isWhole(now, members);
   const kill = ({ leader, namespace }: ClusterView): readonly string[] => {
     return ['kubectl', 'delete', 'pod', leader ?? '', ...inNamespace(namespace), '--grace-period=0', '--force'];
@@ -46,8 +48,8 @@ function sessionSteps(members: number): readonly SessionStep[] {
     ({ name, namespace }: ClusterView): readonly string[] =>
       words.flatMap((word) => (word === '-n' ? inNamespace(namespace) : [word.replace('CLUSTER', name)]));
   return [
-    { words: on('connect', '-n', 'CLUSTER', 'SET', 'greeting', 'hello'), until: 'the key is written', holds: () => true },
-    { words: on('connect', '-n', 'CLUSTER', 'GET', 'greeting'), until: 'the key is read', holds: () => true },
+    { words: on('connect', '-n', 'CLUSTER', 'SET', 'greeting', 'hello'), until: 'the key is written', prints: 'OK' },
+    { words: on('connect', '-n', 'CLUSTER', 'GET', 'greeting'), until: 'the key is read', prints: 'hello' },
     {
       words: kill,
       until: 'another member leads, and all members are ready',
@@ -64,9 +66,22 @@ function sessionSteps(members: number): readonly SessionStep[] {
       holds: (now) => whole(now) && now?.members.length === members,
     },
     { words: on('restart', 'CLUSTER', '-n', '--wait'), until: 'every member was restarted', holds: whole },
-    { words: on('connect', '-n', 'CLUSTER', 'GET', 'greeting'), until: 'the key still exists', holds: () => true },
+    { words: on('connect', '-n', 'CLUSTER', 'GET', 'greeting'), until: 'the key still exists', prints: 'hello' },
     { words: on('kubectl', 'delete', 'stc/CLUSTER', '-n'), until: 'the cluster is deleted', holds: (now) => now === null },
   ];
+}
+
+interface Ran {
+  readonly code: number;
+  /** The lines of its standard output. */
+  readonly lines: readonly string[];
+}
+
+/** Null if the command ended as it should. */
+export function mistakeOf({ prints }: SessionStep, { code, lines }: Ran): string | null {
+  if (code !== 0) return `the command failed with exit code ${code}`;
+  const printed = lines.join('\n');
+  return prints === undefined || printed === prints ? null : `the command printed "${printed}" instead of "${prints}"`;
 }
 
 type Told = Omit<SceneChange, 'atMs' | 'about'>;
@@ -90,9 +105,10 @@ export async function runDemoSession(
     const command = `${words[0] === 'kubectl' ? '' : 'quorate '}${words.join(' ')}`;
     tell({ event: 'command-started', text: `$ ${command}`, meaning: 'strong', values: { command } });
     const beganAtMs = session.scene().elapsedMs;
-    const code = await runWords(session, words, context, (text) => tell({ event: 'command-output', text }));
-    if (code !== 0) return failed(ending, tell, `the command failed with exit code ${code}`);
-    if (!(await within(session, ending, () => act.holds(session.last.cluster, before)))) {
+    const ran = await runWords(session, words, context, (text) => tell({ event: 'command-output', text }));
+    const mistake = mistakeOf(act, ran);
+    if (mistake !== null) return failed(ending, tell, mistake);
+    if (!(await within(session, ending, () => act.holds?.(session.last.cluster, before) ?? true))) {
       return failed(ending, tell, `timed out after ${shortTime(ONCE_LIMITS.stepMs)} waiting until ${act.until}`);
     }
     const tookMs = session.scene().elapsedMs - beganAtMs;
@@ -131,7 +147,7 @@ async function runWords(
   words: readonly string[],
   { env }: CommandContext,
   tell: (line: string) => void,
-): Promise<number> {
+): Promise<Ran> {
   const file = PROGRAM_FILES[words[0] === 'kubectl' ? 'quorate-dev' : 'quorate'];
   const child = spawn(process.execPath, [file, ...words], {
     env: { ...env, KUBECONFIG: session.kubeconfigFile },
@@ -141,9 +157,14 @@ async function runWords(
     child.once('error', reject);
     child.once('close', (code) => resolve(code ?? EXIT_FAILED));
   });
-  const read = async (stream: AsyncIterable<Buffer>): Promise<void> => {
-    for await (const line of linesOf(stream)) tell(line);
+  const read = async (stream: AsyncIterable<Buffer>): Promise<readonly string[]> => {
+    const lines: string[] = [];
+    for await (const line of linesOf(stream)) {
+      lines.push(line);
+      tell(line);
+    }
+    return lines;
   };
-  await Promise.all([read(child.stdout), read(child.stderr)]);
-  return ended;
+  const [lines, , code] = await Promise.all([read(child.stdout), read(child.stderr), ended]);
+  return { code, lines };
 }
