@@ -65,8 +65,7 @@ test('the data of a Redis server is imported into a cluster, from the server and
   for (const block of reading.rest()) expect(await shell.run(block)).toContain('Compared 2005 keys.');
 
   const back = new Reading('the way back');
-  const follow = back.next('REPLICAOF orders');
-  await shell.run({ ...follow, text: `unset REDISCLI_AUTH\n${follow.text}` });
+  await shell.run(back.next('REPLICAOF orders'));
   await shell.run(back.next('REPLICAOF NO ONE'));
   const promoted = await RespClient.connect({ host: '127.0.0.1', port: fallback.port });
   await promoted.ask('DEL', 'switchover');

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:f
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
+import { derivedPort } from '../../../src/standalone/ports.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
@@ -17,6 +18,9 @@ import { eventually } from '../../support/system.ts';
 
 let program: string;
 const open: { stop(): Promise<unknown> }[] = [];
+
+/** Where a reader's `quorate serve` listens. */
+const SERVED_HTTP = `localhost:${derivedPort(6379, 'http')}`;
 
 beforeAll(() => {
   program = buildProgram();
@@ -96,7 +100,7 @@ test('a snapshot of a running cluster is saved and restored into a new cluster',
   await ask(leader, 'SET', 'kept', 'yes');
   const first = numbered(fresh, 1);
   const shell = shellIn(cluster, [
-    ['localhost:17379', `localhost:${leader.httpPort}`],
+    [SERVED_HTTP, `localhost:${leader.httpPort}`],
     ['quorate-data/cluster-secret', join(cluster.folder, 'admin-token')],
     ['restored/member-1', first.folder],
   ]);
@@ -117,7 +121,7 @@ test('an archive restores objects, and the commands for snapshot files leave the
   await new S3Client(old).ask('PUT /files');
   await new S3Client(old).ask('PUT /files/photo', content);
   const shell = shellIn(cluster, [
-    ['localhost:17379', `localhost:${old.httpPort}`],
+    [SERVED_HTTP, `localhost:${old.httpPort}`],
     ['localhost:8180', `localhost:${first.httpPort}`],
     ['--token-file admin-token', '--token-file ../admin-token'],
     ['quorate-data/cluster-secret', '../admin-token'],

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { memberName, membersServiceName, shardNamed } from '../../../src/operator/render/names.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
@@ -97,7 +98,8 @@ test('a Sentinel setup moves to a cluster and back under load, and keeps every a
   await Promise.all(sentinels.map((port) => startSentinel(cluster.folder, port, primary)));
   // The first leader is killed below, so this member follows during the way back.
   const member = await cluster.leader();
-  const ports = { 'orders-0.orders-members': member.clientPort, orders: service.port, 'old-0': primary, 'old-1': replica };
+  const pod = `${memberName(shardNamed('orders', 0), 0)}.${membersServiceName('orders')}`;
+  const ports = { [pod]: member.clientPort, orders: service.port, 'old-0': primary, 'old-1': replica };
   writeFileSync(join(cluster.folder, 'orders.password'), PASSWORD);
   const shell = new Shell({
     folder: cluster.folder,

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
+import { derivedPort } from '../../../src/standalone/ports.ts';
 import { commandsOf, isAsShown } from '../../docs/blocks.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { freePorts } from '../../support/ports.ts';
@@ -33,7 +34,7 @@ test('a store starts, another machine joins it, and the first one is removed', a
 
   const start = next('quorate serve');
   const alone = await on('one', start).ready();
-  const shown = start.expected!.replace(':6379', `:${port}`).replace('17379', '…');
+  const shown = start.expected!.replace(':6379', `:${port}`).replace(`:${derivedPort(6379, 'http')}`, ':…');
   const printed = alone.output.replaceAll(/^Waiting: .*\n/gm, '');
   expect([printed, isAsShown(shown, printed)]).toEqual([printed, true]);
   await askStore({ port }, 'SET', 'key', 'kept');

@@ -8,6 +8,7 @@ import type { CommandContext } from '../../../src/system/command.ts';
 import { quorateProgram } from '../../../src/cli/commands.ts';
 import { devProgram } from '../../../src/devcluster/commands.ts';
 import { present } from '../../../src/base/assert.ts';
+import { shardOfMember } from '../../../src/operator/render/names.ts';
 import { runProgram } from '../../support/command-line.ts';
 import { filesUnder } from '../../tidy/source-files.ts';
 
@@ -104,6 +105,13 @@ test('docs/guides/development-cluster.md uses options that `quorate-dev` has', a
   const known = helps.flatMap(({ out }) => [...out.matchAll(/--([a-z-]+)/g)].map(([, option = '']) => option));
   expect(named.length).toBeGreaterThan(8);
   expect(named.filter((option) => !known.includes(option))).toEqual([]);
+});
+
+// The tests that run a page without Kubernetes replace these names, so they can't tell.
+test('the addresses of pods in the docs have the names that the operator gives', () => {
+  const addresses = pages.flatMap(({ text }) => [...text.matchAll(/([a-z][\w-]*-\d+)\.([a-z][\w-]*)-members\b/g)]);
+  expect(addresses.length).toBeGreaterThan(0);
+  expect(addresses.filter(([, pod = '', cluster = '']) => shardOfMember(cluster, pod) === null).map(([all]) => all)).toEqual([]);
 });
 
 test('`make` targets in the docs exist', () => {
