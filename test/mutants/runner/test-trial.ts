@@ -65,7 +65,7 @@ async function confirmedFailure(mutant: Mutant, files: readonly string[]): Promi
 async function runJest({ id, edits }: Mutant, paths: readonly string[]): Promise<Failure | null> {
   const editsFile = `${FOLDER}/${id}.json`;
   writeFileSync(editsFile, JSON.stringify(edits));
-  const words = ['node_modules/jest/bin/jest.js', ...paths, '--selectProjects', 'unit', '-w', '1', '--bail', '--forceExit'];
+  const words = ['node_modules/jest/bin/jest.js', ...paths, '--selectProjects', 'unit', '-w', '1', '--bail'];
   const env = { ...process.env, NODE_OPTIONS: '--experimental-vm-modules', QUORATE_MUTANT_EDITS: editsFile };
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   const [output] = await Promise.all([text(child.stderr), once(child, 'close')]);
