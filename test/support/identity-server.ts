@@ -16,6 +16,8 @@ export class IdentityServer {
   readonly issued: string[] = [];
   /** The access keys of the accepted calls to the bucket. */
   readonly used: string[] = [];
+  /** The answers to the next calls for credentials. */
+  readonly failures: (readonly [status: number, body: string])[] = [];
   readonly #server;
   readonly #scheme: string;
 
@@ -47,6 +49,8 @@ export class IdentityServer {
   }
 
   #answer({ url = '', headers }: IncomingMessage, form: URLSearchParams): readonly [number, string] {
+    const failure = url === '/v1/credentials' || form.has('Action') ? this.failures.shift() : undefined;
+    if (failure) return failure;
     if (url === '/v1/credentials')
       return headers.authorization === this.token ? [200, JSON.stringify(this.#issue('Token'))] : [400, ''];
     if (form.get('Action') === 'AssumeRoleWithWebIdentity') {

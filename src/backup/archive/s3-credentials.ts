@@ -6,7 +6,7 @@ import { request } from 'undici';
 import type { Environment } from '../../api/settings.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { agentThrough, proxyFor } from '../../system/proxy.ts';
-import { failureText, textsOf } from './s3-store.ts';
+import { awsEndpoint, CredentialsUnavailableError, failureText, textsOf } from './s3-store.ts';
 import type { S3Credentials } from './s3-store.ts';
 
 const CALL_MS = 10_000;
@@ -14,6 +14,14 @@ const ANSWER_BYTES_MAX = 1024 * 1024;
 const NO_SOURCE =
   'no credentials for S3; set storage.s3.credentialsSecret, storage.s3.webIdentity, or a storage.serviceAccountName that has an IAM role ' +
   '(without Kubernetes: --credentials, AWS_ACCESS_KEY_ID, or AWS_ROLE_ARN with AWS_WEB_IDENTITY_TOKEN_FILE)';
+
+/** Codes with which STS asks for a retry, although the status is 400. */
+const BUSY_CODES: ReadonlySet<string> = new Set([
+  'IDPCommunicationError',
+  'Throttling',
+  'ThrottlingException',
+  'RequestLimitExceeded',
+]);
 
 type Provider = () => Promise<S3Credentials & { readonly expiration?: Date }>;
 
@@ -31,7 +39,7 @@ export async function s3Credentials({ secret, env, region }: CredentialSources):
   const [roleArn, webIdentityTokenFile] = [read('AWS_ROLE_ARN'), read('AWS_WEB_IDENTITY_TOKEN_FILE')];
   if (roleArn !== '' && webIdentityTokenFile !== '') {
     const { fromTokenFile } = await import('@aws-sdk/credential-provider-web-identity');
-    const endpoint = read('AWS_ENDPOINT_URL_STS') || `https://sts.${region}.amazonaws.com`;
+    const endpoint = read('AWS_ENDPOINT_URL_STS') || awsEndpoint('sts', region);
     const init = { roleArn, webIdentityTokenFile, roleSessionName: read('AWS_ROLE_SESSION_NAME') || 'quorate-archiver' };
     return unexpired(
       () => fromTokenFile({ ...init, roleAssumerWithWebIdentity: (role) => assumeRole(endpoint, role, env) }),
@@ -78,7 +86,9 @@ function unexpired(create: () => Provider, failure: string, advice: string): Pro
       if (provider === used) provider = create();
       return await provider();
     } catch (cause) {
-      throw new Error(`${failure}: ${errorMessage(cause)}; ${advice}`, { cause });
+      // Even a rejection may pass: a token can be newer than the keys that STS knows, or be replaced at that moment.
+      const isBusy = cause instanceof CredentialsUnavailableError && cause.isBusy;
+      throw new CredentialsUnavailableError(`${failure}: ${errorMessage(cause)}; ${advice}`, isBusy, { cause });
     }
   };
 }
@@ -101,7 +111,12 @@ async function assumeRole(
       signal: AbortSignal.timeout(CALL_MS),
     });
     const xml = await answer.body.text();
-    if (answer.statusCode !== 200) throw new Error(failureText(answer.statusCode, xml));
+    if (answer.statusCode !== 200) {
+      const [code] = textsOf(xml, 'Code');
+      // The error page of a proxy has no code.
+      const isBusy = code !== undefined && (answer.statusCode >= 500 || answer.statusCode === 429 || BUSY_CODES.has(code));
+      throw new CredentialsUnavailableError(failureText(answer.statusCode, xml), isBusy);
+    }
     const value = (tag: string): string => {
       const text = textsOf(xml, tag)[0]?.trim() ?? '';
       if (text === '') throw new Error(`the answer has no ${tag}`);

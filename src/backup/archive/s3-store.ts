@@ -18,9 +18,17 @@ const BACKOFF = { firstMs: 200, maxMs: 8000 };
 const ATTEMPTS_MIN = 3;
 const READ_RETRY_MS = 90_000;
 
+/** By the start of the region's name: the partitions of AWS that have a domain of their own. */
+const AWS_DOMAINS: readonly (readonly [prefix: string, domain: string])[] = [
+  ['cn-', 'amazonaws.com.cn'],
+  ['eusc-', 'amazonaws.eu'],
+];
+
 interface Failure {
   readonly text: string;
   readonly mayPass: boolean;
+  /** The source of the credentials has said that it is busy, so its address is right. */
+  readonly isBusy?: boolean;
 }
 
 /** By the code of the error. */
@@ -38,6 +46,19 @@ export interface S3Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string;
+}
+
+/** The source of temporary credentials has failed in a way that a retry may fix. */
+export class CredentialsUnavailableError extends Error {
+  override readonly name = 'CredentialsUnavailableError';
+  readonly code = 'CREDENTIALS_UNAVAILABLE';
+  /** The source has said so. Otherwise, the configuration may be wrong. */
+  readonly isBusy: boolean;
+
+  constructor(message: string, isBusy: boolean, options?: ErrorOptions) {
+    super(message, options);
+    this.isBusy = isBusy;
+  }
 }
 
 export interface S3Options {
@@ -108,7 +129,7 @@ export class S3Store implements ObjectStore {
       const outcome = await this.#attempt(method, path, body);
       if (outcome.ok) return outcome.value;
       // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
-      const isPatient = method === 'GET' && this.#hasAnswered;
+      const isPatient = method === 'GET' && (this.#hasAnswered || outcome.reason.isBusy === true);
       const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
       if (!outcome.reason.mayPass || !hasTimeLeft)
         throw new Error(`${method} in ${this.location} failed: ${outcome.reason.text}`);
@@ -117,7 +138,9 @@ export class S3Store implements ObjectStore {
   }
 
   async #attempt(method: string, path: string, body: Buffer | undefined): Promise<Result<Buffer | null, Failure>> {
-    const { url, headers } = await this.#sign(method, path, body);
+    const credentials = await this.#credentials();
+    if (!credentials.ok) return credentials;
+    const { url, headers } = await this.#sign(credentials.value, method, path, body);
     try {
       const answer = await request(url, {
         method,
@@ -144,8 +167,22 @@ export class S3Store implements ObjectStore {
     }
   }
 
-  async #sign(method: string, path: string, body: Buffer | undefined): Promise<{ url: URL; headers: Headers }> {
-    const { bucket, region, credentials, endpoint = `https://s3.${region}.amazonaws.com` } = this.#options;
+  async #credentials(): Promise<Result<S3Credentials, Failure>> {
+    try {
+      return succeed(await this.#options.credentials());
+    } catch (error) {
+      if (!(error instanceof CredentialsUnavailableError)) throw error;
+      return refuse({ text: error.message, mayPass: true, isBusy: error.isBusy });
+    }
+  }
+
+  async #sign(
+    credentials: S3Credentials,
+    method: string,
+    path: string,
+    body: Buffer | undefined,
+  ): Promise<{ url: URL; headers: Headers }> {
+    const { bucket, region, endpoint = awsEndpoint('s3', region) } = this.#options;
     const headers = {
       'x-amz-content-sha256': createHash('sha256')
         .update(body ?? '')
@@ -154,8 +191,13 @@ export class S3Store implements ObjectStore {
       ...(body && { 'content-md5': createHash('md5').update(body).digest('base64') }),
     };
     const url = `${endpoint.replace(/\/$/, '')}/${bucket}${path}`;
-    return new AwsV4Signer({ ...(await credentials()), service: 's3', region, method, url, headers }).sign();
+    return new AwsV4Signer({ ...credentials, service: 's3', region, method, url, headers }).sign();
   }
+}
+
+export function awsEndpoint(service: 's3' | 'sts', region: string): string {
+  const [, domain = 'amazonaws.com'] = AWS_DOMAINS.find(([prefix]) => region.startsWith(prefix)) ?? [];
+  return `https://${service}.${region}.${domain}`;
 }
 
 /** @param xml an error of S3 or STS */

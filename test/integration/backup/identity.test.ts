@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { s3Credentials } from '../../../src/backup/archive/s3-credentials.ts';
 import { S3Store } from '../../../src/backup/archive/s3-store.ts';
+import type { Clock } from '../../../src/base/clock.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { IdentityServer, ROLE } from '../../support/identity-server.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -44,9 +45,17 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
+/** Pauses take no real time. */
+let pausedMs = 0;
+const clock: Clock = {
+  ...systemClock,
+  monotonicMs: () => pausedMs,
+  schedule: (delayMs, run) => systemClock.schedule(0, () => void ((pausedMs += delayMs), run())),
+};
+
 async function storeWith(env: Variables, bucket = 'backups', secret?: () => string): Promise<S3Store> {
   const credentials = await s3Credentials({ env, secret, region: 'us-east-1' });
-  return new S3Store({ bucket, prefix: '', endpoint: server.url, region: 'us-east-1', credentials, clock: systemClock });
+  return new S3Store({ bucket, prefix: '', endpoint: server.url, region: 'us-east-1', credentials, clock });
 }
 
 describe.each(Object.entries(SOURCES))('with %s', (_name, variablesFor) => {
@@ -57,6 +66,12 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, variablesFor) => {
     writeFileSync(tokenFile(), (server.token = 'second-token'));
     aheadMs = 56 * 60_000;
     await eventually('new credentials are used', () => store.list().then(() => server.used.at(-1) === 'KEY2'));
+  });
+
+  test.each([400, 500])('a passing error with status %d is retried', async (status) => {
+    server.failures.push([status, '<Code>InvalidIdentityToken</Code>'], [status, '']);
+    await (await storeWith(variablesFor(server.url))).list();
+    expect([server.failures, server.used]).toEqual([[], ['KEY1']]);
   });
 
   test('if the renewal fails, the credentials last until they expire; then the error names the fields', async () => {
@@ -94,6 +109,17 @@ describe.each(Object.entries(SOURCES))('with %s', (_name, variablesFor) => {
     ]);
     expect(secure.used).toEqual(['KEY1']);
   });
+});
+
+test.each([
+  [400, 'IDPCommunicationError', 0],
+  [400, 'Throttling', 0],
+  [503, 'ServiceUnavailable', 0],
+  [403, 'AccessDenied', 5],
+])('of eight answers of STS with %d %s, %d are left when the first read ends', async (status, code, left) => {
+  server.failures.push(...Array.from({ length: 8 }, () => [status, `<Code>${code}</Code>`] as const));
+  const listed = await (await storeWith(SOURCES['a web identity'](server.url))).list().catch(String);
+  expect([server.failures.length, listed]).toEqual([left, left === 0 ? [] : expect.stringContaining(code)]);
 });
 
 test('STS is reached through the proxy of the environment', async () => {

@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ReadAhead } from '../../../../src/backup/archive/replay.ts';
-import { S3Store } from '../../../../src/backup/archive/s3-store.ts';
+import { awsEndpoint, S3Store } from '../../../../src/backup/archive/s3-store.ts';
 import type { S3Options } from '../../../../src/backup/archive/s3-store.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { startProxy } from '../../../support/proxy.ts';
@@ -69,6 +69,15 @@ test('the server is reached through the proxy of the environment', async () => {
   const content = await store({ endpoint: 'http://s3.invalid', env: { HTTP_PROXY: proxy.url } }).get('log/1');
   proxy.close();
   expect([String(content), proxy.hosts]).toEqual(['content', ['s3.invalid']]);
+});
+
+test.each([
+  ['s3', 'eu-central-1', 'https://s3.eu-central-1.amazonaws.com'],
+  ['s3', 'cn-north-1', 'https://s3.cn-north-1.amazonaws.com.cn'],
+  ['sts', 'cn-northwest-1', 'https://sts.cn-northwest-1.amazonaws.com.cn'],
+  ['sts', 'eusc-de-east-1', 'https://sts.eusc-de-east-1.amazonaws.eu'],
+] as const)('the default address of %s in %s is %s', (service, region, address) => {
+  expect(awsEndpoint(service, region)).toBe(address);
 });
 
 test('objects are read ahead once, and a failure shows only when its object is needed', async () => {
