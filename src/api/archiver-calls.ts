@@ -16,6 +16,7 @@ import { boundedList, printableText } from './untrusted.ts';
 export const ARCHIVER_PATH = '/report';
 export const SIGNATURE_HEADER = 'quorate-signature';
 export const WANTED_BACKUPS_MAX = 16;
+export const REPLACED_CLUSTERS_MAX = 16;
 /** Objects and lists in a report. Each backup is one object. */
 export const REPORT_OBJECTS_MAX = 16_384;
 
@@ -57,7 +58,12 @@ const checkResult = z.object({
 export type CheckResult = DeepReadonly<z.output<typeof checkResult>>;
 
 /** Each call replaces those of the previous one. */
-const standingRequests = z.object({ check: checkRequest.optional(), finalBackup: backupRequest.optional() });
+const standingRequests = z.object({
+  check: checkRequest.optional(),
+  finalBackup: backupRequest.optional(),
+  /** The IDs that the cluster had before restores in place. Their folders expire like its own. */
+  replacedClusters: z.array(clusterId()).max(REPLACED_CLUSTERS_MAX).optional(),
+});
 export type StandingRequests = DeepReadonly<z.output<typeof standingRequests>>;
 
 export const archiverRequest = standingRequests.extend({
@@ -83,6 +89,8 @@ export const archiverReport = z.object({
   recoverable: recoverableSchema.extend({ gaps: boundedList(gap, GAPS_MAX).optional() }).optional(),
   /** The requested backups in the archive; absent until it was listed. */
   backups: boundedList(backupResultSchema.extend({ uid: z.string() }), REPORT_OBJECTS_MAX).optional(),
+  /** Those of the request whose backups are in `backups`, too. */
+  replacedClusters: boundedList(z.string().max(63), REPLACED_CLUSTERS_MAX).optional(),
   /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
   directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),

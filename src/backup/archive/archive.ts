@@ -167,6 +167,12 @@ export class Archive {
     await this.#store.remove(`${clusterId}/summaries/${summary.clusterId}`);
   }
 
+  /** Deletes the archives of all further shards of a cluster. The summaries go first, so that no time is offered without its files. */
+  async removeShards(clusterId: string): Promise<void> {
+    for (const files of ['summaries', 'shards'].map((folder) => substore(this.#store, `${clusterId}/${folder}/`)))
+      await mapConcurrently(await files.list(), CALLS_RUNNING_MAX, (name) => files.remove(name));
+  }
+
   async read(name: string): Promise<Buffer> {
     const bytes = await this.#store.get(name);
     if (bytes === null) throw new ArchiveDamagedError(name, 'it is missing');
@@ -255,9 +261,14 @@ export class Archive {
     await this.#put(name + DAMAGED, Buffer.from(reason));
   }
 
-  /** Deletes what no restore to `startMs` or later needs. Manifests go first, so an interruption leaves no incomplete backup. */
-  async prune(currentFolder: string, startMs: number): Promise<void> {
-    const isBackedUp = this.timeline(currentFolder).backups.length > 0;
+  /**
+   * Deletes what no restore to `startMs` or later needs. Manifests go first, so an interruption leaves no incomplete backup.
+   * @param current the timeline that is being written; it may be that of a cluster that has replaced this one
+   * @param toKeep requests whose backups count as kept, although their manifests don't say so yet
+   */
+  async prune(current: Timeline, startMs: number, toKeep: readonly string[] = []): Promise<void> {
+    const [currentFolder, isBackedUp] = [current.folder, current.backups.length > 0];
+    const stays = (backup: Manifest): boolean => isKept(backup) || backup.requests.some(({ uid }) => toKeep.includes(uid));
     const needed = new Set<string>();
     for (const timeline of this.timelines) {
       const namesOf = ({ backups, segments }: Pick<Timeline, 'backups' | 'segments'>): readonly string[] => [
@@ -268,8 +279,8 @@ export class Archive {
       ];
       for (const name of namesOf(timeline)) needed.add(name);
       const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
-      const kept = expired.backups.filter(isKept);
-      for (const name of namesOf({ ...expired, backups: expired.backups.filter((backup) => !isKept(backup)) }))
+      const kept = expired.backups.filter(stays);
+      for (const name of namesOf({ ...expired, backups: expired.backups.filter((backup) => !stays(backup)) }))
         await this.#remove(name);
       const { folder, complete = [] } = timeline;
       const backups = timeline.backups.filter((backup) => !expired.backups.includes(backup));

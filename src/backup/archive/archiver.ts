@@ -3,11 +3,14 @@ import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/a
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
+import type { Archive } from './archive.ts';
 import { LogShipper } from './log-shipper.ts';
-import type { ShipperParts } from './log-shipper.ts';
+import type { Leader, ShipperParts } from './log-shipper.ts';
 import { covers } from './periods.ts';
 import { RestoreChecker } from './restore-check.ts';
+import { ReplacedClusters } from './replaced-clusters.ts';
 import { folderOf, timeText } from './timeline.ts';
+import type { Manifest } from './timeline.ts';
 import { Verifier } from './verifier.ts';
 import type { VerifierParts } from './verifier.ts';
 
@@ -22,27 +25,34 @@ export const PRUNE_INTERVAL_MS = 10 * 60_000;
 const RETRY_MS_MAX = { ship: 2000, verify: 60_000, scrub: 60_000 } as const;
 
 type Task = keyof typeof RETRY_MS_MAX;
+/** Parts of the task `verify` whose failure doesn't stop it. */
+type Chore = 'keep' | 'release' | 'prune';
 
 export interface ArchiverParts extends ShipperParts, VerifierParts {
   readonly recoveryWindowMs: number;
 }
+
+const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
 
 export class Archiver {
   readonly #parts: ArchiverParts;
   readonly #shipper: LogShipper;
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
-  readonly #failures = new Map<Task | 'prune' | 'release', { readonly sinceMs: number; readonly reason: string }>();
+  readonly #failures = new Map<Task | Chore, { readonly sinceMs: number; readonly reason: string }>();
   readonly #checker: RestoreChecker;
+  readonly #replaced: ReplacedClusters;
   #wanted: readonly BackupRequest[] = [];
   #finalBackup: BackupRequest | undefined;
   #retention: NonNullable<ArchiverRequest['retention']> = [];
+  #replacedIds: readonly string[] = [];
   #prunedAtMs = -Infinity;
 
   constructor(parts: ArchiverParts) {
     this.#parts = parts;
     this.#shipper = new LogShipper(parts);
     this.#verifier = new Verifier(parts, this.#shipper);
+    this.#replaced = new ReplacedClusters(parts.archive);
     this.#checker = new RestoreChecker(parts);
     this.#scrubber = new ChunkScrubber(parts, this.#verifier);
   }
@@ -62,48 +72,54 @@ export class Archiver {
   /** @param request absent for a probe */
   report(request?: Omit<ArchiverRequest, 'atMs'>): ArchiverReport {
     if (request) this.#accept(request);
-    const { recoverable, ledger } = this.#verifier;
-    const backups = this.#parts.archive.timelines
-      .flatMap((timeline) => timeline.backups)
-      .filter((backup) => !ledger.isLeading || covers(ledger.cuts?.periods ?? [], (backup.whole ?? backup).timeMs))
-      .flatMap((backup) => {
-        const { requests, id, clusterId, index, stateHash, verifiedAtMs } = backup;
-        const { keys, bytes, timeMs } = backup.whole ?? backup;
-        const result = {
-          id,
-          clusterId,
-          index,
-          stateHash,
-          keys,
-          bytes,
-          time: timeText(timeMs),
-          verifiedTime: timeText(verifiedAtMs),
-        };
-        return requests.map(({ uid, keep }) => ({ uid, ...result, kept: backup.whole ? undefined : keep === true }));
-      });
+    const { recoverable, ledger, audit } = this.#verifier;
+    const { periods } = audit;
+    const own = backupsIn(this.#parts.archive).filter(
+      (backup) => !ledger.isLeading || covers(periods, (backup.whole ?? backup).timeMs),
+    );
+    const backups = [...own, ...[...this.#replaced.archives.values()].flatMap(backupsIn)].flatMap((backup) => {
+      const { requests, id, clusterId, index, stateHash, verifiedAtMs } = backup;
+      const { keys, bytes, timeMs } = backup.whole ?? backup;
+      const result = {
+        id,
+        clusterId,
+        index,
+        stateHash,
+        keys,
+        bytes,
+        time: timeText(timeMs),
+        verifiedTime: timeText(verifiedAtMs),
+      };
+      return requests.map(({ uid, keep }) => ({ uid, ...result, kept: backup.whole ? undefined : keep === true }));
+    });
     const problem = this.#problem(recoverable?.latestRecoverableTime);
-    const isListed = this.#shipper.leader !== null && (!ledger.isLeading || ledger.cuts !== null);
+    const isListed = this.#shipper.leader !== null && (!ledger.isLeading || (ledger.cuts !== null && !audit.isPending));
     return {
       task: 'archive',
       problem,
       recoverable,
       backups: isListed ? backups : undefined,
+      replacedClusters: [...this.#replaced.archives.keys()],
       directory: ledger.directory,
       check: this.#checker.result,
     };
   }
 
-  #accept({ wanted, retention, check, finalBackup }: Omit<ArchiverRequest, 'atMs'>): void {
+  #accept({ wanted, retention, check, finalBackup, replacedClusters = [] }: Omit<ArchiverRequest, 'atMs'>): void {
     this.#wanted = wanted ?? this.#wanted;
     this.#retention = retention ?? this.#retention;
     this.#finalBackup = finalBackup;
     this.#checker.ask(check);
+    // The archiver of shard 0 looks after all shards.
+    if (this.#parts.shard || replacedClusters.join() === this.#replacedIds.join()) return;
+    [this.#replacedIds, this.#prunedAtMs] = [replacedClusters, -Infinity];
   }
 
   #problem(verifiedTime: string | undefined): string | null {
     const nowMs = this.#parts.clock.monotonicMs();
     const failure = [...this.#failures.values()].find(({ sinceMs }) => nowMs - sinceMs >= FAILING_AFTER_MS);
     if (failure) return failure.reason;
+    if (this.#verifier.audit.problem !== null) return this.#verifier.audit.problem;
     const { leader } = this.#shipper;
     if (!leader || verifiedTime === undefined) return null;
     // A call that hangs, as on an unreachable NFS volume, never fails.
@@ -127,30 +143,45 @@ export class Archiver {
   }
 
   async #verify(): Promise<void> {
-    const { archive, clock, recoveryWindowMs } = this.#parts;
+    const { clock } = this.#parts;
     const { leader } = this.#shipper;
     if (!leader) return;
     const retention = this.#retention;
-    for (const { uid, keep } of retention) if (keep) await archive.setKept(uid, true);
-    this.#retention = [];
-    // On a full volume, a release only succeeds after the pruning. The operator asks again.
+    const toKeep = retention.flatMap(({ uid, keep }) => (keep ? uid : []));
+    // On a full volume, a manifest can only be written after the pruning.
+    const isKept = await this.#attempt('keep', async () => {
+      for (const uid of toKeep) await this.#setKept(uid, true);
+    });
+    // If a release fails, the operator asks again.
+    if (isKept && this.#retention === retention) this.#retention = [];
     await this.#attempt('release', async () => {
-      for (const { uid, keep } of retention) if (!keep) await archive.setKept(uid, false);
+      for (const { uid, keep } of retention) if (!keep) await this.#setKept(uid, false);
     });
     // First, because a full volume has no space for a backup.
     if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
-      await this.#attempt('prune', async () => {
-        await archive.refresh(leader.clusterId);
-        if (this.#checker.needsFiles) return;
-        // One wrong clock must not delete backups.
-        const windowStartMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
-        const startMs = Math.min(windowStartMs, await this.#verifier.ledger.neededFromMs(leader.clusterId));
-        await archive.prune(folderOf(leader), startMs);
-        await this.#verifier.ledger.prune(startMs);
-      });
+      await this.#attempt('prune', () => this.#prune(leader, toKeep));
       this.#prunedAtMs = clock.monotonicMs();
     }
     await this.#verifier.run(folderOf(leader), [...this.#wanted, ...(this.#finalBackup ? [this.#finalBackup] : [])]);
+  }
+
+  async #setKept(uid: string, keep: boolean): Promise<void> {
+    for (const archive of [this.#parts.archive, ...this.#replaced.archives.values()]) await archive.setKept(uid, keep);
+  }
+
+  async #prune(leader: Leader, toKeep: readonly string[]): Promise<void> {
+    const [{ archive, clock, recoveryWindowMs }, { ledger }] = [this.#parts, this.#verifier];
+    await archive.refresh(leader.clusterId);
+    await this.#replaced.refresh(this.#replacedIds.filter((id) => id !== leader.clusterId));
+    if (this.#checker.needsFiles) return;
+    // One wrong clock must not delete backups.
+    const windowStartMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
+    const startMs = Math.min(windowStartMs, await ledger.neededFromMs(leader.clusterId));
+    const current = archive.timeline(folderOf(leader));
+    await archive.prune(current, startMs, toKeep);
+    await ledger.prune(startMs);
+    // A replaced cluster may have the only time with all shards.
+    if (this.#verifier.recoverable !== undefined) await this.#replaced.prune(current, startMs, toKeep);
   }
 
   async #repeat(task: Task, act: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
@@ -159,7 +190,7 @@ export class Archiver {
     while (await pause(this.#parts.clock, delayMs, signal));
   }
 
-  async #attempt(task: Task | 'prune' | 'release', act: () => Promise<unknown>): Promise<boolean> {
+  async #attempt(task: Task | Chore, act: () => Promise<unknown>): Promise<boolean> {
     const { clock, log } = this.#parts;
     try {
       await act();

@@ -82,8 +82,10 @@ export function pieceOf({ shard, history: { folder }, slots, end }: PlacedHoldin
 }
 
 export class Cuts {
-  /** The times that can be restored, oldest first. */
+  /** The times that have all shards, oldest first. */
   readonly periods: readonly Period[];
+  /** Those of them that are not known to have lost objects. Only these count as recoverable; the others need `damagedObjects: Skip`. */
+  readonly intactPeriods: readonly Period[];
   readonly #summaries: readonly Summary[];
   readonly #holdings: readonly PlacedHolding[];
   readonly #sources: readonly Source[];
@@ -110,6 +112,11 @@ export class Cuts {
       ...summaries.flatMap(({ unsharded }) => unsharded),
       ...periodsWithout(withNames, this.#contentGaps),
     ]);
+    const losses = summaries.flatMap(({ audit }) => audit?.losses ?? []);
+    this.intactPeriods = periodsWithout(
+      this.periods,
+      losses.map(({ fromMs, toMs }) => ({ fromMs, toMs: toMs ?? Infinity })),
+    );
   }
 
   /** Each slot once. The first piece is shard 0 at that time, even if it has no slots. Null unless `periods` has a sharded state then. */

@@ -135,12 +135,27 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
     );
   if (candidates.some(({ clusterId }) => clusterId !== chosen.clusterId))
     throw fail('several clusters match, so set the cluster ID in restoreFrom.clusterId (--cluster-id)');
+  if (target.backup !== undefined) requireOneRequest(archive, target.backup, chosen);
   const later = last && laterClusterWithoutBackup(archive, chosen);
   if (later) throw fail(`cluster ${later} wrote last, but has no intact backup; to restore an earlier one, set its cluster ID`);
   if (target.backup === undefined && target.timeMs === undefined && hasUnreachableLog(archive, chosen)) {
     throw fail('the newest writes follow a gap in the log and cannot be restored, so set a time');
   }
   return chosen;
+}
+
+/** A Backup that is deleted and created again, as by Velero or Argo CD, gets newer data under the same name. */
+function requireOneRequest({ timelines }: Archive, name: string, chosen: Manifest): void {
+  const uidsOf = ({ requests }: Manifest): readonly string[] => requests.flatMap((each) => (each.name === name ? each.uid : []));
+  const named = timelines.flatMap(({ backups }) => backups.filter((backup) => uidsOf(backup).length > 0));
+  // Two archivers may answer the same request, and either backup will do.
+  if (named.every((backup) => uidsOf(backup).some((uid) => uidsOf(chosen).includes(uid)))) return;
+  const choices = named
+    .sort((left, right) => left.timeMs - right.timeMs)
+    .map((backup) => `${backup.id} (${timeText((backup.whole ?? backup).timeMs)})`);
+  throw new Error(
+    `${named.length} backups have the name ${name}; set restoreFrom.backup (--backup) to one of the IDs ${choices.join(', ')}`,
+  );
 }
 
 /**

@@ -9,7 +9,7 @@ import { CONTENT_MARGIN_MS, Cuts } from './cut.ts';
 import { commonPeriods } from './periods.ts';
 import type { Replay } from './replay.ts';
 import { emptyHistory, withSighting } from './shard-summary.ts';
-import type { History, Sighting, Summary } from './shard-summary.ts';
+import type { Audit, History, Sighting, Summary } from './shard-summary.ts';
 import { folderOf, periodsOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 
@@ -21,9 +21,13 @@ export interface LedgerParts {
   readonly clock: Clock;
 }
 
+const NO_AUDIT: Audit = { folders: [], losses: [] };
+
 export class ShardLedger {
   /** Null unless `isLeading`, and until the other summaries were read. */
   cuts: Cuts | null = null;
+  /** The next `write` stores it. */
+  audit: Audit = NO_AUDIT;
   readonly #parts: LedgerParts;
   readonly #number: number;
   /** Of this shard. Null until its summary was read. */
@@ -51,6 +55,11 @@ export class ShardLedger {
     return this.isActive && this.#number === 0;
   }
 
+  /** As last read. */
+  get others(): readonly Summary[] {
+    return this.#others;
+  }
+
   /** The ID of the last directory that the summary in the archive covers. */
   get directory(): string | null {
     return this.#written?.histories.at(-1)?.directory?.id ?? null;
@@ -69,6 +78,7 @@ export class ShardLedger {
       throw new Error(`shard ${this.#number} has the same cluster ID as another shard (${clusterId}); each one needs its own`);
     this.#histories.clear();
     for (const history of summary?.histories ?? []) this.#histories.set(history.folder, history);
+    this.audit = summary?.audit ?? NO_AUDIT;
     this.#unshardedUntilMs = summary?.unsharded.at(-1)?.toMs ?? -Infinity;
     [this.#clusterId, this.#written, this.#others, this.cuts] = [clusterId, null, [], null];
   }
@@ -181,6 +191,8 @@ export class ShardLedger {
   #summary(clusterId: string): Summary {
     const { archive, logIntervalMs } = this.#parts;
     const timelines = archive.timelines.filter(({ folder }) => folder.startsWith(`${clusterId}/`));
+    const startMs = Math.min(...timelines.flatMap(periodsOf).map(({ fromMs }) => fromMs));
+    const losses = this.audit.losses.filter(({ toMs }) => (toMs ?? Infinity) >= startMs);
     const backups = timelines
       .flatMap((timeline) => timeline.backups)
       .flatMap(({ requests, timeMs, keys, bytes }) => requests.map(({ uid }) => ({ uid, timeMs, keys, bytes })));
@@ -190,6 +202,7 @@ export class ShardLedger {
       logIntervalMs,
       histories: [...this.#histories.values()].flatMap((history) => archivedPart(history, archive) ?? []),
       unsharded: commonPeriods(timelines.flatMap(periodsOf), [{ fromMs: 0, toMs: this.#unshardedUntilMs }]),
+      ...(this.#number === 0 && { audit: { ...this.audit, losses } }),
       wanted: this.#number === 0 ? this.#wanted : [],
       backups: backups.filter(({ uid }) => this.#wanted.some((request) => request.uid === uid)),
     };

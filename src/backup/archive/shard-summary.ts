@@ -41,6 +41,15 @@ const historySchema = z.object({
 });
 export type History = DeepReadonly<z.output<typeof historySchema>>;
 
+/** What shard 0 has found out about the content that its objects have in other shards (content-audit.ts). */
+const auditSchema = z.object({
+  /** The timelines of the other shards at the last audit. */
+  folders: z.array(z.string()),
+  /** When objects referred to content that the archive of this shard lacks. */
+  losses: z.array(z.object({ shard: z.int(), fromMs: z.int(), toMs: z.int().nullable() })),
+});
+export type Audit = DeepReadonly<z.output<typeof auditSchema>>;
+
 export const summarySchema = z.object({
   number: z.int(),
   clusterId: z.string().regex(/^\w[-.\w]*$/),
@@ -49,6 +58,8 @@ export const summarySchema = z.object({
   histories: z.array(historySchema),
   /** Only for shard 0: the times in its archive before the cluster first had several shards. */
   unsharded: z.array(period),
+  /** Only for shard 0; absent before release 0.4.0. */
+  audit: auditSchema.optional(),
   /** Only for shard 0: the backups that all shards must take. */
   wanted: z.array(backupRequest),
   /** Those of them that this shard has taken. */

@@ -13,6 +13,7 @@ import { manifestName, segmentName } from './archive.ts';
 import { parseChunkName } from './archived-chunks.ts';
 import { ChunkCopier, ChunkLostError, ChunkUnreachableError } from './chunk-copier.ts';
 import type { CopierParts } from './chunk-copier.ts';
+import { ContentAudit } from './content-audit.ts';
 import type { LogShipper } from './log-shipper.ts';
 import { Replay } from './replay.ts';
 import { ShardLedger } from './shard-ledger.ts';
@@ -35,6 +36,7 @@ export interface VerifierParts extends CopierParts, LedgerParts {
 export class Verifier {
   readonly copier: ChunkCopier;
   readonly ledger: ShardLedger;
+  readonly audit: ContentAudit;
   readonly #parts: VerifierParts;
   readonly #shipper: LogShipper;
   #replay: Replay | null = null;
@@ -48,6 +50,7 @@ export class Verifier {
     this.#shipper = shipper;
     this.copier = new ChunkCopier(parts, shipper);
     this.ledger = new ShardLedger(parts);
+    this.audit = new ContentAudit(parts, this.ledger);
   }
 
   /** The verified state; null before the first backup, during a backup, and after damage. */
@@ -69,7 +72,7 @@ export class Verifier {
   /** For shard 0, of the whole cluster. */
   get recoverable(): Recoverable | undefined {
     const { timelines } = this.#parts.archive;
-    const periods = this.ledger.isLeading ? (this.ledger.cuts?.periods ?? []) : timelines.flatMap(periodsOf);
+    const periods = this.ledger.isLeading ? this.audit.periods : timelines.flatMap(periodsOf);
     // The time between a kept backup and the window is no gap.
     const keptMs = new Set(timelines.flatMap(({ backups }) => backups.filter(isKept).map(({ timeMs }) => timeMs)));
     const [first, ...later] = periods
@@ -98,6 +101,7 @@ export class Verifier {
     const { archive } = this.#parts;
     const backups = archive.timelines.flatMap((timeline) => timeline.backups);
     const due = await this.ledger.exchange(wanted);
+    if (this.#replay && this.ledger.cuts) await this.audit.step(this.#replay);
     const open = due.filter(({ uid }) => !backups.some(({ requests }) => requests.some((request) => request.uid === uid)));
     if (open.length > 0 || this.#isBackupDue() || endsWithGap(archive.timeline(folder))) await this.#backUp(open);
   }

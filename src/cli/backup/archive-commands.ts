@@ -73,7 +73,8 @@ const periodLines = (periods: readonly Period[]): readonly string[] =>
 /** With several shards, times and backups count only if the archive has all shards for them. */
 async function clusterLines(archive: Archive, id: string): Promise<readonly string[]> {
   const summaries = await archive.readSummaries(id);
-  const whole = summaries.length === 0 ? null : new Cuts(summaries).periods;
+  const cuts = new Cuts(summaries);
+  const whole = summaries.length === 0 ? null : cuts.intactPeriods;
   const timelines = archive.timelines.filter(({ backups }) => backups[0]?.clusterId === id);
   const lines = timelines.flatMap((timeline) => [
     `Cluster ${id}, generation ${timeline.backups[0]?.generation.number}`,
@@ -90,7 +91,7 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
       const notes = [
         ...backup.requests.map(({ name }) => name),
         ...(isKept(backup) ? ['(kept)'] : []),
-        ...(whole === null || covers(whole, timeMs) ? [] : ['(lacks shards)']),
+        ...(whole === null || covers(whole, timeMs) ? [] : [covers(cuts.periods, timeMs) ? '(lacks objects)' : '(lacks shards)']),
       ];
       return [`  Backup ${backup.id}`, timeText(timeMs), `${keys} keys${isPartial ? ' in shard 0' : ''}`, ...notes].join('  ');
     }),

@@ -15,6 +15,7 @@ import type { ArchiverClient } from '../observe/archiver.ts';
 import type { ClusterKey } from '../observe/objects.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../reconcile-plan.ts';
 import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
+import type { ScheduledCluster } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
 import { reconcileArchiver } from './reconcile-archiver.ts';
@@ -47,7 +48,8 @@ export async function reconcileBackups(
   const source = cluster.ok ? archived(cluster.value) : cluster;
   if (backups.length > 0) await updateBackups(world, source, backups, signal);
   const obstacle = source.ok ? null : { message: source.reason, isExpected: cluster.ok && cluster.value.spec.hibernate };
-  for (const schedule of schedules) await updateSchedule(world, schedule, backups, obstacle, signal);
+  const scheduled = { obstacle, hasShards: cluster.ok && hasShards(cluster.value) };
+  for (const schedule of schedules) await updateSchedule(world, schedule, backups, scheduled, signal);
   if (source.ok && backups.some((backup) => isUnfinished(backup) || awaitsRetention(backup)))
     return { requeueAfterMs: BUSY_REQUEUE_MS };
   return { requeueAfterMs: isSettled && schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };
@@ -89,13 +91,13 @@ async function updateSchedule(
   world: BackupsWorld,
   schedule: ScheduledBackup,
   backups: readonly Backup[],
-  obstacle: Parameters<typeof planSchedule>[2],
+  scheduled: ScheduledCluster,
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace = '', uid } = schedule.metadata;
   const { cluster, deadlineSeconds, keep } = schedule.spec;
   const own = backups.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid) === true);
-  const { create, remove, status } = planSchedule(schedule, own, obstacle, world.clock.wallMs());
+  const { create, remove, status } = planSchedule(schedule, own, scheduled, world.clock.wallMs());
   if (create !== null) {
     const labels = { [LABELS.cluster]: cluster, [SCHEDULE_LABEL]: name };
     const ownerReferences = [{ apiVersion: API_VERSION, kind: SCHEDULED_BACKUPS.kind, name, uid, controller: true }];

@@ -2,13 +2,16 @@
  * The states of a restore in place (S29). Until `Deleting` is recorded, the data is unchanged, and every problem ends in `Refused`. That
  * is final: a request that could wait, such as one for tomorrow's time, would surprise everyone when it starts.
  */
+import { REPLACED_CLUSTERS_MAX } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, CheckResult } from '../../api/archiver-calls.ts';
 import { interfacesOf } from '../../api/interfaces.ts';
 import { confirmationOf, isUnderWay, restorePointSchema } from '../../api/restore-fields.ts';
 import type { RestoreInPlace, RestoreInPlaceStatus, RestorePoint } from '../../api/restore-fields.ts';
 import { conditionOf, dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { present } from '../../base/assert.ts';
 import { parseClusterId } from '../../base/ids.ts';
+import type { ClusterId } from '../../base/ids.ts';
 import type { Result } from '../../base/result.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { hashOf } from '../render/applied.ts';
@@ -22,6 +25,8 @@ import type { Step } from './step.ts';
 
 /** How long writes may be rejected for the final backup. */
 export const FROZEN_MS_MAX = 3_600_000;
+/** Members report the generation, so it must not decide how much the operator computes. */
+const GENERATIONS_SEARCHED_MAX = 1000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const WITHOUT_FINAL_BACKUP = 'to restore without the last writes, set restoreInPlace.finalBackup to false (--no-final-backup)';
 export const CANNOT_CHECK = 'the archiver cannot check a restore; set spec.version to 0.3.0 or newer';
@@ -142,10 +147,22 @@ function deleting(
   const generation = (cluster.status?.generation?.number ?? 1) + 1;
   // Within one cluster ID, the archive orders the owners of a slot by epochs, and a restore starts these over.
   const isNewCluster = check.hasShards === true || hasShards(cluster);
-  const clusterId = isNewCluster
-    ? (parseClusterId(hashOf([cluster.metadata.uid, generation])) ?? undefined)
-    : cluster.status?.clusterId;
+  const clusterId = isNewCluster ? restoredClusterId(cluster, generation) : cluster.status?.clusterId;
   return withState({ ...restore, point, clusterId, generation }, 'Deleting', 'stopping the members', nowMs);
+}
+
+function restoredClusterId({ metadata }: StorageCluster, generation: number): ClusterId {
+  return present(parseClusterId(hashOf([metadata.uid, generation])), 'a hash is a valid cluster ID');
+}
+
+/** The IDs that the cluster may have had before restores in place gave it the current one: the first one, and the latest others. */
+export function replacedClusterIds(cluster: StorageCluster): readonly ClusterId[] {
+  const { metadata, spec, status } = cluster;
+  const generations = Math.min(status?.generation?.number ?? 1, GENERATIONS_SEARCHED_MAX);
+  const restored = Array.from({ length: generations - 1 }, (_, at) => restoredClusterId(cluster, at + 2));
+  const current = restored.findIndex((id) => id === status?.clusterId);
+  const first = parseClusterId(spec.adoptClusterId ?? metadata.uid);
+  return current < 0 || first === null ? [] : [first, ...restored.slice(0, current).slice(1 - REPLACED_CLUSTERS_MAX)];
 }
 
 /** A freeze is on the member's volume. So it is also removed if the volume was adopted, or status was erased. */

@@ -11,6 +11,7 @@ import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
+const KEEP_NEEDS = 'spec.keep needs a cluster with one shard, and version 0.3.0 or newer.';
 const CONDITION_TYPES = ['Ready', 'Reconciling', 'Stalled'] as const;
 
 export function isUnfinished({ status }: Backup): boolean {
@@ -39,14 +40,15 @@ export function backupStatusOf(
       kept: result.kept,
     };
   // The archiver of a new cluster with the same name knows nothing about the backups of the old one.
-  if (status.phase === 'Completed' && archived && status.clusterId === clusterId)
+  const listedClusters = [clusterId, ...((answer.ok && answer.value.replacedClusters) || [])];
+  if (status.phase === 'Completed' && archived && listedClusters.includes(status.clusterId))
     return {
-      ...is('Expired', status.kept === true ? 'Stalled' : 'Ready', 'The backup is no longer in the archive.'),
+      ...is('Expired', spec.keep === true ? 'Stalled' : 'Ready', 'The backup is no longer in the archive.'),
       kept: undefined,
     };
   if (awaitsRetention(backup)) {
     const message = archived
-      ? 'spec.keep has no effect, because an earlier cluster took this backup. Its archive never expires.'
+      ? 'spec.keep has no effect, because an earlier cluster took this backup.'
       : 'Waiting for the archiver to apply spec.keep.';
     return { ...is('Completed', archived ? 'Stalled' : 'Reconciling', message), ...(archived && { kept: undefined }) };
   }
@@ -61,10 +63,7 @@ export function backupStatusOf(
 function retentionOf(keep: boolean, kept: boolean | undefined): readonly [ConditionType, string] {
   if (keep === (kept === true)) return ['Ready', 'The backup was restored from the archive and verified.'];
   if (kept !== undefined) return ['Reconciling', `The archiver is about to ${keep ? 'keep' : 'release'} the backup.`];
-  return [
-    'Stalled',
-    'spec.keep needs a cluster with one shard, and version 0.3.0 or newer. This backup expires like any other; export it instead.',
-  ];
+  return ['Stalled', `${KEEP_NEEDS} This backup expires like any other; export it instead.`];
 }
 
 /** Whether the archiver has yet to apply `spec.keep`. */
@@ -79,11 +78,17 @@ export interface SchedulePlan {
   readonly status: ScheduledBackupStatus;
 }
 
-/** @param obstacle why the cluster cannot be backed up now */
+/** What a schedule needs to know about its cluster. */
+export interface ScheduledCluster {
+  /** Why it cannot be backed up now. */
+  readonly obstacle: { readonly isExpected: boolean; readonly message: string } | null;
+  readonly hasShards: boolean;
+}
+
 export function planSchedule(
   schedule: ScheduledBackup,
   own: readonly Backup[],
-  obstacle: { readonly isExpected: boolean; readonly message: string } | null,
+  { obstacle, hasShards }: ScheduledCluster,
   nowMs: number,
 ): SchedulePlan {
   const { metadata, spec, status: before = {} } = schedule;
@@ -114,17 +119,37 @@ export function planSchedule(
     const following = nextTimeMs(spec, dueMs);
     dueMs = following.ok ? following.value : dueMs;
   }
-  const last = backups.findLast((backup) => !isUnfinished(backup));
-  const plan =
-    last?.status?.phase === 'Failed'
-      ? is('Stalled', 'BackupFailed', `Backup ${last.metadata.name} failed.`)
-      : is('Ready', 'Scheduled', `${metadata.name} creates Backups of ${spec.cluster}.`);
+  const plan = is(
+    ...healthOf(
+      schedule,
+      backups.findLast((backup) => !isUnfinished(backup)),
+      hasShards,
+    ),
+  );
   const isDue = dueMs <= nowMs && !backups.some(isUnfinished);
   return {
     ...plan,
     create: isDue ? nameAt(schedule, dueMs) : null,
     status: { ...plan.status, nextScheduleTime: timestampOf(dueMs) },
   };
+}
+
+/** A schedule that can't keep its backups still takes them. @param last its newest finished Backup */
+function healthOf(
+  { metadata, spec }: ScheduledBackup,
+  last: Backup | undefined,
+  hasShards: boolean,
+): readonly [type: ConditionType, reason: string, message: string] {
+  if (last?.status?.phase === 'Failed') return ['Stalled', 'BackupFailed', `Backup ${last.metadata.name} failed.`];
+  if (spec.keep === true && hasShards)
+    return [
+      'Stalled',
+      'CannotKeep',
+      `${KEEP_NEEDS} ${spec.cluster} has several shards, so its backups expire like any other; export them instead.`,
+    ];
+  if (spec.keep === true && last?.spec.keep === true && last.status?.kept === undefined)
+    return ['Stalled', 'CannotKeep', `Backup ${last.metadata.name} is not kept. ${KEEP_NEEDS}`];
+  return ['Ready', 'Scheduled', `${metadata.name} creates Backups of ${spec.cluster}.`];
 }
 
 function nameAt({ metadata }: ScheduledBackup, dueMs: number): string {

@@ -3,7 +3,7 @@ import type { ArchiverReport, CheckRequest, StandingRequests } from '../../api/a
 import type { RestoreDrillStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
-import { CANNOT_CHECK } from '../plan/restore-in-place.ts';
+import { CANNOT_CHECK, replacedClusterIds } from '../plan/restore-in-place.ts';
 import { nextTimeMs } from './backups.ts';
 import { truncate } from './text.ts';
 
@@ -12,7 +12,12 @@ export const DRILL_RETRY_MS = 3_600_000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 
 /** They follow from the resource alone, so every call to the archiver repeats them, and either side can restart. */
-export function standingRequests({ spec, status = {} }: StorageCluster, nowMs: number): StandingRequests {
+export function standingRequests(cluster: StorageCluster, nowMs: number): StandingRequests {
+  const replacedClusters = replacedClusterIds(cluster);
+  return { ...checkRequests(cluster, nowMs), ...(replacedClusters.length > 0 && { replacedClusters }) };
+}
+
+function checkRequests({ spec, status = {} }: StorageCluster, nowMs: number): StandingRequests {
   const { restoreInPlace: restore, restoreDrill, backup } = status;
   if (restore && ['Checking', 'Frozen', 'Deleting'].includes(restore.state)) {
     const { finalBackupUid: uid, finalBackup: name = '' } = restore;

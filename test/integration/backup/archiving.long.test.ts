@@ -158,12 +158,12 @@ test('retention keeps the start of the window restorable, and a deleted backup i
   const timeMs = await round('base');
   await set(cluster, 'c');
   await round('new');
-  await archive.prune(timeline().folder, timeMs);
+  await archive.prune(timeline(), timeMs);
   await expect(restored(cluster, { backup: 'old' })).rejects.toThrow(
     /not found; check restoreFrom.backup \(the newest are .*base/,
   );
   expect([await keysAt(cluster, { backup: 'base' }), await keysAt(cluster, { timeMs })]).toEqual([['a'], ['a', 'b']]);
-  await archive.prune(timeline().folder, Infinity);
+  await archive.prune(timeline(), Infinity);
   const left = [...(await storeOf(cluster).list())].sort();
   expect([left.length, await keysAt(cluster)]).toEqual([2, ['a', 'b', 'c']]);
   await storeOf(cluster).remove(left[1]!);

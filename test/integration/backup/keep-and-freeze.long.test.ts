@@ -49,7 +49,7 @@ test('a kept backup outlasts the window with exactly its chunks, until it is rel
   await round();
   const prune = async (): Promise<readonly unknown[]> => {
     await archive.refresh();
-    await archive.prune(timeline().folder, Date.now() + 7 * 86_400_000);
+    await archive.prune(timeline(), Date.now() + 7 * 86_400_000);
     return [timeline().backups.map(({ requests }) => requests[0]?.name), archive.chunks.names().length];
   };
   expect(await prune()).toEqual([['empty', 'yearly', 'newest'], 1]);

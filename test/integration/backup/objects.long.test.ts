@@ -214,10 +214,10 @@ test('retention deletes exactly the chunks that no time in the window needs', as
   const timeMs = await round();
   for (const key of ['early', 'late']) await s3.ask(`DELETE /files/${key}`);
   await round('newest');
-  await archive.prune(timeline().folder, timeMs);
+  await archive.prune(timeline(), timeMs);
   expect(await objectsAt({ timeMs })).toEqual(['early', 'inline', 'large', 'late', 'replaced', 'waiting']);
   expect(await archivedChunks()).toHaveLength(7);
-  await archive.prune(timeline().folder, Infinity);
+  await archive.prune(timeline(), Infinity);
   expect([await objectsAt(), (await archivedChunks()).length]).toEqual([['inline', 'large', 'replaced', 'waiting'], 5]);
 });
 
@@ -249,7 +249,7 @@ test('the scrubber replaces damaged and missing chunks, and a new key replaces t
   const old = await fileInArchive('large');
   keys = ['second key', ...keys];
   await round('rotated');
-  await archive.prune(timeline().folder, Infinity);
+  await archive.prune(timeline(), Infinity);
   keys = ['second key'];
   expect([existsSync(old), (await archivedChunks()).length, await objectsAt({ backup: 'rotated' })]).toEqual([
     false,

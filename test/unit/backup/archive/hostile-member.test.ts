@@ -31,7 +31,7 @@ async function archiveWith(forged: Partial<Manifest>): Promise<Archive> {
 
 test('a backdated backup does not make the backups in the recovery window expire', async () => {
   const archive = await archiveWith({ timeMs: 1 });
-  await archive.prune(folderOf(cluster), 25);
+  await archive.prune(archive.timeline(folderOf(cluster)), 25);
   expect(archive.timeline(folderOf(cluster)).backups.map(({ id }) => id)).toEqual(['20-a', '30-a', '40-a']);
 });
 
@@ -41,7 +41,7 @@ test('a forged oldest backup that needs no chunks does not delete the chunks of 
   const bytes = await joinBlocks(sealBlocks(chunk, new ByteSource(Readable.from([Buffer.of(1)]))));
   await archive.chunks.write(folderOf(cluster), chunk, 'plain', bytes);
   await archive.writeUnused({ ...cluster, id: '40-a' }, archive.chunks.names());
-  await archive.prune(folderOf(cluster), 0);
+  await archive.prune(archive.timeline(folderOf(cluster)), 0);
   expect(archive.chunks.has(folderOf(cluster), chunk)).toBe(true);
 });
 

@@ -13,7 +13,7 @@ import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import { Verifier } from '../../../../src/backup/archive/verifier.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../../../src/base/ids.ts';
-import type { MemberId } from '../../../../src/base/ids.ts';
+import type { ClusterId, Generation, MemberId } from '../../../../src/base/ids.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import type { SlotClaim, SlotRange } from '../../../../src/base/slots.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
@@ -41,7 +41,8 @@ const log = pino({ enabled: false });
 
 export class Shard {
   readonly number: number;
-  readonly clusterId;
+  readonly clusterId: ClusterId;
+  readonly generation: Generation;
   readonly driver: Driver;
   readonly entries: NonNullable<LogPage['entries']>[number][] = [];
   /** The members no longer have the entries up to this index. */
@@ -50,9 +51,12 @@ export class Shard {
   readonly #cluster: ShardedArchive;
   readonly #skewMs: number;
 
-  constructor(cluster: ShardedArchive, number: number, skewMs: number) {
+  constructor(cluster: ShardedArchive, number: number, skewMs: number, predecessor?: Shard) {
     [this.#cluster, this.number, this.#skewMs] = [cluster, number, skewMs];
-    this.clusterId = parseClusterId(number === 0 ? CLUSTER_ID : `${CLUSTER_ID}.shard-${number}.${cluster.random.hex(4)}`)!;
+    this.clusterId =
+      predecessor?.clusterId ??
+      parseClusterId(number === 0 ? cluster.id : `${cluster.id}.shard-${number}.${cluster.random.hex(4)}`)!;
+    this.generation = { ...FIRST_GENERATION, number: (predecessor?.generation.number ?? 0) + 1 };
     const { state } = (this.driver = new Driver(stateAt(cluster.featureLevel)));
     const apply = state.apply.bind(state);
     state.apply = (index, payload, isAnswered) => {
@@ -90,8 +94,8 @@ export class Shard {
   startArchiver() {
     const { clock, random } = this.#cluster;
     const whole = this.#cluster.open();
-    const shard = this.number === 0 ? undefined : { number: this.number, clusterId: CLUSTER_ID, whole };
-    const archive = shard ? whole.shardsOf(CLUSTER_ID) : whole;
+    const shard = this.number === 0 ? undefined : { number: this.number, clusterId: this.#cluster.id, whole };
+    const archive = shard ? whole.shardsOf(this.#cluster.id) : whole;
     const parts = { archive, shard, members: [this.#client() as MemberClient], logIntervalMs: 0, clock, random, log };
     const shipper = new LogShipper(parts);
     return { parts, archive, shipper, verifier: new Verifier(parts, shipper) };
@@ -106,7 +110,7 @@ export class Shard {
   }
 
   #client(): Pick<MemberClient, 'log' | 'snapshot' | 'chunk' | 'keepGarbage'> {
-    const identity = { clusterId: this.clusterId, generation: FIRST_GENERATION };
+    const identity = { clusterId: this.clusterId, generation: this.generation };
     return {
       log: async (after) => ({
         ...identity,
@@ -136,6 +140,7 @@ export interface Restored {
 }
 
 export class ShardedArchive {
+  id: string = CLUSTER_ID;
   nowMs = 1_700_000_000_000;
   readonly files = new Map<string, Buffer>();
   readonly random = new SeededRandom(1);
@@ -179,6 +184,18 @@ export class ShardedArchive {
     this.#logs.push(shard.entries);
     await shard.archive();
     if (number > 0) this.#sendDirectory(this.shards);
+  }
+
+  /** The shard continues with its slots in a new generation, but without its keys and content. */
+  giveUp(number: number): void {
+    const lost = this.shard(number);
+    const shard = new Shard(this, number, 0, lost);
+    const { directory, owned } = lost.state.shard!;
+    const [token, epoch] = ['token', 1000];
+    shard.step({ type: 'directory', number, directory, claims: [] });
+    shard.step({ type: 'begin', source: number, slots: owned, epoch, token });
+    shard.step({ type: 'take-over', token, chunks: 0, timeMs: 0 });
+    this.shards = this.shards.map((each) => (each === lost ? shard : each));
   }
 
   async remove(number: number): Promise<void> {

@@ -323,7 +323,7 @@ test('a source stops counting at the take-over, also once that has expired in th
   for (const step of cluster.move(3, 0, PART_OF_BOTH)) if (step === 'sealed') break;
   for (let round = 0; round < 3; round += 1) await cluster.archive('sealed');
   const { archive } = cluster.shard(3).archiver;
-  await archive.prune(archive.timelines[0]!.folder, cluster.nowMs);
+  await archive.prune(archive.timelines[0]!, cluster.nowMs);
   await cluster.archive();
   await expectTrueWindow(cluster, [timeMs]);
 });

@@ -141,6 +141,7 @@ test.each([
   ['Completed', 'Completed', reporting({}), 'ours', HOUR_MS],
   ['Completed', 'Completed', reporting({ backups: [] }), 'a namesake', HOUR_MS],
   ['Completed', 'Expired', reporting({ backups: [] }), 'ours', HOUR_MS],
+  ['Completed', 'Expired', reporting({ backups: [], replacedClusters: ['ours'] }), 'its successor', HOUR_MS],
 ] as const)('a Backup that is %s becomes %s (case %#)', (before, after, answer, clusterId, laterMs) => {
   expect(backupStatusOf(backupOf('manual', before), clusterId, answer, NOW_MS + laterMs).phase).toBe(after);
 });
@@ -165,8 +166,25 @@ describe('a ScheduledBackup', () => {
       metadata: metadataOf('s'),
       spec: scheduledBackupSpecSchema.parse({ cluster: 'orders', schedule: '@hourly', ...changes }),
     };
-    return planSchedule(schedule, backups, null, NOW_MS + laterMs);
+    return planSchedule(schedule, backups, { obstacle: null, hasShards: 'hasShards' in changes }, NOW_MS + laterMs);
   }
+
+  test.each([
+    [{ keep: true, hasShards: true }, [], 'CannotKeep'],
+    [{ keep: true }, [undefined], 'CannotKeep'],
+    [{ keep: true }, [undefined, true], 'Scheduled'],
+    [{ keep: true }, [false], 'Scheduled'],
+    [{ hasShards: true }, [undefined], 'Scheduled'],
+  ])('with %j and Backups that are kept: %j has the reason %s, and still takes backups', (changes, kept, reason) => {
+    const backups = kept.map((each, at): Backup => {
+      const { metadata, spec, status } = backupOf(String(at), 'Completed', at);
+      return { metadata, spec: { ...spec, keep: true }, status: { ...status, kept: each } };
+    });
+    const { create, status } = planned(changes, HOUR_MS, ...backups);
+    const type = reason === 'Scheduled' ? 'Ready' : 'Stalled';
+    expect(status.conditions?.filter((each) => each.status === 'True')).toMatchObject([{ type, reason }]);
+    expect(create).not.toBeNull();
+  });
 
   test('is due at its time, in its time zone', () => {
     const nightly = { schedule: '0 3 * * *', timeZone: 'Europe/Berlin' };
