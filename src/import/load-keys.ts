@@ -1,8 +1,9 @@
-/** Writes the keys of a backup into a running cluster, as a Redis client. */
+/** Writes the keys, functions and scripts of a backup into a running cluster, as a Redis client. */
 import type { Clock } from '../base/clock.ts';
 import { pause } from '../base/timing.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import { recreate } from '../redis/recreate.ts';
+import type { Scripts } from '../store/scripts.ts';
 import type { KeyContent } from '../store/state-machine.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import { ConnectionLostError } from '../redis/client/connection.ts';
@@ -21,6 +22,20 @@ export interface LoadParts {
   readonly signal: AbortSignal;
   /** Called after each batch with the number of keys written so far. */
   readonly progress: (keys: number) => void;
+}
+
+/** Replaces libraries of the same name. Scripts that only EVAL has stored are left out, because a member may evict those at any time. */
+export async function loadScripts(scripts: Pick<Scripts, 'stored'>, parts: LoadParts): Promise<void> {
+  const writer = new BatchWriter(parts);
+  try {
+    for (const { kind, source } of scripts.stored()) {
+      const words = kind === 'library' ? ['FUNCTION', 'LOAD', 'REPLACE', source] : ['SCRIPT', 'LOAD', source];
+      if (kind !== 'evaluated')
+        await writer.repeat(async (connection) => problemOf(await connection.ask(words), 'a function or script'));
+    }
+  } finally {
+    writer.close();
+  }
 }
 
 /** Returns the number of keys written; keys that have expired since the backup are left out. */
@@ -45,6 +60,9 @@ export async function loadKeys(contents: Iterable<KeyContent>, parts: LoadParts)
   }
 }
 
+/** Null: all is written. Otherwise the reason why it must be written again. */
+type Attempt = (connection: RespConnection) => Promise<string | null>;
+
 class BatchWriter {
   readonly #parts: LoadParts;
   #connection: RespConnection | null = null;
@@ -56,14 +74,18 @@ class BatchWriter {
 
   async write(batch: readonly KeyContent[]): Promise<void> {
     if (batch.length === 0) return;
+    await this.repeat((connection) => writeKeys(connection, batch));
+    this.count += batch.length;
+    this.#parts.progress(this.count);
+  }
+
+  async repeat(attempt: Attempt): Promise<void> {
     for (let tries = 1; ; tries += 1) {
-      const problem = await this.#try(batch);
+      const problem = await this.#try(attempt);
       if (problem === null) break;
       if (tries === TRIES_MAX) throw new CommandError(EXIT_FAILED, `gave up after ${this.count} keys: ${problem}`);
       if (!(await pause(this.#parts.clock, RETRY_MS, this.#parts.signal))) throw new CommandError(EXIT_FAILED, 'interrupted');
     }
-    this.count += batch.length;
-    this.#parts.progress(this.count);
   }
 
   close(): void {
@@ -71,16 +93,10 @@ class BatchWriter {
     this.#connection = null;
   }
 
-  /** Null: all are written. Otherwise the reason why the batch must be written again. */
-  async #try(batch: readonly KeyContent[]): Promise<string | null> {
+  async #try(attempt: Attempt): Promise<string | null> {
     try {
       this.#connection ??= await this.#parts.open();
-      const connection = this.#connection;
-      // If a SELECT in the batch failed, the keys after it would replace those of another database.
-      const highest = problemOf(await connection.ask(['SELECT', String(Math.max(...batch.map(({ database }) => database)))]));
-      if (highest !== null) return highest;
-      const replies = await Promise.all([...wordsFor(batch)].map((words) => connection.ask(words)));
-      return replies.map(problemOf).find((problem) => problem !== null) ?? null;
+      return await attempt(this.#connection);
     } catch (error) {
       const isLost = error instanceof ConnectionLostError;
       // After the first batch, assume that an unreachable member is restarting.
@@ -90,6 +106,15 @@ class BatchWriter {
       return error.message;
     }
   }
+}
+
+async function writeKeys(connection: RespConnection, batch: readonly KeyContent[]): Promise<string | null> {
+  // If a SELECT in the batch failed, the keys after it would replace those of another database.
+  const highest = String(Math.max(...batch.map(({ database }) => database)));
+  const refusal = problemOf(await connection.ask(['SELECT', highest]), `database ${highest}`);
+  if (refusal !== null) return refusal;
+  const replies = await Promise.all([...wordsFor(batch)].map((words) => connection.ask(words)));
+  return replies.map((reply) => problemOf(reply, 'a key')).find((problem) => problem !== null) ?? null;
 }
 
 function* wordsFor(batch: readonly KeyContent[]): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -102,8 +127,8 @@ function* wordsFor(batch: readonly KeyContent[]): Generator<readonly (string | B
 }
 
 /** @throws CommandError if the command can't succeed later either, for example because the memory is full */
-function problemOf(reply: ReceivedReply): string | null {
+function problemOf(reply: ReceivedReply, subject: string): string | null {
   if (reply.type !== 'error') return null;
   if (/^(LOADING|UNKNOWNOUTCOME) /.test(reply.message)) return reply.message;
-  throw new CommandError(EXIT_FAILED, `the cluster rejected a key: ${reply.message}`);
+  throw new CommandError(EXIT_FAILED, `the cluster rejected ${subject}: ${reply.message}`);
 }

@@ -6,7 +6,11 @@ import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import type { RespConnection } from '../../redis/client/connection.ts';
-import { loadKeys } from '../../import/load-keys.ts';
+import { loadKeys, loadScripts } from '../../import/load-keys.ts';
+import type { LoadParts } from '../../import/load-keys.ts';
+import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
+import { librariesOfDump } from '../../redis/rdb/functions.ts';
+import type { Library } from '../../store/scripts.ts';
 import { connectAndAuthenticate } from '../../redis/client/server.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { passwordOf, podFor } from '../../inspect/connection-target.ts';
@@ -18,7 +22,7 @@ export function addRestoreCommand(program: CommandUnknownOpts, context: CommandC
     .description('restore a backup into an empty cluster')
     .argument('<CLUSTER>', 'name of the StorageCluster')
     .argument('<FILE>', 'file that `backup` created')
-    .option('--overwrite', 'accept a cluster with data; keys that are also in the backup are replaced')
+    .option('--overwrite', 'accept a cluster with data; keys and function libraries that are also in the backup are replaced')
     .option('--keys-only', 'accept a backup with etcd keys or S3 buckets, which this command does not restore')
     .addOption(NAMESPACE)
     .addOption(CONTEXT)
@@ -39,7 +43,7 @@ Example:
       if (!keysOnly && state.spaces.bytes > 0) {
         throw new CommandError(
           EXIT_FAILED,
-          `${basename(file)} also has data of the etcd or S3 API, but this command restores only Redis keys; ` +
+          `${basename(file)} also has data of the etcd or S3 API, but this command restores only Redis data; ` +
             'restore an archive with spec.restoreFrom, or add --keys-only',
         );
       }
@@ -52,25 +56,42 @@ Example:
           const server = { label: name, open: () => openMemberPort(access.server, stored, pod, 'client') };
           return connectAndAuthenticate(server, { password, protocol: 2 });
         };
-        if (!overwrite) await assertEmpty(name, await open());
-        const count = await loadKeys(state.contents(), {
+        const { scripts } = state.frozenKeys();
+        if (!overwrite) {
+          const connection = await open();
+          const found = await dataIn(connection, scripts.libraries).finally(() => connection.close());
+          if (found !== null)
+            throw new CommandError(EXIT_FAILED, `${name} ${found}; restore into a new cluster, or add --overwrite`);
+        }
+        const parts: LoadParts = {
           open,
           clock: context.clock ?? systemClock,
           signal: context.signal ?? new AbortController().signal,
           progress: (keys) => void context.stderr.write(`restored ${keys} of ${state.keys} keys\n`),
-        });
+        };
+        await loadScripts(scripts, parts);
+        const count = await loadKeys(state.contents(), parts);
         context.stdout.write(`restored ${count} keys from ${basename(file)} into ${name}\n`);
       });
     });
 }
 
-async function assertEmpty(name: string, connection: RespConnection): Promise<void> {
-  try {
-    const reply = await connection.ask(['DBSIZE']);
-    if (reply.type === 'integer' && Number(reply.value) === 0) return;
-    const found = reply.type === 'integer' ? `has ${reply.value} keys` : 'did not return its number of keys';
-    throw new CommandError(EXIT_FAILED, `${name} ${found}; restore into a new cluster, or add --overwrite`);
-  } finally {
-    connection.close();
+/** The first thing in the cluster that shows that it is in use; null if there is none. */
+async function dataIn(connection: RespConnection, libraries: readonly Library[]): Promise<string | null> {
+  // Unlike INFO, DBSIZE covers all shards, and is up to date on every member.
+  for (let database = 0; database < DATABASES_MAX; database += 1) {
+    const [selected, size] = await connection.askAll([['SELECT', String(database)], ['DBSIZE']]);
+    if (database >= DATABASES_MIN && selected?.type === 'error' && selected.message.startsWith('ERR ')) break;
+    if (selected?.type === 'error' || size?.type !== 'integer')
+      return `did not return its number of keys in database ${database}`;
+    if (size.value > 0n) return `has ${size.value} keys in database ${database}`;
   }
+  const dump = await connection.ask(['FUNCTION', 'DUMP']);
+  const sources = dump.type === 'bulk' ? librariesOfDump(dump.bytes, Infinity, Infinity) : null;
+  if (sources === null) return 'did not return its functions';
+  for (const { name } of libraries.filter(({ source }) => !sources.some((each) => each.equals(source)))) {
+    const found = await connection.ask(['FUNCTION', 'LIST', 'LIBRARYNAME', name]);
+    if (found.type !== 'array' || found.items.length > 0) return `has another function library named ${name}`;
+  }
+  return null;
 }

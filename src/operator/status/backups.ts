@@ -91,7 +91,7 @@ export function planSchedule(
   { obstacle, hasShards }: ScheduledCluster,
   nowMs: number,
 ): SchedulePlan {
-  const { metadata, spec, status: before = {} } = schedule;
+  const { spec, status: before = {} } = schedule;
   const backups = [...own].sort((left, right) => createdAtMs(left) - createdAtMs(right));
   const inPhase = (phase: BackupStatus['phase']): readonly Backup[] => backups.filter(({ status }) => status?.phase === phase);
   const newest = backups.at(-1);

@@ -50,7 +50,10 @@ let pausedMs = 0;
 const clock: Clock = {
   ...systemClock,
   monotonicMs: () => pausedMs,
-  schedule: (delayMs, run) => systemClock.schedule(0, () => void ((pausedMs += delayMs), run())),
+  schedule: (delayMs, run) => {
+    pausedMs += delayMs;
+    return systemClock.schedule(0, run);
+  },
 };
 
 async function storeWith(env: Variables, bucket = 'backups', secret?: () => string): Promise<S3Store> {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import type { V1PolicyRule } from '@kubernetes/client-node';
 import { load } from 'js-yaml';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
+import { downloadSnapshot } from '../../../src/backup/snapshot-file.ts';
 import type { Advice } from '../../../src/inspect/view/advice-text.ts';
 import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
 import type { StoredStorageCluster } from '../../../src/kubernetes/objects.ts';
@@ -337,6 +338,50 @@ describe('connect', () => {
     } finally {
       child.kill('SIGINT');
     }
+  });
+});
+
+describe('restore', () => {
+  const LIBRARY = "#!lua name=shop\nredis.register_function('answer', function() return 42 end)";
+  const ask = async (...words: readonly string[]): Promise<string> => (await run(['connect', 'orders', ...words])).out.trim();
+  const askIn = async (database: number, command: string): Promise<string | undefined> =>
+    (await run(['connect', 'orders'], {}, `SELECT ${database}\n${command}\n`)).out.trim().split('\n').at(-1);
+  const restore = (...flags: readonly string[]): Promise<Ran> =>
+    run(['restore', 'orders', join(cluster.folder, 'saved'), ...flags]);
+  const empty = async (): Promise<void> => {
+    for (const words of [['FLUSHALL'], ['FUNCTION', 'FLUSH'], ['SCRIPT', 'FLUSH']]) expect(await ask(...words)).toBe('OK');
+  };
+  let sha: string;
+
+  beforeAll(async () => {
+    await empty();
+    await askIn(3, 'SET key saved');
+    await ask('FUNCTION', 'LOAD', LIBRARY);
+    sha = await ask('SCRIPT', 'LOAD', 'return 7');
+    const addresses = cluster.members.map(({ httpPort }) => ({ host: '127.0.0.1', port: httpPort }));
+    await downloadSnapshot(addresses, TOKEN, join(cluster.folder, 'saved'), false, () => undefined);
+  });
+  beforeEach(empty);
+
+  test('brings back the keys of all databases, the functions and the loaded scripts', async () => {
+    expect((await restore()).code).toBe(0);
+    expect([await askIn(3, 'GET key'), await ask('FCALL', 'answer', '0'), await ask('EVALSHA', sha, '0')]).toEqual([
+      'saved',
+      '42',
+      '7',
+    ]);
+  });
+
+  test.each([3, 15])('changes nothing if database %d has a key, unless it may overwrite', async (database) => {
+    await askIn(database, 'SET key newer');
+    expect([(await restore()).code, await askIn(database, 'GET key'), await ask('FUNCTION', 'LIST')]).toEqual([1, 'newer', '']);
+    expect([(await restore('--overwrite')).code, await askIn(3, 'GET key')]).toEqual([0, 'saved']);
+  });
+
+  test('changes nothing if the cluster has another library of the same name, unless it may overwrite', async () => {
+    await ask('FUNCTION', 'LOAD', LIBRARY.replace('42', '43'));
+    expect([(await restore()).code, await ask('FCALL', 'answer', '0'), await askIn(3, 'DBSIZE')]).toEqual([1, '43', '0']);
+    expect([(await restore('--overwrite')).code, await ask('FCALL', 'answer', '0')]).toEqual([0, '42']);
   });
 });
 
