@@ -42,18 +42,25 @@ async function reconcileOne(world: BackupsWorld, cluster: StorageCluster, signal
   const { api, caches, deployments, events } = world;
   const { namespace, name, deletionTimestamp } = cluster.metadata;
   const members = caches.statefulSets.get(namespace, statefulSetName({ metadata: cluster.metadata }));
-  if (cluster.spec.paused || deletionTimestamp !== undefined || members === null || !owns(cluster, members)) return true;
+  if (cluster.spec.paused || deletionTimestamp !== undefined) return true;
+  // A restore in place deletes the archivers after their members (reconcile-restore.ts).
+  if (members === null ? cluster.status?.restoreInPlace?.state !== 'Deleting' : !owns(cluster, members)) return true;
   const key = { namespace, name: archiverName(name, shardNumber(cluster)) };
   const cached = deployments.get(namespace, key.name);
   // A StatefulSet is also missing while it is recreated, but then its pods remain.
   const isRemoved =
     caches.statefulSets.get(namespace, statefulSetName(cluster)) === null &&
     podsOf({ pods: caches.pods.ofCluster(namespace, name) }, cluster).length === 0;
-  if (cached === null && (isRemoved || archiverDeployment(cluster, members.spec.template, null) === null)) return true;
+  if (members === null && !isRemoved) return true;
+  if (cached === null && (isRemoved || members === null || archiverDeployment(cluster, members.spec.template, null) === null))
+    return true;
 
   const converge = converging(api, cluster, key, signal);
   try {
-    const wanted = isRemoved ? null : archiverDeployment(cluster, await provenTemplate(world, cluster, members, signal), cached);
+    const wanted =
+      isRemoved || members === null
+        ? null
+        : archiverDeployment(cluster, await provenTemplate(world, cluster, members, signal), cached);
     const policy = wanted !== null && wantsNetworkPolicy(cluster) ? archiverPolicy(cluster) : null;
     await converge(NETWORK_POLICIES, await api.find(NETWORK_POLICIES, key, { signal }), policy);
     // The cache lacks a Deployment that was just created, and those without our label.

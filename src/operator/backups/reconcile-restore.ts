@@ -3,7 +3,7 @@
  * From then on, the cluster is created like a new one with `spec.restoreFrom` (`parseStorageCluster`).
  */
 import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
-import { LABELS } from '../../api/storage-cluster.ts';
+import { LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
@@ -128,7 +128,12 @@ async function deleteMembers({ api }: ReconcileContext, cluster: StorageCluster,
     (await api.list(resource, namespace, { labelSelector: `${LABELS.cluster}=${name}`, signal })).items;
   const isOurs = (object: KubernetesObject): boolean => ownershipOf(cluster, object) === 'ours';
   const sets = (await list(STATEFUL_SETS)).filter(isOurs);
-  const pods = (await list(PODS)).filter(({ metadata }) => shardOfMember(name, metadata.name) !== null);
+  const allPods = await list(PODS);
+  const pods = allPods.filter(({ metadata }) => shardOfMember(name, metadata.name) !== null);
+  const archivers = allPods.filter(
+    ({ metadata }) =>
+      metadata.labels?.[LABELS.component] === LABEL_VALUES.componentArchiver && metadata.deletionTimestamp === undefined,
+  );
   const claims = (await list(CLAIMS)).filter((claim) => isClaimOf(cluster, claim));
   const shards = (await list(STORAGE_SHARDS)).filter(isOurs);
   // Read last: if another operator has continued meanwhile, the lists may have the new members.
@@ -152,6 +157,8 @@ async function deleteMembers({ api }: ReconcileContext, cluster: StorageCluster,
   };
   if (sets.length > 0) return remove(STATEFUL_SETS, sets);
   if (pods.length > 0) return remove(PODS, pods);
+  // An archiver that outlived its members would later report their absence as a failure of the new cluster.
+  if (archivers.length > 0) return remove(PODS, archivers);
   if (claims.length > 0)
     return remove(CLAIMS, claims, async ({ spec }) => {
       const volume = spec?.volumeName;

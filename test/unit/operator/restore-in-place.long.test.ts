@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport, CheckResult } from '../../../src/api/archiver-calls.ts';
+import { parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
 import { succeed } from '../../../src/base/result.ts';
 import type { KubernetesRequest, KubernetesTransport } from '../../../src/kubernetes/api.ts';
@@ -129,6 +130,41 @@ test('the cluster keeps its ID, Services and Secrets, and the same manifest rest
   scene.requestRestore({ ...manifest, time: '2026-01-02T00:00:00Z' });
   await scene.clock.advance(30_000);
   expect([scene.status.restoreInPlace?.state, scene.uids('pods')]).toEqual(['Completed', pods]);
+});
+
+test('no archiver outlives the old members, because it would report their absence as a failure of the new ones', async () => {
+  await created();
+  const archivers = (): readonly unknown[] =>
+    scene
+      .get(`${CORE}/pods`)
+      .items.flatMap(({ metadata }) => (metadata.name.includes('-archiver-') && !metadata.deletionTimestamp ? metadata.uid : []));
+  await scene.until('an archiver runs', () => archivers().length === 1);
+  const seen: (readonly unknown[])[] = [];
+  scene.api.store.onChange(({ object }) => {
+    if (field(object, 'status.restoreInPlace.state') === 'Restoring') seen.push(archivers());
+  });
+  scene.requestRestore();
+  await scene.untilState('Completed');
+  expect(seen[0]).toEqual([]);
+});
+
+test('the archiver learns the IDs that restores with shards have replaced, and never the current one', async () => {
+  await created({ replicas: 1 });
+  scene.check = { hasShards: true };
+  const replaced = (): readonly string[] | undefined => {
+    const cluster = parseStorageCluster(scene.get(ORDERS));
+    return cluster.ok ? standingRequests(cluster.value, 0).replacedClusters : [];
+  };
+  const ids: unknown[] = [];
+  expect(replaced()).toBeUndefined();
+  for (const generation of [2, 3]) {
+    ids.push(scene.status.clusterId);
+    scene.requestRestore();
+    await scene.until('the next generation', () => scene.status.generation?.number === generation);
+    await scene.untilState('Completed');
+    await scene.untilReason('Reconciling', 'Reconciled');
+    expect(replaced()).toEqual(ids);
+  }
 });
 
 describe('nothing is deleted, and writes work again', () => {
