@@ -1,6 +1,6 @@
 /** The parts of the spec that decide how the members can be reached, and by whom. */
 import * as z from 'zod';
-import { reservedKeyRule } from './pod-template.ts';
+import { reservedKeyRule } from './reserved-keys.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 
@@ -85,6 +85,10 @@ export const serviceField = field(
           .optional(),
         'The IP families of all Services of the cluster. Kubernetes allows no change of the first one.',
         { listType: 'atomic' },
+      ),
+      publishSentinel: field(
+        z.boolean().optional(),
+        'With NodePort or LoadBalancer: whether the Service has the port of Sentinel, which tells the addresses of the members without a password. By default it does not, unless it already has.',
       ),
       leader: exposureField('The Service <name>-leader. It inherits only the IP families.'),
     })

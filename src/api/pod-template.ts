@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { podExtensionFields, podExtensionRules } from './pod-extensions.ts';
 import { bytes, cpu } from './quantity-field.ts';
+import { reservedKeyRule } from './reserved-keys.ts';
 import { field } from './schema.ts';
 import type { ValidationRule } from './schema.ts';
 
@@ -17,12 +18,6 @@ export const DEFAULT_TERMINATION_GRACE_PERIOD_SECONDS = 30;
 const anyObject = () => z.record(z.string(), z.unknown());
 /** User and group ids from 1 to 2^31-1. 0 is root, which is not allowed. */
 const unixId = () => z.int().min(1).max(2_147_483_647);
-
-export const reservedKeyRule = (kind: string): ValidationRule => ({
-  rule: "self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))",
-  message: `${kind} under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its pods by them`,
-  reason: 'FieldValueForbidden',
-});
 
 const metadataSchema = z.object({
   labels: field(z.record(z.string(), z.string().max(63)).optional(), 'Additional labels of the pods.', {

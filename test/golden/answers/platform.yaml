@@ -222,17 +222,17 @@
       causes:
         - field: spec.inheritedMetadata.labels
           message: >-
-            Forbidden: keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and pod-template-hash
-            are reserved for the operator and for Kubernetes
+            Forbidden: keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+            those for users are allowed, such as app.kubernetes.io/version
           reason: FieldValueForbidden
       group: quorate.io
       kind: StorageCluster
       name: orders
     kind: Status
     message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.inheritedMetadata.labels: Forbidden: keys under quorate.io/,
-      kubernetes.io/ and their subdomains, controller-revision-hash and pod-template-hash are reserved for the operator and for
-      Kubernetes
+      StorageCluster.quorate.io "orders" is invalid: spec.inheritedMetadata.labels: Forbidden:
+      keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+      those for users are allowed, such as app.kubernetes.io/version
     metadata: {}
     reason: Invalid
     status: Failure

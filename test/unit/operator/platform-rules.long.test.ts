@@ -1,5 +1,6 @@
 /** The fields for a platform's rules, with the whole operator on the model of Kubernetes. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import { listAt, objectAt } from '../../../src/base/json.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import type { KubernetesTransport } from '../../../src/kubernetes/api.ts';
@@ -66,6 +67,30 @@ describe('spec.inheritedMetadata', () => {
     expect(podUids()).toEqual(uids);
     const set = model.get('/apis/apps/v1/namespaces/shop/statefulsets/orders-shard-0');
     expect([field(set, 'spec.template.metadata.labels.team'), field(set, 'status.updatedReplicas')]).toEqual([undefined, 3]);
+  });
+
+  test.each([
+    ['app.kubernetes.io/version', true, true],
+    ['kubernetes.io/description', true, true],
+    ['cluster-autoscaler.kubernetes.io/safe-to-evict', true, true],
+    ['app.kubernetes.io/name', false, false],
+    ['app.kubernetes.io/managed-by', false, false],
+    ['quorate.io/role', false, false],
+    ['pv.kubernetes.io/bind-completed', false, true],
+    ['controller-revision-hash', false, true],
+  ])('%s is allowed for all objects: %s, and for pods and Services: %s', (key, isInherited, isOwn) => {
+    create({});
+    const metadata = { labels: { [key]: 'a' }, annotations: { [key]: 'a' } };
+    const isAccepted = (spec: JsonObject): boolean => {
+      try {
+        return parseStorageCluster(model.merge(orders, { spec })).ok;
+      } catch (error) {
+        expect(String(error)).toContain('reserved');
+        return false;
+      }
+    };
+    const specs = [{ inheritedMetadata: metadata }, { podTemplate: { metadata } }, { service: metadata }];
+    expect(specs.map(isAccepted)).toEqual([isInherited, isOwn, isOwn]);
   });
 
   test('is on every object at its creation, and yields to the labels of a Service', async () => {
