@@ -235,6 +235,10 @@ export const storageClusterStatusSchema = field(
     slots: slotsField,
     sharding: shardingField,
     crossSlotWarning: crossSlotWarningField,
+    sentinelWarning: field(
+      z.string().max(1024).optional(),
+      'Present if Sentinel is enabled and spec.service.type is NodePort or LoadBalancer, until you set spec.service.publishSentinel.',
+    ),
     placementWarning: field(
       z.string().max(1024).optional(),
       'Present if so many members share a node or a zone that its failure would make the cluster unavailable.',

@@ -60,6 +60,7 @@ export const CLUSTER_WIDE_STATUS = {
   users: true,
   sharding: true,
   crossSlotWarning: true,
+  sentinelWarning: true,
   autoscale: true,
   founding: true,
   keptVolumes: true,

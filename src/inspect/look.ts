@@ -205,8 +205,9 @@ class TolerantReads {
   }
 
   /** Omits objects that could not be read, so that they do not count as missing. */
-  seenOf({ children, secrets }: ObservedChildren): ObservedChildren {
+  seenOf({ children, secrets, keepsSentinel }: ObservedChildren): ObservedChildren {
     return {
+      keepsSentinel,
       children: children.filter(({ kind, name }) => !this.#denied.has(`${kind}/${name}`)),
       secrets: secrets.filter(({ name }) => !this.#denied.has(`Secret/${name}`)),
     };

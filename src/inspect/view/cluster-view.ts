@@ -214,5 +214,6 @@ function notesOn(
     );
   }
   if (changePending) notes.push('the operator has not processed the latest change of the spec yet');
+  if (!isStale && status.sentinelWarning !== undefined) notes.push(status.sentinelWarning);
   return notes;
 }

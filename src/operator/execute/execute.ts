@@ -15,7 +15,7 @@ import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
 import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
-import { claimTemplateOf, inheritsOtherMetadata, resourceOfChild } from '../observe/children.ts';
+import { claimTemplateOf, inheritsOtherMetadata, keepsSentinelPort, resourceOfChild } from '../observe/children.ts';
 import { updateRevisionOf } from '../observe/objects.ts';
 import type { Step } from '../plan/step.ts';
 import { renderedChildren } from '../render/children.ts';
@@ -279,7 +279,8 @@ class Execution {
         return;
       }
       case 'apply-child': {
-        const wanted = renderedChildren(cluster).find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
+        const children = renderedChildren(cluster, await keepsSentinelPort(api, cluster, this.#signal));
+        const wanted = children.find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
         const object = present(wanted, 'only children that are rendered are applied');
         memory.applied(await applyChild(api, object, this.#signal));
         return;

@@ -2,7 +2,7 @@
  * Checks whether the child objects match their desired state. They are read by name if their desired state changed, if a watch
  * reports a change, while one of them differs, and at intervals, since the operator may not list or watch Secrets.
  */
-import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
+import { API_VERSION, KIND, LABELS, LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
 import type { KubernetesObject, PodTemplateSpec, Secret, StatefulSet } from '../../kubernetes/objects.ts';
@@ -18,6 +18,7 @@ import { APPLIED_ANNOTATION, CLAIM_TEMPLATE, SECRET_KEYS, secretName } from '../
 import type { SecretPurpose } from '../render/names.ts';
 import { CONTAINER, podTemplate, secretPurposes } from '../render/pod-template.ts';
 import { ownersOfSecret } from '../render/secrets.ts';
+import { isSentinelUndecided } from '../render/services.ts';
 import type { RenderSettings } from '../render/settings.ts';
 import { statefulSet as renderStatefulSet } from '../render/stateful-set.ts';
 import type { StoredClaimTemplate } from '../render/stateful-set.ts';
@@ -40,6 +41,7 @@ const USER_SECRETS_CLUSTERS_MAX = 10_000;
 export interface ObservedChildren {
   readonly children: readonly ChildObservation[];
   readonly secrets: readonly SecretObservation[];
+  readonly keepsSentinel: boolean;
 }
 
 /** The API calls that observing children needs. */
@@ -147,17 +149,26 @@ export async function observeChildren(
   const versions = desired.map(
     ({ kind, metadata }) => world.watchedChildren?.get(kind)?.get(metadata.namespace, metadata.name)?.metadata.resourceVersion,
   );
-  const hash = hashOf([desired, versions, purposes, cluster.spec.storage.retention.whenDeleted]);
+  const hash = hashOf([desired, versions, purposes, isSentinelUndecided(cluster), cluster.spec.storage.retention.whenDeleted]);
   const last = memory.last(groupUidOf(cluster), hash, clock.monotonicMs());
   if (last !== null) return last;
+  const keepsSentinel = await keepsSentinelPort(api, cluster, signal);
   const [children, unwanted, secrets] = await Promise.all([
-    Promise.all(desired.map((object) => observeChild(world, cluster, object, signal))),
+    Promise.all(renderedChildren(cluster, keepsSentinel).map((object) => observeChild(world, cluster, object, signal))),
     Promise.all(unwantedChildren(cluster).map((child) => observeUnwanted(api, cluster, child, signal))),
     Promise.all(purposes.map((purpose) => observeSecret(api, cluster, purpose, signal))),
   ]);
-  const found = { children: [...children, ...unwanted.flat()], secrets };
+  const found = { children: [...children, ...unwanted.flat()], secrets, keepsSentinel };
   memory.keep(groupUidOf(cluster), hash, clock.monotonicMs(), found);
   return found;
+}
+
+/** Release 0.3.0 published Sentinel's port without being asked. Such a Service keeps it until the user decides, or changes its type. */
+export async function keepsSentinelPort(api: LookupApi, cluster: StorageCluster, signal: AbortSignal): Promise<boolean> {
+  if (cluster.shard !== undefined || !isSentinelUndecided(cluster)) return false;
+  const { namespace, name } = cluster.metadata;
+  const { spec } = (await api.find(SERVICES, { namespace, name }, { signal })) ?? {};
+  return spec?.type === cluster.spec.service?.type && spec?.ports?.some(({ port }) => port === PORTS.sentinel) === true;
 }
 
 async function observeChild(

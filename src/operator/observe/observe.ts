@@ -103,7 +103,7 @@ export async function observeDeletedClaims(
   const deleted = { ...objects, claims };
   const noAnswers: NodeAnswers = { nodes: new Map(), leader: null };
   const surroundings = await surroundingsOf(world, deleted, cluster, noAnswers, signal);
-  const seen = { children: [], secrets: [], surroundings, podCreationFailure: null };
+  const seen = { children: [], secrets: [], keepsSentinel: false, surroundings, podCreationFailure: null };
   return { observation: observationOf(world, deleted, cluster, seen, noAnswers), token: null, ca: null, pods: new Map() };
 }
 
@@ -137,7 +137,7 @@ export function observationOf(
   { settings, memory }: Pick<ReconcileContext, 'settings' | 'memory'>,
   objects: ClusterObjects,
   cluster: StorageCluster,
-  { children, secrets, surroundings, podCreationFailure }: SeenChildren,
+  { children, secrets, keepsSentinel, surroundings, podCreationFailure }: SeenChildren,
   answers: NodeAnswers,
 ): Observation {
   const ownSettings = settingsOfCluster(settings, cluster, objects.statefulSet, podsOf(objects, cluster));
@@ -146,6 +146,7 @@ export function observationOf(
     statefulSet: observeStatefulSet(objects.statefulSet, cluster, ownSettings, memory),
     children,
     secrets,
+    keepsSentinel,
     members: membersOf(objects, cluster, answers, surroundings),
     podCreationFailure,
     leader: answers.leader,

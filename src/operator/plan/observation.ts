@@ -16,6 +16,8 @@ export interface Observation {
   readonly cluster: StorageCluster;
   readonly statefulSet: StatefulSetObservation | null;
   readonly children: readonly ChildObservation[];
+  /** The main Service publishes Sentinel's port, although the spec doesn't ask for that. */
+  readonly keepsSentinel?: boolean;
   readonly secrets: readonly SecretObservation[];
   /** Absent if its Secrets were not read. */
   readonly tls?: TlsObservation | undefined;

@@ -9,7 +9,7 @@ import { membersServiceName, selectorLabels, shardNumber, statefulSetName } from
 import type { ShardName } from './names.ts';
 
 /** In the order of creation: objects that pods need to start come first. */
-export function renderedChildren(cluster: StorageCluster): readonly RenderedObject[] {
+export function renderedChildren(cluster: StorageCluster, keepsSentinel = false): readonly RenderedObject[] {
   const budgets = needsDisruptionBudget(cluster) ? [disruptionBudget(cluster)] : [];
   // All shards share the other children.
   if (cluster.shard !== undefined) return budgets;
@@ -17,7 +17,7 @@ export function renderedChildren(cluster: StorageCluster): readonly RenderedObje
     ...certificates(cluster),
     membersService(cluster),
     ...(wantsNetworkPolicy(cluster) ? [networkPolicy(cluster)] : []),
-    clientService(cluster),
+    clientService(cluster, keepsSentinel),
     leaderService(cluster),
     ...budgets,
   ];

@@ -25,15 +25,26 @@ export function portNumberOf(name: string | undefined): number | undefined {
   return Object.entries(PORTS).find(([known]) => known === name)?.[1];
 }
 
-export function clientService(cluster: StorageCluster): RenderedObject {
-  const { name } = cluster.metadata;
-  const ports = [clientPort, clusterPort, ...interfacePorts(cluster)] as const;
-  return exposedService(cluster, name, memberLabels(name), ports, cluster.spec.service);
+/** Whether the main Service would publish Sentinel's port, which needs no password, and the user hasn't said whether it may. */
+export function isSentinelUndecided({ spec }: StorageCluster): boolean {
+  return sentinelPortsOf(spec).length > 0 && isExternal(spec.service) && spec.service?.publishSentinel === undefined;
 }
 
-function interfacePorts({ spec }: StorageCluster, isHeadless = false): readonly JsonObject[] {
+function isExternal(exposure: Exposure | undefined): boolean {
+  return (exposure?.type ?? 'ClusterIP') !== 'ClusterIP';
+}
+
+/** @param keepsSentinel the stored Service already publishes that port, and applications may depend on it */
+export function clientService(cluster: StorageCluster, keepsSentinel = false): RenderedObject {
+  const [{ name }, { spec }] = [cluster.metadata, cluster];
+  const mayHaveSentinel = !isExternal(spec.service) || (spec.service?.publishSentinel ?? keepsSentinel);
   // Clients reach the port for replicas at the addresses of single members.
-  const names = [...interfacesOf(spec), ...sentinelPortsOf(spec).filter((name) => isHeadless || name === 'sentinel')];
+  const sentinel = sentinelPortsOf(spec).filter((port) => mayHaveSentinel && port === 'sentinel');
+  const ports = [clientPort, clusterPort, ...namedPorts([...interfacesOf(spec), ...sentinel])] as const;
+  return exposedService(cluster, name, memberLabels(name), ports, spec.service);
+}
+
+function namedPorts(names: readonly (keyof typeof PORTS)[]): readonly JsonObject[] {
   return names.map((name) => ({ name, port: PORTS[name], targetPort: name, protocol: 'TCP' }));
 }
 
@@ -72,7 +83,13 @@ export function membersService(cluster: StorageCluster): RenderedObject {
       publishNotReadyAddresses: true,
       ...familiesOf(cluster),
       selector: memberLabels(name),
-      ports: [peerPort, httpPort, clientPort, clusterPort, ...interfacePorts(cluster, true)],
+      ports: [
+        peerPort,
+        httpPort,
+        clientPort,
+        clusterPort,
+        ...namedPorts([...interfacesOf(cluster.spec), ...sentinelPortsOf(cluster.spec)]),
+      ],
     },
   );
 }

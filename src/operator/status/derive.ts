@@ -21,7 +21,7 @@ import { statusPatch } from './difference.ts';
 import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
-import { placementWarningOf, crossSlotWarningOf } from './warnings.ts';
+import { placementWarningOf, crossSlotWarningOf, sentinelWarningOf } from './warnings.ts';
 import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
@@ -64,6 +64,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...(confirmations.length === 0 ? {} : { confirmations }),
     ...crossSlotWarningOf(observation),
     ...placementWarningOf(facts),
+    ...sentinelWarningOf(observation),
     blockedBy,
     conditions,
     phase: phaseOf(conditions),

@@ -1,9 +1,12 @@
 /** Warnings about a cluster that works now, but is at risk. */
+import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { quorumOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import { memberNamed, answerOf, membersOfAllShards } from '../plan/observation.ts';
 import type { Observation } from '../plan/observation.ts';
+import { memberName, membersServiceName } from '../render/names.ts';
+import { isSentinelUndecided } from '../render/services.ts';
 
 /** Warns if the failure of one node or zone would cost the quorum. The scheduler only prefers to spread the members. */
 export function placementWarningOf({
@@ -24,6 +27,20 @@ export function placementWarningOf({
   const isSettled = nodes.length === cluster.spec.replicas && voters.length === nodes.length;
   const placementWarning = isSettled ? (crowded('node', nodes) ?? crowded('zone', zones)) : cluster.status?.placementWarning;
   return placementWarning === undefined ? {} : { placementWarning };
+}
+
+/** Either way, the user should know: the port is open to everyone, or applications can't find it at the usual address. */
+export function sentinelWarningOf({ cluster, keepsSentinel }: Observation): Pick<StorageClusterStatus, 'sentinelWarning'> {
+  if (cluster.shard !== undefined || !isSentinelUndecided(cluster)) return {};
+  const { name } = cluster.metadata;
+  const state =
+    keepsSentinel === true
+      ? `The Service ${name} publishes port ${PORTS.sentinel} of Sentinel outside Kubernetes, and that port needs no password.`
+      : `The Service ${name} lacks port ${PORTS.sentinel} of Sentinel, because it would publish it without a password.`;
+  const address = `${memberName(cluster, 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
+  return {
+    sentinelWarning: `${state} Give applications the addresses of the members, such as ${address}, and set spec.service.publishSentinel to false. To publish the port, set it to true.`,
+  };
 }
 
 /** Without a count, which would change the status with every command (S20). */

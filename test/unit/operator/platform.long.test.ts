@@ -60,6 +60,39 @@ test('the operator never fights with Git or with other controllers over a field'
 });
 
 describe('spec.service and spec.networkPolicy', () => {
+  describe("Sentinel's port", () => {
+    const deploy = (service: StorageClusterSpecInput['service']) =>
+      model.deploy({ replicas: 1, interfaces: { sentinel: { enabled: true } }, ...(service && { service }) });
+    const state = () => [
+      JSON.stringify(model.get(SERVICE).spec).includes('"port":26379'),
+      /publishes|lacks/.exec(model.status.sentinelWarning ?? '')?.[0],
+    ];
+
+    test.each(['LoadBalancer', 'NodePort'] as const)('is on a %s only on request', async (type) => {
+      model.run('operator');
+      await deploy(undefined);
+      expect(state()).toEqual([true, undefined]);
+      await deploy({ type });
+      expect(state()).toEqual([false, 'lacks']);
+      await deploy({ type, publishSentinel: true });
+      expect(state()).toEqual([true, undefined]);
+      await deploy({ type, publishSentinel: false });
+      expect(state()).toEqual([false, undefined]);
+    });
+
+    test('stays on a Service that already publishes it, with a warning, until its type changes', async () => {
+      const first = model.run('first');
+      await deploy({ type: 'NodePort', publishSentinel: true });
+      const pods = ofPods('metadata.uid');
+      await first.stop();
+      model.run('second');
+      await deploy({ type: 'NodePort', annotations: { applied: 'again' } });
+      expect([...state(), ofPods('metadata.uid')]).toEqual([true, 'publishes', pods]);
+      await deploy({ type: 'LoadBalancer' });
+      expect(state()).toEqual([false, 'lacks']);
+    });
+  });
+
   test('settings reach the objects and leave them again, without a restart', async () => {
     model.run('operator');
     await model.deploy({ replicas: 1 });
