@@ -511,10 +511,12 @@ spec:
                         type: string
                         maxLength: 63
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                           message: >-
-                            labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its pods by
-                            them
+                            labels under quorate.io/, and name, instance, component, part-of, managed-by under app.kubernetes.io/,
+                            are reserved for the operator, which finds its pods by them
                           reason: FieldValueForbidden
                     annotations:
                       description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -523,10 +525,12 @@ spec:
                       additionalProperties:
                         type: string
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                           message: >-
-                            annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                            pods by them
+                            annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                            app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                           reason: FieldValueForbidden
                     nodePort:
                       description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -587,6 +591,11 @@ spec:
                           - IPv4
                           - IPv6
                       x-kubernetes-list-type: atomic
+                    publishSentinel:
+                      description: >-
+                        With NodePort or LoadBalancer: whether the Service has the port of Sentinel, which tells the addresses of
+                        the members without a password. By default it does not, unless it already has.
+                      type: boolean
                     leader:
                       description: The Service <name>-leader. It inherits only the IP families.
                       type: object
@@ -606,10 +615,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -618,10 +629,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         nodePort:
                           description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -1548,10 +1561,13 @@ spec:
                             example.com/
                         - rule: >-
                             self.all(key,
-                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)')
+                            && (!key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)')
+                            ||
+                            key.matches('^((app|cluster-autoscaler)[.]kubernetes[.]io/|kubernetes[.]io/(description|change-cause)$)')))
                           message: >-
-                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
-                            pod-template-hash are reserved for the operator and for Kubernetes
+                            keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+                            those for users are allowed, such as app.kubernetes.io/version
                           reason: FieldValueForbidden
                     annotations:
                       description: Annotations of all objects.
@@ -1569,10 +1585,13 @@ spec:
                             example.com/
                         - rule: >-
                             self.all(key,
-                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)')
+                            && (!key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)')
+                            ||
+                            key.matches('^((app|cluster-autoscaler)[.]kubernetes[.]io/|kubernetes[.]io/(description|change-cause)$)')))
                           message: >-
-                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
-                            pod-template-hash are reserved for the operator and for Kubernetes
+                            keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+                            those for users are allowed, such as app.kubernetes.io/version
                           reason: FieldValueForbidden
                 sites:
                   description: Makes this cluster the primary or the standby of a cluster in another site. A change restarts no member.
@@ -1755,10 +1774,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -1767,10 +1788,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         nodePort:
                           description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -1849,10 +1872,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Additional annotations of the pods.
@@ -1861,10 +1886,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                     spec:
                       description: The part of the pod's spec that you can change.
@@ -3058,6 +3085,14 @@ spec:
                           - newClusterId
                           - clusterId
                       x-kubernetes-list-type: atomic
+                    lost:
+                      description: The shards whose members all have new, empty volumes.
+                      type: array
+                      maxItems: 1000
+                      items:
+                        type: integer
+                        minimum: 0
+                      x-kubernetes-list-type: atomic
                     disrupted:
                       description: The shards that may restart or remove healthy members now. The others wait (spec.disruptionsMax).
                       type: array
@@ -3072,6 +3107,12 @@ spec:
                   description: >-
                     Present if a running member has received commands with keys in different slots. Such commands fail if there is
                     more than one shard.
+                  type: string
+                  maxLength: 1024
+                sentinelWarning:
+                  description: >-
+                    Present if Sentinel is enabled and spec.service.type is NodePort or LoadBalancer, until you set
+                    spec.service.publishSentinel.
                   type: string
                   maxLength: 1024
                 placementWarning:

@@ -38,6 +38,7 @@ export const ADMIN_PATHS = {
   directory: '/admin/directory',
   moveSlots: '/admin/move-slots',
   cancelMove: '/admin/cancel-move',
+  assignSlots: '/admin/assign-slots',
   /** Described in site-calls.ts. */
   site: '/admin/site',
   stop: '/admin/stop',

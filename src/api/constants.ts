@@ -57,6 +57,8 @@ export const ANNOTATIONS = {
    * `=give-up`.
    */
   lostShards: 'quorate.io/lost-shards',
+  /** On a StorageCluster: the ID that the gate SlotOwner shows. Shard 0 then takes the slots that have no owner, without their keys. */
+  assignSlots: 'quorate.io/assign-slots',
   /**
    * On a pod: `hands-off` or `no-leadership`. On a StorageCluster: members separated by commas, each as `<name>` (hands-off) or
    * `<name>=<mode>`.

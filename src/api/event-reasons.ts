@@ -42,6 +42,7 @@ export const EVENT_REASONS = [
   'GiveUpShard',
   'MoveSlots',
   'CancelMove',
+  'AssignSlots',
   'CrossSlotCommands',
   // Objects.
   'ChunksLackCopies',

@@ -71,6 +71,9 @@ const shardingSchema = z.object({
   restores: field(z.array(shardRestoreSchema).max(SHARDS_MAX).optional(), 'The shards that are being restored from an archive.', {
     listType: 'atomic',
   }),
+  lost: field(z.array(count()).max(SHARDS_MAX).optional(), 'The shards whose members all have new, empty volumes.', {
+    listType: 'atomic',
+  }),
   disrupted: field(
     z.array(count()).max(DISRUPTIONS_MAX).optional(),
     'The shards that may restart or remove healthy members now. The others wait (spec.disruptionsMax).',

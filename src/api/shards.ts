@@ -27,6 +27,8 @@ export const shardReport = z.object({
   directory: printableText.nullable(),
   /** The slots that the shard owns. */
   owned: listOf(range.extend({ epoch })),
+  /** Of all claims that it knows, including those of other shards. Absent before release 0.4.0. */
+  highestEpoch: epoch.optional(),
   /** The same slots in parts of similar weight. A slot with a large share of the bytes or writes is a part of its own. */
   load: listOf(range.extend({ bytes: count, writesPerSecond: count })),
   /** The slots that are moving to another shard. They count as owned until the other shard has taken them over. */
@@ -71,6 +73,13 @@ export type MoveSlotsRequest = DeepReadonly<z.output<typeof moveSlotsRequest>>;
 /** Sent to the same leader: keeps the slots, unless the target has already taken them over. */
 export const cancelMoveRequest = z.object({ target: shardNumber });
 export type CancelMoveRequest = DeepReadonly<z.output<typeof cancelMoveRequest>>;
+
+/** Sent to the leader of a shard: it takes slots that no shard owns, without keys. `epoch` must be above all earlier claims to them. */
+export const assignSlotsRequest = z.object({
+  slots: listOf(range).refine(({ length }) => length > 0, 'must not be empty'),
+  epoch,
+});
+export type AssignSlotsRequest = DeepReadonly<z.output<typeof assignSlotsRequest>>;
 
 /** What all new shards of a restored cluster must agree on. */
 export interface RestorePoint {

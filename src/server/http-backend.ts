@@ -21,9 +21,10 @@ import type {
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
-import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import type { Completeness, SiteRequest } from '../api/site-calls.ts';
+import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import type { StateMachine } from '../store/state-machine.ts';
+import { assignSlots } from '../member/shards/assign-slots.ts';
 import type { ShardStep } from '../store/shard/steps.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
@@ -197,11 +198,19 @@ export class NodeHttpBackend implements HttpBackend {
     });
   }
 
+  async assignSlots(request: AssignSlotsRequest): Promise<AdminOutcome> {
+    return this.#changeShard((shards) => assignSlots(shards, request));
+  }
+
   async #shardStep(stepFor: (shards: ShardPart) => ShardStep): Promise<AdminOutcome> {
+    return this.#changeShard((shards) => shards.commitStep(stepFor(shards)));
+  }
+
+  async #changeShard(change: (shards: ShardPart) => ReturnType<ShardPart['commitStep']>): Promise<AdminOutcome> {
     const rejection: { message?: string } = {};
     const outcome = await this.#ask(
       async ({ shards }) => {
-        const result = shards.isLeader ? await shards.commitStep(stepFor(shards)) : null;
+        const result = shards.isLeader ? await change(shards) : null;
         if (result?.type !== 'replied') return refuse(result?.type === 'unknown' ? 'unknown' : 'not-leader');
         if (result.reply.type !== 'error') return succeed(null);
         rejection.message = result.reply.message;

@@ -51,8 +51,8 @@ import type {
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeMember, NodeStatus } from '../api/node-status.ts';
-import { cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../api/shards.ts';
-import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import { assignSlotsRequest, cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../api/shards.ts';
+import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import { PAGE_BODY_BYTES_MAX, siteRequest } from '../api/site-calls.ts';
 import type { SiteRequest } from '../api/site-calls.ts';
 import { errorMessage } from '../base/error-message.ts';
@@ -98,6 +98,7 @@ export interface HttpBackend {
   raiseFeatureLevel(request: RaiseFeatureLevelRequest): Promise<AdminOutcome>;
   storeDirectory(request: DirectoryRequest): Promise<AdminOutcome>;
   moveSlots(request: MoveSlotsRequest): Promise<AdminOutcome>;
+  assignSlots(request: AssignSlotsRequest): Promise<AdminOutcome>;
   cancelMove(request: CancelMoveRequest): Promise<AdminOutcome>;
   podDeleted(request: PodDeletedRequest): Promise<AdminOutcome>;
   folder(): Promise<AdminOutcome>;
@@ -243,6 +244,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.directory, directoryRequest, (body) => backend.storeDirectory(body));
   call(ADMIN_PATHS.moveSlots, moveSlotsRequest, (body) => backend.moveSlots(body));
   call(ADMIN_PATHS.cancelMove, cancelMoveRequest, (body) => backend.cancelMove(body));
+  call(ADMIN_PATHS.assignSlots, assignSlotsRequest, (body) => backend.assignSlots(body));
   call(ADMIN_PATHS.podGone, podDeletedRequest, (body) => backend.podDeleted(body));
   call(ADMIN_PATHS.recover, recoverRequest, (body) => backend.recover(body));
   call(ADMIN_PATHS.log, logRequest, (body) => backend.log(body));

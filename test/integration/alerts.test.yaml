@@ -25,6 +25,20 @@ tests:
               summary: The archive of shop/orders has a new gap
               runbook_url: http://localhost:8642/runbooks#quoratearchivegap
       - { eval_time: 155m, alertname: QuorateArchiveGap }
+  - name: a shard is lost, and then replaced
+    interval: 1m
+    input_series:
+      - { series: 'quorate_operator_shards_lost{namespace="shop",cluster="orders"}', values: 0x9 1x9 0x10 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: QuorateShardLost }
+      - eval_time: 15m
+        alertname: QuorateShardLost
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: A shard of shop/orders has lost all its volumes
+              runbook_url: http://localhost:8642/runbooks#quorateshardlost
+      - { eval_time: 25m, alertname: QuorateShardLost }
   - name: a standby loses its primary, and later there are two primaries
     interval: 1m
     input_series:

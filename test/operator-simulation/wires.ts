@@ -320,6 +320,8 @@ function deliver(backend: NodeHttpBackend, { type, request }: MemberCall): Promi
       return backend.storeDirectory(request);
     case 'move-slots':
       return backend.moveSlots(request);
+    case 'assign-slots':
+      return backend.assignSlots(request);
     case 'cancel-move':
       return backend.cancelMove(request);
   }

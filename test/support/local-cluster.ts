@@ -72,6 +72,8 @@ export interface LocalClusterOptions {
   readonly stopDelayMs?: number;
   /** The lines of a users file. */
   readonly users?: string;
+  /** By shard; the highest that its members support by default. */
+  readonly featureLevels?: readonly number[];
   /** If false, clients need no password. */
   readonly hasPassword?: boolean;
   /** The host under which members reach each other, and which they announce to cluster clients. The default is 127.0.0.1. */
@@ -212,7 +214,13 @@ export class LocalCluster {
       const members = own.map(({ memberId, name }) => ({ id: memberId, name }));
       const { clusterId: first = 'local-test' } = this.#options;
       const clusterId = member.shard === 0 ? first : `${first}-${member.shard}`;
-      const body = { clusterId, generation: { number: 1, id: '0'.repeat(16) }, epoch: 1, members };
+      const body = {
+        clusterId,
+        generation: { number: 1, id: '0'.repeat(16) },
+        epoch: 1,
+        members,
+        featureLevel: this.#options.featureLevels?.[member.shard],
+      };
       const answer = await this.admin(member, ADMIN_PATHS.bootstrap, body);
       assert(answer.status === 200, `bootstrap of ${member.name}: ${JSON.stringify(answer.body)}`);
     }

@@ -5,7 +5,12 @@ import { planShards } from '../../src/operator/plan/slot-moves.ts';
 import type { ShardObservation, ShardPlan } from '../../src/operator/plan/slot-moves.ts';
 import type { LocalCluster, LocalMember } from './local-cluster.ts';
 
-const PATHS = { directory: ADMIN_PATHS.directory, 'move-slots': ADMIN_PATHS.moveSlots, 'cancel-move': ADMIN_PATHS.cancelMove };
+const PATHS = {
+  directory: ADMIN_PATHS.directory,
+  'move-slots': ADMIN_PATHS.moveSlots,
+  'cancel-move': ADMIN_PATHS.cancelMove,
+  'assign-slots': ADMIN_PATHS.assignSlots,
+};
 
 export interface LocalShard extends ShardObservation {
   readonly leader: LocalMember | null;
@@ -16,8 +21,8 @@ export async function observeShards(cluster: LocalCluster): Promise<readonly Loc
   return [...new Set(cluster.members.map(({ shard }) => shard))].map((number) => {
     const at = cluster.members.findIndex(({ shard }, index) => shard === number && statuses[index]?.confirmed);
     const members = cluster.members.filter(({ shard }) => shard === number).map(({ name }) => name);
-    const { shard: report = null, dataBytesMax = 0 } = statuses[at] ?? {};
-    return { number, members, report, dataBytesMax, isSettled: true, leader: cluster.members[at] ?? null };
+    const { shard: report = null, dataBytesMax = 0, featureLevel = 1 } = statuses[at] ?? {};
+    return { number, members, report, dataBytesMax, featureLevel, isSettled: true, leader: cluster.members[at] ?? null };
   });
 }
 

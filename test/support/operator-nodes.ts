@@ -356,6 +356,7 @@ export class FakeNodes {
             return call('empty shard on', host, () => 'not-restorable');
           case 'directory':
           case 'move-slots':
+          case 'assign-slots':
           case 'cancel-move':
             return call(`${made.type} to`, host, ({ disk, name }) => {
               const group = this.groupOf(disk);

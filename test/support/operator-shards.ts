@@ -41,6 +41,7 @@ export class FakeShards {
       number,
       directory: directory?.id ?? null,
       owned,
+      highestEpoch: this.#epoch,
       load,
       outgoing: outgoing && { ...outgoing, problem: this.problem },
     };
@@ -50,7 +51,13 @@ export class FakeShards {
   receive(shard: FakeShard, call: ShardCall): string | null {
     if (call.type === 'directory') shard.directory = call.request;
     else if (call.type === 'cancel-move') shard.outgoing &&= { ...shard.outgoing, phase: 'cancelling' };
-    else {
+    else if (call.type === 'assign-slots') {
+      const { slots, epoch } = call.request;
+      shard.owned = [...shard.owned, ...slots.map((range) => ({ ...range, epoch }))].sort(
+        (left, right) => left.first - right.first,
+      );
+      this.#epoch = epoch;
+    } else {
       const { target, slots } = call.request;
       if (shard.outgoing !== null) return 'busy';
       if (slotsWithout(slots, shard.owned).length > 0) return 'not-owner';

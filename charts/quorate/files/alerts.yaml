@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.cluster }} has no confirmed quorum'
           runbook_url: http://localhost:8642/runbooks#quorateunavailable
+      - alert: QuorateShardLost
+        expr: quorate_operator_shards_lost > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A shard of {{ $labels.namespace }}/{{ $labels.cluster }} has lost all its volumes'
+          runbook_url: http://localhost:8642/runbooks#quorateshardlost
       - alert: QuorateNoLeader
         expr: quorate_raft_has_leader == 0
         for: 1m

@@ -513,10 +513,12 @@ spec:
                         type: string
                         maxLength: 63
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                           message: >-
-                            labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its pods by
-                            them
+                            labels under quorate.io/, and name, instance, component, part-of, managed-by under app.kubernetes.io/,
+                            are reserved for the operator, which finds its pods by them
                           reason: FieldValueForbidden
                     annotations:
                       description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -525,10 +527,12 @@ spec:
                       additionalProperties:
                         type: string
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key,
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                           message: >-
-                            annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                            pods by them
+                            annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                            app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                           reason: FieldValueForbidden
                     nodePort:
                       description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -589,6 +593,11 @@ spec:
                           - IPv4
                           - IPv6
                       x-kubernetes-list-type: atomic
+                    publishSentinel:
+                      description: >-
+                        With NodePort or LoadBalancer: whether the Service has the port of Sentinel, which tells the addresses of
+                        the members without a password. By default it does not, unless it already has.
+                      type: boolean
                     leader:
                       description: The Service <name>-leader. It inherits only the IP families.
                       type: object
@@ -608,10 +617,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -620,10 +631,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         nodePort:
                           description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -1550,10 +1563,13 @@ spec:
                             example.com/
                         - rule: >-
                             self.all(key,
-                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)')
+                            && (!key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)')
+                            ||
+                            key.matches('^((app|cluster-autoscaler)[.]kubernetes[.]io/|kubernetes[.]io/(description|change-cause)$)')))
                           message: >-
-                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
-                            pod-template-hash are reserved for the operator and for Kubernetes
+                            keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+                            those for users are allowed, such as app.kubernetes.io/version
                           reason: FieldValueForbidden
                     annotations:
                       description: Annotations of all objects.
@@ -1571,10 +1587,13 @@ spec:
                             example.com/
                         - rule: >-
                             self.all(key,
-                            !key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)'))
+                            !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)')
+                            && (!key.matches('^(([^/]*[.])?(quorate|kubernetes)[.]io/|(controller-revision|pod-template)-hash$)')
+                            ||
+                            key.matches('^((app|cluster-autoscaler)[.]kubernetes[.]io/|kubernetes[.]io/(description|change-cause)$)')))
                           message: >-
-                            keys under quorate.io/, kubernetes.io/ and their subdomains, controller-revision-hash and
-                            pod-template-hash are reserved for the operator and for Kubernetes
+                            keys that the operator or Kubernetes sets are reserved; under kubernetes.io/ and its subdomains, only
+                            those for users are allowed, such as app.kubernetes.io/version
                           reason: FieldValueForbidden
                 sites:
                   description: Makes this cluster the primary or the standby of a cluster in another site. A change restarts no member.
@@ -1757,10 +1776,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Annotations of the Service, for example for your load balancer or for ExternalDNS.
@@ -1769,10 +1790,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         nodePort:
                           description: 'With NodePort or LoadBalancer: the port on each node. By default, Kubernetes chooses one.'
@@ -1851,10 +1874,12 @@ spec:
                             type: string
                             maxLength: 63
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                labels under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds its
-                                pods by them
+                                labels under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                         annotations:
                           description: Additional annotations of the pods.
@@ -1863,10 +1888,12 @@ spec:
                           additionalProperties:
                             type: string
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.io/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key,
+                                !key.matches('^(quorate[.]io/|app[.]kubernetes[.]io/(name|instance|component|part-of|managed-by)$)'))
                               message: >-
-                                annotations under quorate.io/ and app.kubernetes.io/ are reserved for the operator, which finds
-                                its pods by them
+                                annotations under quorate.io/, and name, instance, component, part-of, managed-by under
+                                app.kubernetes.io/, are reserved for the operator, which finds its pods by them
                               reason: FieldValueForbidden
                     spec:
                       description: The part of the pod's spec that you can change.
@@ -3060,6 +3087,14 @@ spec:
                           - newClusterId
                           - clusterId
                       x-kubernetes-list-type: atomic
+                    lost:
+                      description: The shards whose members all have new, empty volumes.
+                      type: array
+                      maxItems: 1000
+                      items:
+                        type: integer
+                        minimum: 0
+                      x-kubernetes-list-type: atomic
                     disrupted:
                       description: The shards that may restart or remove healthy members now. The others wait (spec.disruptionsMax).
                       type: array
@@ -3074,6 +3109,12 @@ spec:
                   description: >-
                     Present if a running member has received commands with keys in different slots. Such commands fail if there is
                     more than one shard.
+                  type: string
+                  maxLength: 1024
+                sentinelWarning:
+                  description: >-
+                    Present if Sentinel is enabled and spec.service.type is NodePort or LoadBalancer, until you set
+                    spec.service.publishSentinel.
                   type: string
                   maxLength: 1024
                 placementWarning:

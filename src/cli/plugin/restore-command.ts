@@ -10,7 +10,7 @@ import { loadKeys, loadScripts } from '../../import/load-keys.ts';
 import type { LoadParts } from '../../import/load-keys.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { librariesOfDump } from '../../redis/rdb/functions.ts';
-import type { Library } from '../../store/scripts.ts';
+import type { Library } from '../../lua/engine.ts';
 import { connectAndAuthenticate } from '../../redis/client/server.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { passwordOf, podFor } from '../../inspect/connection-target.ts';

@@ -5,7 +5,7 @@
 import { Keyspace } from '../../store/keyspace.ts';
 import { changeChunks, CHUNK_BYTES } from '../../store/shard/changes.ts';
 import type { Outgoing } from '../../store/shard/shard-state.ts';
-import { TARGET_FULL } from '../../store/shard/steps.ts';
+import { TARGET_FULL, TARGET_LEVEL_TOO_LOW } from '../../store/shard/steps.ts';
 import type { ShardStep } from '../../store/shard/steps.ts';
 import { asBuffer, ByteWriter, parseJson } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -35,11 +35,15 @@ const NO_BYTES = Buffer.alloc(0);
 
 class AttemptFailed extends Error {}
 
+/** Waiting wouldn't help, and sealed slots would stay unavailable. So the move is rolled back. */
+class MoveRefused extends AttemptFailed {}
+
 export class Mover {
   /** Attempts of this move that have failed. */
   #failures = 0;
   /** Why the last one failed; null once another one has completed a round of copying. */
   #reason: string | null = null;
+  #isRefused = false;
   readonly #shards: ShardPart;
   readonly #replica: Replica;
   readonly #node: LocalNode;
@@ -56,13 +60,13 @@ export class Mover {
 
   /** Why the move keeps failing; null if it doesn't. */
   get problem(): string | null {
-    return this.#failures > TOLERATED_FAILURES || this.#reason === TARGET_FULL ? this.#reason : null;
+    return this.#failures > TOLERATED_FAILURES || this.#isRefused ? this.#reason : null;
   }
 
   /** Called regularly. */
   check(nowMs: number): void {
     const outgoing = this.#shards.committed?.outgoing;
-    if (!outgoing) [this.#failures, this.#reason] = [0, null];
+    if (!outgoing) [this.#failures, this.#reason, this.#isRefused] = [0, null, false];
     if (!outgoing || this.#isRunning || !this.#shards.isLeader || nowMs < this.#retryAtMs) return;
     this.#isRunning = true;
     void this.#attempt(outgoing).finally(() => (this.#isRunning = false));
@@ -83,9 +87,8 @@ export class Mover {
         this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
       this.#failures += 1;
       this.#reason = error.message;
-      // Waiting wouldn't help, and sealed slots would stay unavailable.
-      if (error.message === TARGET_FULL)
-        await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });
+      this.#isRefused = error instanceof MoveRefused;
+      if (this.#isRefused) await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });
       else this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
     } finally {
       dispatcher.close();
@@ -181,10 +184,12 @@ function failure(message: string): Outcome {
 
 /** @throws AttemptFailed unless the step has succeeded */
 function replyOf(outcome: Outcome): Reply {
-  if (outcome.type === 'refused' && outcome.code === 'OOM') throw new AttemptFailed(TARGET_FULL);
+  if (outcome.type === 'refused' && outcome.code === 'OOM') throw new MoveRefused(TARGET_FULL);
   if (outcome.type !== 'replied') throw new AttemptFailed(outcome.message);
-  if (outcome.reply.type === 'error') throw new AttemptFailed(outcome.reply.message);
-  return outcome.reply;
+  if (outcome.reply.type !== 'error') return outcome.reply;
+  const { message } = outcome.reply;
+  if (message === TARGET_LEVEL_TOO_LOW) throw new MoveRefused('the target has a lower feature level; raise it first');
+  throw message === TARGET_FULL ? new MoveRefused(message) : new AttemptFailed(message);
 }
 
 function decisionIn(reply: Reply): readonly SlotClaim[] {

@@ -13,7 +13,7 @@ import type { ShardState } from '../../store/shard/shard-state.ts';
 import type { ShardStep } from '../../store/shard/steps.ts';
 import type { Address } from '../../base/address-book.ts';
 import type { Random } from '../../base/random.ts';
-import { joinRanges, rangeAround, SlotMap } from '../../base/slots.ts';
+import { highestEpoch, joinRanges, rangeAround, SlotMap } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
 import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
@@ -209,6 +209,7 @@ export class ShardPart implements ReplicaComponent {
       number,
       directory: committed?.directory.id ?? null,
       owned: claims.map(({ first, last, epoch }) => ({ first, last, epoch })),
+      highestEpoch: highestEpoch(committed?.map.claims ?? []),
       load: this.#load.parts,
       outgoing: outgoing
         ? { target: outgoing.target, slots: outgoing.slots, phase: outgoing.phase, problem: this.#mover.problem }

@@ -46,6 +46,7 @@ const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
   directory: ADMIN_PATHS.directory,
   'move-slots': ADMIN_PATHS.moveSlots,
   'cancel-move': ADMIN_PATHS.cancelMove,
+  'assign-slots': ADMIN_PATHS.assignSlots,
 };
 
 interface NodeCall {

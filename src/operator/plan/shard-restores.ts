@@ -33,6 +33,8 @@ export interface RestoresPlan {
   /** Set while shards of a restored cluster lack their data. Then no directory is sent, because it would replace this record. */
   readonly point: RestorePoint | null;
   readonly restores: readonly ShardRestoreStatus[];
+  /** The shards whose members are all empty. */
+  readonly lost: readonly number[];
   readonly calls: readonly EmptyShardCall[];
   readonly blockedBy: readonly Gate[];
   /** Why a restore is failing. */
@@ -81,7 +83,14 @@ export function planShardRestores(cluster: StorageCluster, shards: readonly Fact
     `Waiting for ${(failing ?? problems[0])?.text ?? 'the archivers'}.`,
   );
   const blockedBy = restores.length > 0 ? [restoring] : lost.slice(0, 1).map((shard) => lostGate(cluster, shard));
-  return { point, restores, calls: replacing.calls, blockedBy, problem: failing?.text ?? null };
+  return {
+    point,
+    restores,
+    lost: lost.map(({ number }) => number),
+    calls: replacing.calls,
+    blockedBy,
+    problem: failing?.text ?? null,
+  };
 }
 
 /** The ID of the member, if it answers and belongs to no cluster. */

@@ -19,6 +19,8 @@ import { isFullyScaled, isSteady } from './outdated.ts';
 import type { Plan } from './plan.ts';
 import { gate } from './proposal.ts';
 import type { Activity, Gate } from './proposal.ts';
+import { planOwnerlessSlots } from './ownerless-slots.ts';
+import type { OwnerlessPlan } from './ownerless-slots.ts';
 import { planShardRestores } from './shard-restores.ts';
 import type { EmptyShardCall } from './shard-restores.ts';
 import { isExclusive } from './step.ts';
@@ -61,6 +63,8 @@ export interface ShardingPlan {
   readonly disrupted: readonly number[];
   readonly moves: readonly MoveStatus[];
   readonly restores: readonly ShardRestoreStatus[];
+  /** The shards that have lost all their volumes. */
+  readonly lost: readonly number[];
   /** Set until all shards of a restored cluster have their data. */
   readonly restorePoint: RestorePoint | null;
   readonly restoreProblem: string | null;
@@ -69,6 +73,8 @@ export interface ShardingPlan {
   readonly isCovered: boolean;
   /** Every shard has a leader, but some slots belong to none of them. */
   readonly lacksOwner: boolean;
+  /** `quorate.io/assign-slots` names these slots. */
+  readonly isAssignmentArmed: boolean;
   /** The shards are those of the spec, and no slot has to move. */
   readonly isDone: boolean;
   readonly blockedBy: readonly Gate[];
@@ -100,12 +106,21 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const removable = planned.removable.filter((number) => !lingering.includes(number));
   const slots = restoring.point === null ? { ...planned, removable } : { ...planned, calls: [], removable: [] };
   const missing = missingShards(seen, restoring.point?.shards ?? 0);
-  const steps = isActive ? [...slots.calls, ...restoring.calls, ...shardChanges(seen, missing, slots)] : [];
-  const moves = [...running, ...steps.flatMap(startedMove)].slice(0, DISRUPTIONS_MAX);
+  const moves = [...running, ...(isActive ? slots.calls.flatMap(startedMove) : [])].slice(0, DISRUPTIONS_MAX);
   const isCovered = slots.unclaimed.length === 0;
   // The shards are asked at different times, so slots that are just changing hands can seem to have no owner.
   const mayBeMoving = moves.length + (status?.sharding?.moves?.length ?? 0) > 0;
   const lacksOwner = !isCovered && !mayBeMoving && missing.length === 0 && observations.every(({ report }) => report !== null);
+  const ownerless = lacksOwner
+    ? planOwnerlessSlots(
+        cluster,
+        shards.map(({ facts }) => facts),
+        slots.unclaimed,
+      )
+    : null;
+  const steps = isActive
+    ? [...slots.calls, ...restoring.calls, ...(ownerless?.calls ?? []), ...shardChanges(seen, missing, slots)]
+    : [];
   const isDone = slots.isDone && missing.length + removing.length === 0;
   const message = isActive && !isDone ? progressText(seen, missing, slots, moves) : null;
   return {
@@ -113,18 +128,20 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
     disrupted,
     moves,
     restores: restoring.restores,
+    lost: restoring.lost,
     restorePoint: restoring.point,
     restoreProblem: restoring.problem,
     slotsLeft: slots.slotsLeft,
     isCovered,
     lacksOwner,
+    isAssignmentArmed: (ownerless?.calls.length ?? 0) > 0,
     isDone,
     blockedBy: isActive
       ? [
           ...restoring.blockedBy,
           ...archiverGates(seen, [...unarchived, ...lingering]),
           ...takenGates(seen, missing),
-          ...slotGates(seen, observations, slots, moves, lacksOwner),
+          ...slotGates(seen, observations, slots, moves, ownerless),
         ]
       : [],
     activity: message === null ? null : { reason: 'Resharding', message },
@@ -168,6 +185,7 @@ function shardObservationOf(shard: PlannedShard, busy: ReadonlySet<number>): Sha
     report: reportOf(facts),
     hasVolumes: facts.observation.members.some(({ claim }) => claim?.clusterId === facts.expectedClusterId),
     dataBytesMax: facts.leader?.status.dataBytesMax ?? dataBytesMaxOf(facts.cluster.spec),
+    featureLevel: facts.leader?.status.featureLevel ?? 1,
     isSettled: isSettled(shard) && !busy.has(numberOf(shard)),
   };
 }
@@ -277,9 +295,9 @@ function takenGates({ cluster, taken }: ShardingObservation, missing: readonly n
 function slotGates(
   seen: ShardingObservation,
   observations: readonly ShardObservation[],
-  { unclaimed, withoutRoom, withObjects, slotsLeft }: ShardPlan,
+  { unclaimed, withoutRoom, belowLevel, withObjects, slotsLeft }: ShardPlan,
   moves: readonly MoveStatus[],
-  lacksOwner: boolean,
+  ownerless: OwnerlessPlan | null,
 ): readonly Gate[] {
   const outdated = seen.shards.filter(({ facts }) => facts.leader !== null && facts.leader.status.shard === undefined);
   if (outdated.length > 0) {
@@ -289,11 +307,9 @@ function slotGates(
   const gates: Gate[] = [];
   const silent = observations.filter(({ report }) => report === null).map(({ number }) => number);
   const wasFormed = seen.cluster.status?.configuration !== undefined;
-  if (lacksOwner || (unclaimed.length > 0 && silent.length > 0 && wasFormed)) {
+  if (ownerless !== null || (unclaimed.length > 0 && silent.length > 0 && wasFormed)) {
     const message = `No shard with a leader owns ${countSlots(unclaimed)} slots (${slotsText(unclaimed.slice(0, NAMED_MAX))}${unclaimed.length > NAMED_MAX ? ',…' : ''}), so their keys are unavailable, and no slots are moved.`;
-    const unblock = lacksOwner
-      ? 'Restore the volumes of the shard that owned them.'
-      : `Waiting for a leader in ${shardsText(silent)}.`;
+    const unblock = ownerless?.unblock ?? `Waiting for a leader in ${shardsText(silent)}.`;
     gates.push(gate('SlotOwner', null, message, unblock));
   }
   if (withoutRoom.length > 0) {
@@ -305,7 +321,7 @@ function slotGates(
   if (failing !== undefined) {
     const message = `The move from shard ${failing.source} to shard ${failing.target} keeps failing: ${failing.problem ?? ''}`;
     gates.push(gate('SlotMove', null, message, 'The members retry. Check the members of both shards and their logs.'));
-  } else if (moves.length === 0 && (slotsLeft ?? 0) > 0) gates.push(...idleGates(seen, observations));
+  } else if (moves.length === 0 && (slotsLeft ?? 0) > 0) gates.push(...idleGates(seen, observations, belowLevel));
   return gates;
 }
 
@@ -324,7 +340,16 @@ function objectsGate(shards: ShardPlan['withObjects']): Gate {
 }
 
 /** Why no move starts although slots have to move. */
-function idleGates({ cluster }: ShardingObservation, observations: readonly ShardObservation[]): readonly Gate[] {
+function idleGates(
+  { cluster }: ShardingObservation,
+  observations: readonly ShardObservation[],
+  belowLevel: readonly number[],
+): readonly Gate[] {
+  if (belowLevel.length > 0) {
+    const message = `Slots have to move to ${shardsText(belowLevel)}, whose feature level is lower than that of their owner.`;
+    const unblock = 'Waiting until its members are updated and its level is raised. Check spec.update.featureLevel.hold.';
+    return [gate('SlotMove', null, message, unblock)];
+  }
   if (cluster.status?.sharding?.disrupted !== undefined) {
     const unblock = 'Waiting for the shards in status.sharding.disrupted. To change more at once, raise spec.disruptionsMax.';
     return [gate('ShardTurn', null, 'Slots have to move, but members are being restarted or removed.', unblock)];

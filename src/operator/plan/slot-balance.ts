@@ -38,6 +38,7 @@ export interface Balance {
   readonly moves: readonly Move[];
   readonly slotsLeft: number;
   readonly withoutRoom: readonly number[];
+  readonly belowLevel: readonly number[];
 }
 
 interface Weighed {
@@ -50,6 +51,7 @@ interface Weighed {
   /** Weight above its share; negative if it has less. */
   readonly surplus: number;
   readonly dataBytesMax: number;
+  readonly featureLevel: number;
 }
 
 /**
@@ -62,13 +64,23 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
     wanted,
   );
   const share = 1 / wanted;
-  const weighed = shards.map(({ number, report, dataBytesMax, isSettled }): Weighed => {
+  const weighed = shards.map(({ number, report, dataBytesMax, featureLevel, isSettled }): Weighed => {
     const parts = report?.load ?? [];
     const weight = sum(parts, weigh);
     const isLeaving = number >= wanted;
     const bytes = sum(parts, (part) => part.bytes);
     const isFree = isSettled && !busy.has(number);
-    return { number, parts, weight, bytes, isLeaving, isFree, surplus: isLeaving ? weight : weight - share, dataBytesMax };
+    return {
+      number,
+      parts,
+      weight,
+      bytes,
+      isLeaving,
+      isFree,
+      surplus: isLeaving ? weight : weight - share,
+      dataBytesMax,
+      featureLevel,
+    };
   });
   const targets = weighed.filter(({ isLeaving }) => !isLeaving).sort((left, right) => left.surplus - right.surplus);
   const meanFill =
@@ -87,6 +99,7 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
   const moves: Move[] = [];
   const taken = new Set<Weighed>();
   const withoutRoom: number[] = [];
+  const belowLevel = new Set<number>();
   let slotsLeft = 0;
   for (const source of sources) {
     const excessBytes = source.bytes - source.dataBytesMax * fill;
@@ -114,8 +127,11 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
         countSlots(source.parts) * Math.max(source.surplus / source.weight, isFull(source) ? excessBytes / source.bytes : 0),
       );
     if (!isMovable && source.isLeaving) withoutRoom.push(source.number);
+    // S16: the members of a shard with a lower level may not be able to read the keys.
+    const canRead = (target: Weighed): boolean => target.featureLevel >= source.featureLevel;
+    for (const target of targets) if (!canRead(target) && fits(target)) belowLevel.add(target.number);
     if (!isMovable || !source.isFree || taken.has(source)) continue;
-    const target = targets.find((each) => each.isFree && !taken.has(each) && fits(each));
+    const target = targets.find((each) => each.isFree && !taken.has(each) && canRead(each) && fits(each));
     if (!target) continue;
     taken.add(source).add(target);
     const because = source.isLeaving
@@ -125,7 +141,7 @@ export function balance(shards: readonly ShardObservation[], wanted: number, bus
         : `shard ${source.number} has ${percent(source.weight)} of the load, and shard ${target.number} has ${percent(target.weight)}`;
     moves.push({ source: source.number, target: target.number, slots: slotsFor(target), because });
   }
-  return { moves, slotsLeft, withoutRoom };
+  return { moves, slotsLeft, withoutRoom, belowLevel: [...belowLevel] };
 }
 
 /** Returns the function that gives a part's share of the whole load, from 0 to 1. */

@@ -3,7 +3,7 @@
  * can stop at any time. Members complete a move by themselves.
  */
 import { createHash } from 'node:crypto';
-import type { CancelMoveRequest, DirectoryRequest, MoveSlotsRequest, ShardReport } from '../../api/shards.ts';
+import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest, ShardReport } from '../../api/shards.ts';
 import { otherSlots, SlotMap } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import { balance } from './slot-balance.ts';
@@ -18,6 +18,8 @@ export interface ShardObservation {
   readonly hasVolumes?: boolean;
   /** Limit for the data of a member, in bytes. */
   readonly dataBytesMax: number;
+  /** The active one, according to the same leader. */
+  readonly featureLevel: number;
   /** False while the shard is busy with something disruptive: no new move involves it. */
   readonly isSettled: boolean;
 }
@@ -33,6 +35,7 @@ export interface ShardGoal {
 export type ShardCall = { readonly shard: number } & (
   | { readonly type: 'directory'; readonly request: DirectoryRequest }
   | { readonly type: 'move-slots'; readonly request: MoveSlotsRequest; readonly because: string }
+  | { readonly type: 'assign-slots'; readonly request: AssignSlotsRequest }
   | { readonly type: 'cancel-move'; readonly request: CancelMoveRequest; readonly because: string }
 );
 
@@ -47,6 +50,8 @@ export interface ShardPlan {
   readonly unclaimed: readonly SlotRange[];
   /** Shards that aren't wanted any more, but whose data doesn't fit into the others. */
   readonly withoutRoom: readonly number[];
+  /** Shards that should get slots, but have a lower feature level than their owner. */
+  readonly belowLevel: readonly number[];
   /** Shards that aren't wanted any more, but still have this many blobs of objects. `isGone` if the shard was deleted anyway. */
   readonly withObjects: readonly { readonly number: number; readonly blobs: number; readonly isGone: boolean }[];
   /** Nothing is left to do. */
@@ -99,6 +104,7 @@ export function planShards(shards: readonly ShardObservation[], goal: ShardGoal)
     slotsLeft: balanced?.slotsLeft ?? null,
     unclaimed,
     withoutRoom: balanced?.withoutRoom ?? [],
+    belowLevel: balanced?.belowLevel ?? [],
     withObjects,
     isDone: balanced?.slotsLeft === 0 && calls.length + moves.length + withObjects.length === 0 && shards.length === goal.shards,
   };

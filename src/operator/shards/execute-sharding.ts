@@ -86,6 +86,13 @@ function eventOf(step: ShardingStep): PlannedEvent | null {
         action: 'CancelMove',
         note: `shard ${step.shard} keeps its slots: ${step.because}`,
       };
+    case 'assign-slots':
+      return {
+        type: 'Warning',
+        reason: 'AssignSlots',
+        action: 'AssignSlots',
+        note: `shard ${step.shard} takes ${countSlots(step.request.slots)} slots without their keys, as requested`,
+      };
     case 'empty-shard':
       return {
         type: 'Warning',
@@ -119,6 +126,7 @@ async function carryOut(
     case 'directory':
     case 'move-slots':
     case 'cancel-move':
+    case 'assign-slots':
     case 'empty-shard':
       return callMember(world, surveyed, step, signal);
     case 'add-shard': {

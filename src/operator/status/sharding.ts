@@ -1,7 +1,9 @@
 /** The status of a cluster with several shards (S20): each condition is that of the shard for which it is worst. */
 import type { ShardingStatus } from '../../api/sharding-fields.ts';
-import { BLOCKED_BY_MAX, CONDITION_TYPES, conditionOf, phaseOf } from '../../api/storage-cluster.ts';
+import type { ConfirmationStatus } from '../../api/confirmation-fields.ts';
+import { ANNOTATIONS, BLOCKED_BY_MAX, CONDITION_TYPES, conditionOf, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, ConditionType, StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
+import { inState, recordedConfirmations } from '../plan/confirmations.ts';
 import { quorumOf, reportOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import type { ShardingPlan } from '../plan/sharding.ts';
@@ -77,7 +79,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
   );
   const versions = shards.flatMap(({ status }) => status.version ?? []);
   const sharding = shardingOf(snapshot);
-  const confirmations = shards.flatMap(({ status }) => status.confirmations ?? []);
+  const confirmations = [...shards.flatMap(({ status }) => status.confirmations ?? []), ...armedAssignment(snapshot, nowMs)];
   const next = {
     ...shards[0]?.status,
     ready,
@@ -93,6 +95,13 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     phase: phaseOf(conditions),
   };
   return withObservedAt(previous, next, nowMs);
+}
+
+/** Its value names the epoch of the slots, so it can't apply to a later incident, and needs no record once it is used. */
+function armedAssignment({ cluster, plan }: ShardingSnapshot, nowMs: number): readonly ConfirmationStatus[] {
+  const [annotation, value] = [ANNOTATIONS.assignSlots, cluster.metadata.annotations?.[ANNOTATIONS.assignSlots]];
+  if (!plan.isAssignmentArmed || value === undefined) return [];
+  return [inState({ annotation, value, shard: 0 }, 'Armed', recordedConfirmations(cluster, annotation)[0], nowMs)];
 }
 
 /** A restore is only completed once all shards have their data. Without a report, shard 0 can't tell. */
@@ -247,7 +256,7 @@ function weakestQuorum(shards: readonly ShardStatus[]): string | undefined {
 
 /** Undefined once shard 0 is alone again and owns all slots. */
 function shardingOf({ cluster, shards, removing, plan }: ShardingSnapshot): ShardingStatus | undefined {
-  const { slotsLeft, moves, restores, disrupted, isDone } = plan;
+  const { slotsLeft, moves, restores, lost, disrupted, isDone } = plan;
   if (cluster.spec.shards === 1 && isDone) return undefined;
   const slots = shards.flatMap(({ status }) => status.slots ?? []);
   return {
@@ -256,6 +265,7 @@ function shardingOf({ cluster, shards, removing, plan }: ShardingSnapshot): Shar
     ...(slotsLeft !== null && { slotsLeft }),
     ...(moves.length > 0 && { moves }),
     ...(restores.length > 0 && { restores }),
+    ...(lost.length > 0 && { lost }),
     ...(disrupted.length > 0 && { disrupted }),
   };
 }

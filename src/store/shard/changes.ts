@@ -11,7 +11,7 @@ import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
 import { entryAt } from '../entry.ts';
 import type { Entry } from '../entry.ts';
-import { Key, positionOfSlot, slotAt } from '../key.ts';
+import { Key, positionOfSlot, slotAt, slotOf } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { VALUE_BYTES_MAX } from '../limits.ts';
 import { NotifiedEvents } from '../notifications.ts';
@@ -25,6 +25,9 @@ import { KEY_BYTES_MAX } from '../format-2/limits.ts';
 
 /** Applying a chunk of this size takes a few milliseconds. A single value may be longer. */
 export const CHUNK_BYTES = 128 * 1024;
+
+/** All releases reject `levelCheck` with these words, so they are part of the protocol. */
+export const FOREIGN_KEY = 'a key is not part of the move';
 
 const REMOVED = 0;
 /** A string or a packed collection. */
@@ -52,6 +55,7 @@ export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly S
 }
 
 function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<ByteWriter, void, undefined> {
+  if (before.featureLevel === 1 && now.featureLevel > 1 && slots.length > 0) yield levelCheck(slots);
   if (before.notifiedEvents !== now.notifiedEvents) yield new ByteWriter().uint8(EVENTS).text(now.notifiedEvents.text);
   if (before.eviction !== now.eviction && now.eviction.isOverridden)
     yield new ByteWriter().uint8(EVICTION).text(now.eviction.text);
@@ -68,6 +72,16 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
         if (entry.revision > before.revision) yield* keyChanges(database, entry);
     }
   }
+}
+
+/**
+ * A change that has no effect, and that a target at feature level 1 rejects: the removal of a key that is too long for format 2. So the
+ * target's own log refuses data that its members may not be able to read (rule S16), and does so in every release.
+ */
+function levelCheck(slots: readonly SlotRange[]): ByteWriter {
+  let tag = 0;
+  while (!rangeAround(slots, slotOf(Buffer.from(String(tag))))) tag += 1;
+  return changeOf(REMOVED, 0, Buffer.from(`{${tag}}`.padEnd(KEY_BYTES_MAX + 1)));
 }
 
 function pagesIn(records: RecordTree, { first, last }: SlotRange): ReadonlySet<Page> {
@@ -143,7 +157,7 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
       const database = reader.uint8();
       const key = new Key(reader.bytes(), database);
       if (database >= DATABASES_MAX || key.bytes.length > keyBytesMax || !rangeAround(slots, slotAt(key.position)))
-        throw new MalformedBytesError('a key is not part of the move');
+        throw new MalformedBytesError(FOREIGN_KEY);
       if (kind === REMOVED) keyspace.remove(key);
       else if (kind === ELEMENTS) addElements(keyspace, key, reader);
       else putKey(keyspace, key, kind, reader);

@@ -9,7 +9,7 @@ import { joinRanges, SlotMap, slotsText, slotsWithout } from '../../base/slots.t
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
 import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
-import { applyChanges } from './changes.ts';
+import { applyChanges, FOREIGN_KEY } from './changes.ts';
 import { ShardState } from './shard-state.ts';
 import type { Directory, Incoming, Outgoing } from './shard-state.ts';
 
@@ -38,6 +38,8 @@ const ATTEMPT_IDLE_MS = 5000;
 
 const INTERRUPTED = errorReply('the target has discarded this attempt');
 export const TARGET_FULL = 'the target has no room for the keys';
+const UNREADABLE = "the target can't read the keys";
+export const TARGET_LEVEL_TOO_LOW = `${UNREADABLE}: ${FOREIGN_KEY}`;
 const SWEEPING = errorReply('the target is still deleting the keys of an earlier attempt');
 
 /** Replies with OK, with claims, or with an error if the step had no effect. */
@@ -138,7 +140,7 @@ function addChunk(keyspace: Keyspace, shard: ShardState, incoming: Incoming, pay
     applyChanges(keyspace, payload, incoming.slots, shard.owned.length === 0);
   } catch (error) {
     if (!(error instanceof MalformedBytesError)) throw error;
-    return errorReply(`the target can't read the keys: ${error.message}`);
+    return errorReply(`${UNREADABLE}: ${error.message}`);
   }
   keyspace.shard = shard.with({ incoming: { ...incoming, chunks: incoming.chunks + 1, activeAtMs: keyspace.nowMs } });
   return OK;

@@ -35,10 +35,18 @@ async function observe(cluster: ShardedCluster, number: number): Promise<ShardOb
   const status = await cluster.call(cluster.leaderOf(number), (backend) => backend.status(true));
   const members = cluster.membersOf(number).map(({ name }) => name);
   const report = status?.confirmed === true ? (status.shard ?? null) : null;
-  return { number, members, report, dataBytesMax: cluster.limits.dataBytesMax, isSettled: true };
+  return {
+    number,
+    members,
+    report,
+    dataBytesMax: cluster.limits.dataBytesMax,
+    featureLevel: status?.featureLevel ?? 1,
+    isSettled: true,
+  };
 }
 
 function send(backend: NodeHttpBackend, call: ShardCall): Promise<AdminOutcome> {
   if (call.type === 'directory') return backend.storeDirectory(call.request);
+  if (call.type === 'assign-slots') return backend.assignSlots(call.request);
   return call.type === 'move-slots' ? backend.moveSlots(call.request) : backend.cancelMove(call.request);
 }

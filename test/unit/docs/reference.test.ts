@@ -210,6 +210,7 @@ describe('docs/reference/configuration.md, admin calls', () => {
         storeDirectory: took,
         moveSlots: took,
         cancelMove: took,
+        assignSlots: took,
         site: took,
       },
       status: () => Promise.reject(new Error('nobody asks for it')),

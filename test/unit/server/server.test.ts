@@ -40,6 +40,7 @@ async function listen(requestMs?: number): Promise<void> {
       storeDirectory: took,
       moveSlots: took,
       cancelMove: took,
+      assignSlots: took,
       site: took,
     },
     ...{ chunk: took, keepGarbage: took, freeze: took, restoreChunk: took },

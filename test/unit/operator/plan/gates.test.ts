@@ -34,6 +34,8 @@ import {
 } from '../../../support/operator-observation.ts';
 import { failure } from '../../../support/operator-store.ts';
 import type { ShardReport } from '../../../../src/api/shards.ts';
+import { Registry } from 'prom-client';
+import { ReconcileCounters } from '../../../../src/operator/reconcile-counters.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
@@ -230,6 +232,22 @@ describe('status.blockedBy contains every gate and how to unblock it', () => {
     expect(progressing).not.toMatchObject({ reason: 'Stable' });
     expect(parseStatus(status)).toMatchObject({ ok: true });
   });
+});
+
+test('a lost shard is in the status and in the metrics', async () => {
+  const registry = new Registry();
+  new ReconcileCounters(registry).clusterSeen({ namespace: 'shop', name: 'orders' }, withLostShard());
+  expect(await registry.metrics()).toContain('quorate_operator_shards_lost{namespace="shop",cluster="orders"} 1');
+});
+
+test('S16: the gate SlotMove names a shard whose feature level is too low for the slots that it should get', () => {
+  const all = { first: 0, last: 16_383 };
+  const first = runningShard(0, { owned: [{ ...all, epoch: 0 }], load: [{ ...all, bytes: 0, writesPerSecond: 0 }] });
+  const raised = { ...first, leader: { ...first.leader!, status: { ...first.leader!.status, featureLevel: 2 } } };
+  const shards = [raised, runningShard(1, {})].map((facts) => ({ facts, plan: planOf(healthy(3)) }));
+  const cluster = shardedCluster({ shards: 2 });
+  const { blockedBy } = planSharding({ cluster, shards, removing: [], lost: new Map(), unowned: [], taken: new Map() });
+  expect(blockedBy).toMatchObject([{ gate: 'SlotMove', message: expect.stringMatching(/shard 1.*feature level/) }]);
 });
 
 test('docs/reference/gates.md lists each gate once, with its cause and how to unblock it', () => {

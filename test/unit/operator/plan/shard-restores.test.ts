@@ -23,6 +23,10 @@ describe('a shard whose members are all empty', () => {
     ]);
   });
 
+  test('is listed as lost, unlike one whose members are only silent', () => {
+    expect([planWith('').lost, planWith('', shards.with(1, lostShard(1, 2))).lost]).toEqual([[1], []]);
+  });
+
   test('is given up on request, and claims only the slots without an owner', () => {
     const [call] = planWith(requestFor(1, 'give-up'), shards, {}).calls;
     expect(call?.request.slots.filter(({ shard }) => shard === 1)).toEqual([{ first: 100, last: 199, shard: 1, epoch: 1003 }]);

@@ -17,6 +17,7 @@ class Model {
   dataBytesMax = 1024 * MIB;
   bytesOf = (_slot: number): number => 0;
   writesOf = (_slot: number): number => 0;
+  levelOf = (_shard: number): number => 2;
   readonly #directories = new Map<number, string>();
 
   total(slots: readonly SlotRange[], valueOf: (slot: number) => number): number {
@@ -45,7 +46,14 @@ class Model {
       }
       const owned = this.map.claims.filter(({ shard }) => shard === number);
       const report = { number, directory: this.#directories.get(number) ?? null, owned, load, outgoing: null };
-      return { number, members: [`member-${number}`], report, dataBytesMax: this.dataBytesMax, isSettled: true };
+      return {
+        number,
+        members: [`member-${number}`],
+        report,
+        dataBytesMax: this.dataBytesMax,
+        featureLevel: this.levelOf(number),
+        isSettled: true,
+      };
     });
   }
 
@@ -86,6 +94,20 @@ describe('the planner', () => {
     expect(model.run(count).isDone).toBe(true);
     for (const slots of model.each(() => 1)) expect(Math.abs(slots - SLOTS / count)).toBeLessThan(count);
     expect(model.moves).toBe(count - 1);
+  });
+
+  test.each([
+    ['is added', 1, 2, 1],
+    ['stays while another is removed', 2, 1, 0],
+  ])('S16: a shard that %s gets no slots until it has the feature level of their owner', (_, before, after, lower) => {
+    const model = new Model();
+    model.run(before);
+    const { moves } = model;
+    model.levelOf = (shard) => (shard === lower ? 1 : 2);
+    expect(model.run(after)).toMatchObject({ belowLevel: [lower], withoutRoom: [], removable: [], isDone: false });
+    expect(model.moves).toBe(moves);
+    model.levelOf = (shard) => (shard === lower ? 2 : 1);
+    expect(model.run(after)).toMatchObject({ belowLevel: [], slotsLeft: 0 });
   });
 
   test('fills many empty shards in parallel, and moves real data only once', () => {

@@ -158,6 +158,29 @@ describe('S20: the status covers all shards', () => {
     expect(model.names(SETS)).toHaveLength(2);
   });
 
+  test('S25: slots without an owner go to shard 0 on request, and the request does not apply to the next loss', async () => {
+    await ready({ shards: 2 });
+    const loseSlots = async (disruptionsMax: number): Promise<string | undefined> => {
+      for (const shard of model.nodes.slots.shards.values()) if (shard.number === 1) shard.owned = [];
+      // A change of the spec makes the operator observe all shards at once.
+      model.change({ disruptionsMax });
+      await model.clock.advance(60_000);
+      expect(model.condition('Ready')).toBe('False SlotsUnclaimed');
+      return /quorate.io\/assign-slots=(\w+)/.exec(
+        model.status().blockedBy?.find(({ gate }) => gate === 'SlotOwner')?.unblock ?? '',
+      )?.[1];
+    };
+    const incident = await loseSlots(2);
+    model.merge(ORDERS, { metadata: { annotations: { 'quorate.io/assign-slots': incident ?? '' } }, spec: { paused: true } });
+    await model.until('it is armed', () => model.status().confirmations?.[0]?.state === 'Armed');
+    model.change({ paused: false });
+    await model.untilReconciled();
+    expect(model.status().confirmations).toBeUndefined();
+    expectEven(2);
+    expect(model.eventReasons()).toContain('AssignSlots');
+    expect(await loseSlots(3)).not.toBe(incident);
+  });
+
   test('commands across slots cause a warning and an event while there is still one shard', async () => {
     await ready({});
     expect(model.status().crossSlotWarning).toBeUndefined();
