@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { CONFIRMATION_UNUSED_MS_MAX } from '../../../src/api/constants.ts';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
+import type { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { contentsOf } from '../../support/state-contents.ts';
 import { CAPACITY_BYTES } from '../machine.ts';
 import { ask, Load, textOf } from './load.ts';
@@ -46,6 +47,22 @@ async function converged(world: TwoSites, load: Load): Promise<readonly string[]
 function expectNothingLost(ids: readonly string[], writes: Load['acknowledged']): void {
   expect(writes.length).toBeGreaterThan(20);
   expect(writes.filter(({ id, length }) => ids[length - 1] !== id).map(({ id }) => id)).toEqual([]);
+}
+
+async function write(world: TwoSites, site: Site, key: string): Promise<void> {
+  while (!site.leader || textOf(await ask(world, site, ['SET', key, 'paid'])) !== 'OK') await world.scheduler.sleep(100);
+}
+
+/** The primary starts on old volumes, and writes more than it has lost before the standby sees it. */
+async function goBack(world: TwoSites, primary: Site, volumes: readonly SimulatedDisk[]): Promise<void> {
+  const standby = primary.other;
+  primary.lose();
+  standby.stopLink();
+  for (const [at, machine] of primary.machines.entries()) machine.restoreVolume(volumes[at]!);
+  primary.revive();
+  for (let count = 0; count < 20; count += 1) await write(world, primary, `visit-${count}`);
+  standby.restartLink();
+  await world.until('the standby has decided', () => ['Diverged', 'Connected'].includes(standby.report.state));
 }
 
 test('with 50 ms between the sites, the standby is less than a second behind, and reports no less than that', () =>
@@ -165,18 +182,9 @@ test.each([
       east.lose();
       east.revive();
     }
-    const write = async (key: string): Promise<void> => {
-      while (!east.leader || textOf(await ask(world, east, ['SET', key, 'paid'])) !== 'OK') await world.scheduler.sleep(100);
-    };
-    await write('order');
+    await write(world, east, 'order');
     await world.until('west has the order', () => west.state?.stateHash === east.state?.stateHash);
-    east.lose();
-    west.stopLink();
-    for (const [at, machine] of east.machines.entries()) machine.restoreVolume(volumes[at]!);
-    east.revive();
-    for (let count = 0; count < 20; count += 1) await write(`visit-${count}`);
-    west.restartLink();
-    await world.until('west has decided', () => ['Diverged', 'Connected'].includes(west.report.state));
+    await goBack(world, east, volumes);
     expect([west.report.state, textOf(await ask(world, west, ['GET', 'order']))]).toEqual(['Diverged', 'paid']);
     const { confirmation } = west.report;
     west.orders = { primary: 'east', discard: confirmation };
@@ -184,6 +192,21 @@ test.each([
     expect(west.report.confirmation).not.toBe(confirmation);
   }),
 );
+
+test('a new primary that loses its acceptance and accepts again never replaces the writes that it has lost', () =>
+  simulate(async (world, load) => {
+    const { east, west } = world;
+    await converged(world, load);
+    order(world, west);
+    await world.until('west has the handover', () => west.state?.primarySite?.site === 'west');
+    expect(west.state?.primarySite?.cluster).toBeNull();
+    const volumes = west.machines.map((machine) => machine.copyVolume()!);
+    await connected(world, west);
+    await write(world, west, 'order');
+    await world.until('east has the order', () => west.state?.stateHash === east.state?.stateHash);
+    await goBack(world, west, volumes);
+    expect([east.report.state, textOf(await ask(world, east, ['GET', 'order']))]).toEqual(['Diverged', 'paid']);
+  }));
 
 test('a standby copies without a confirmation after it has missed restarts of the primary and of both links', () =>
   simulate(async (world, load) => {
