@@ -3780,6 +3780,7 @@ spec:
                 confirmations:
                   description: The annotations that accept a loss of data. Each applies to one incident only.
                   type: array
+                  maxItems: 1024
                   items:
                     type: object
                     properties:

@@ -4,6 +4,9 @@ import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
 export const CONFIRMATION_CHARACTERS_MAX = 256;
+/** Further words of an annotation are ignored, so that status has room for all that count. */
+export const CONFIRMATION_WORDS_MAX = 250;
+export const CONFIRMATIONS_MAX = 1024;
 
 const confirmationSchema = z.object({
   annotation: field(z.string().max(64), 'Name of the annotation, such as quorate.io/promote-site.'),
@@ -15,7 +18,7 @@ const confirmationSchema = z.object({
 export type ConfirmationStatus = DeepReadonly<z.output<typeof confirmationSchema>>;
 
 export const confirmationsField = field(
-  z.array(confirmationSchema).optional(),
+  z.array(confirmationSchema).max(CONFIRMATIONS_MAX).optional(),
   'The annotations that accept a loss of data. Each applies to one incident only.',
   { listType: 'atomic' },
 );

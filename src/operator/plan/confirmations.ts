@@ -3,7 +3,7 @@
  * status remembers that for as long as the annotation has it. A suffix `@<anything>` after the name makes a new one.
  */
 import { CONFIRMATION_UNUSED_MS_MAX } from '../../api/constants.ts';
-import { CONFIRMATION_CHARACTERS_MAX } from '../../api/confirmation-fields.ts';
+import { CONFIRMATION_CHARACTERS_MAX, CONFIRMATION_WORDS_MAX } from '../../api/confirmation-fields.ts';
 import type { ConfirmationStatus } from '../../api/confirmation-fields.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -49,7 +49,8 @@ function subjectIn(word: string): string {
 }
 
 function wordsIn({ metadata }: StorageCluster, annotation: string): readonly string[] {
-  return [...new Set(wordsOf(metadata.annotations?.[annotation]))].filter(({ length }) => length <= CONFIRMATION_CHARACTERS_MAX);
+  const words = [...new Set(wordsOf(metadata.annotations?.[annotation]))].slice(0, CONFIRMATION_WORDS_MAX);
+  return words.filter(({ length }) => length <= CONFIRMATION_CHARACTERS_MAX);
 }
 
 export function recordedConfirmations(cluster: StorageCluster, annotation: string): readonly ConfirmationStatus[] {

@@ -1,4 +1,5 @@
 /** The status of a cluster with several shards (S20): each condition is that of the shard for which it is worst. */
+import { CONFIRMATIONS_MAX } from '../../api/confirmation-fields.ts';
 import type { ShardingStatus } from '../../api/sharding-fields.ts';
 import type { ConfirmationStatus } from '../../api/confirmation-fields.ts';
 import { ANNOTATIONS, BLOCKED_BY_MAX, CONDITION_TYPES, conditionOf, phaseOf } from '../../api/storage-cluster.ts';
@@ -79,7 +80,10 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
   );
   const versions = shards.flatMap(({ status }) => status.version ?? []);
   const sharding = shardingOf(snapshot);
-  const confirmations = [...shards.flatMap(({ status }) => status.confirmations ?? []), ...armedAssignment(snapshot, nowMs)];
+  const confirmations = [
+    ...shards.flatMap(({ status }) => status.confirmations ?? []),
+    ...armedAssignment(snapshot, nowMs),
+  ].slice(-CONFIRMATIONS_MAX);
   const next = {
     ...shards[0]?.status,
     ready,
