@@ -132,7 +132,9 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
   const replies = fields.map((field) => {
     const before = readField(value, field);
     if (field.operation === 'GET') return integerReply(narrow(before));
-    const number = fitted(field, field.operation === 'SET' ? field.operand : before + field.operand);
+    // Redis reads the value for an unsigned field as unsigned, so a negative one saturates upwards. Format 2 doesn't (rule S16).
+    const given = field.isSigned || writer.budget.isFormat2 ? field.operand : BigInt.asUintN(64, field.operand);
+    const number = fitted(field, field.operation === 'SET' ? given : before + field.operand);
     if (number === null) return NULL;
     const { at, bytes } = writtenBytes(value, field, number);
     value = writeIntoValue(value, at, bytes, writer.owner);

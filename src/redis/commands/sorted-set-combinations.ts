@@ -129,7 +129,20 @@ const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => nu
 /** A union clones a larger first source, which saves adding each member. The clone of a smaller one might keep trees that it doesn't need. */
 const UNCLONED_MEMBERS_MAX = 1024;
 
-function combine(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
+/**
+ * A sum of three scores depends on their order, and Redis begins with the smallest set. Entries of format 2 keep the order of the
+ * keys (rule S16).
+ */
+function combine(view: KeyspaceView, kind: Combination, sources: readonly Source[], options: Options): SortedSetValue {
+  if (kind === 'difference' || sources.length < 3 || view.budget.isFormat2) return combineInOrder(kind, sources, options);
+  const bySize = sources
+    .map((source, at) => ({ source, weight: options.weights[at] ?? 1 }))
+    .sort((one, other) => one.source.size - other.source.size);
+  const [ordered, weights] = [bySize.map(({ source }) => source), bySize.map(({ weight }) => weight)];
+  return combineInOrder(kind, ordered, { ...options, weights });
+}
+
+function combineInOrder(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
   const weighted = (score: number, at: number): number => orZero((aggregate === 'COUNT' ? 1 : score) * (weights[at] ?? 1));
   const merge = aggregates[aggregate];
   const [first, ...others] = sources;
@@ -177,7 +190,7 @@ function parseCombination(kind: Combination): ReturnType<typeof withNewOptions> 
       const sources = sourcesAt(view, keys);
       if (!sources) return WRONG_TYPE;
       if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
-      return scoredReply(view, combine(kind, sources, options).from(), options.withScores);
+      return scoredReply(view, combine(view, kind, sources, options).from(), options.withScores);
     });
   });
 }
@@ -192,7 +205,7 @@ function parseStoredCombination(kind: Combination): ReturnType<typeof withNewOpt
       const sources = sourcesAt(writer, keys.slice(1));
       if (!sources) return WRONG_TYPE;
       if (!writer.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
-      return store(writer, keyAt(keys, 0), combine(kind, sources, options), 'z', event);
+      return store(writer, keyAt(keys, 0), combine(writer, kind, sources, options), 'z', event);
     });
   });
 }

@@ -389,7 +389,7 @@ function deliver(
   const deliveredMs = writer.nowMs;
   const progress = new GroupProgress(stream);
   for (const id of fresh) {
-    progress.deliver(group, id);
+    progress.deliver(group, id, writer.budget.isFormat2);
     if (!isAcknowledged) groups.setPending(group, { id, consumer: consumer.number, deliveredMs, deliveries: 1n });
   }
   for (const id of repeated) {

@@ -22,9 +22,11 @@ export class GroupProgress {
     this.#firstId = stream.first?.id ?? FIRST_ID;
   }
 
-  /** Updates a group to which an entry after its last one is delivered. */
-  deliver(group: Group, id: StreamId): void {
-    if (group.entriesRead !== UNKNOWN_COUNT && !this.#hasDeletedFrom(id)) group.entriesRead = countAfter(group.entriesRead);
+  /** Updates a group to which an entry after its last one is delivered. Entries of format 2 don't count trimmed ones as read (rule S16). */
+  deliver(group: Group, id: StreamId, isFormat2: boolean): void {
+    const mayHaveSkipped = !isFormat2 && isAfter(this.#firstId, group.lastId);
+    if (group.entriesRead !== UNKNOWN_COUNT && !mayHaveSkipped && !this.#hasDeletedFrom(id))
+      group.entriesRead = countAfter(group.entriesRead);
     else if (this.#summary.entriesAdded > 0n) group.entriesRead = this.#entriesUntil(id);
     group.lastId = id;
   }

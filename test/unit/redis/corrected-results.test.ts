@@ -15,6 +15,14 @@ interface Case {
 
 const error = (text: string): unknown => expect.stringContaining(text);
 const GROUP = ['XGROUP CREATE s g $ MKSTREAM'];
+const TRIMMED = [
+  ...GROUP,
+  'XADD s 1 f v',
+  'XADD s 2 f v',
+  'XADD s 3 f v',
+  'XREADGROUP GROUP g c COUNT 1 STREAMS s >',
+  'XTRIM s MAXLEN 1',
+];
 const SCORES = ['ZADD z 639341000000000000 a 0.00001234 b 1798600000123456789 c'];
 
 const CASES: readonly Case[] = [
@@ -48,17 +56,37 @@ const CASES: readonly Case[] = [
   },
   {
     name: 'the lag of a group after unread entries were trimmed',
-    given: [
-      ...GROUP,
-      'XADD s 1 f v',
-      'XADD s 2 f v',
-      'XADD s 3 f v',
-      'XREADGROUP GROUP g c COUNT 1 STREAMS s >',
-      'XTRIM s MAXLEN 1',
-    ],
+    given: TRIMMED,
     script: "return redis.call('XINFO', 'GROUPS', 's')[1][12]",
     right: ':1',
     old: ':2',
+  },
+  {
+    name: 'the entries that a group has read after it skipped trimmed ones',
+    given: [...TRIMMED, 'XREADGROUP GROUP g c STREAMS s >'],
+    script: "return redis.call('XINFO', 'GROUPS', 's')[1][10]",
+    right: ':3',
+    old: ':2',
+  },
+  {
+    name: 'the sum of three scores',
+    given: [
+      'ZADD a 0.1 m 0 x 0 y',
+      'ZADD b 0.1 m 0 x',
+      'ZADD c 0.3 m',
+      'ZUNIONSTORE u 3 a b c WEIGHTS 1 2 1',
+      'ZINTERSTORE i 3 a b c WEIGHTS 1 2 1',
+    ],
+    script: "return {redis.call('ZSCORE', 'u', 'm'), redis.call('ZSCORE', 'i', 'm')}",
+    right: ['0.6', '0.6'],
+    old: ['0.6000000000000001', '0.6000000000000001'],
+  },
+  {
+    name: 'a negative value that saturates an unsigned field',
+    given: ['BITFIELD b OVERFLOW SAT SET u8 0 -1'],
+    script: "return redis.call('BITFIELD', 'b', 'GET', 'u8', 0)",
+    right: [':255'],
+    old: [':0'],
   },
   {
     name: 'the consumers of XCLAIM and XAUTOCLAIM that claim nothing',
@@ -83,4 +111,9 @@ test.each(CASES)('S16: right at feature level 2, and unchanged at level 1: $name
     return driver.run('EVAL', script, '0');
   });
   expect(results).toEqual([right, old]);
+});
+
+test('INCREX with BYFLOAT replies with doubles in RESP3', () => {
+  const script = "redis.setresp(3) return tostring(redis.call('INCREX', 'n', 'BYFLOAT', 0.5)[1].double)";
+  expect(new Driver().run('EVAL', script, '0')).toBe('0.5');
 });
