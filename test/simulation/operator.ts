@@ -267,6 +267,16 @@ export class Operator {
     if (result?.ok === true) this.#world.counters.count(`verb: raise feature level to ${level + 1}`);
   }
 
+  /** Whether all members use the last protocol of the plan. */
+  get hasSwitched(): boolean {
+    const last = this.#world.plan.switches?.at(-1)?.protocol;
+    const members = this.#world.watcher.committedConfiguration?.members ?? [];
+    return (
+      last === undefined ||
+      members.every(({ id }) => this.#world.machineOf(id)?.node?.serving?.replica.protocol.guarantees.protocol === last)
+    );
+  }
+
   /** Null until the plan switches protocols for the first time. */
   #wantedProtocol(): ProtocolName | null {
     const { plan, scheduler } = this.#world;

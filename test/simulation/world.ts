@@ -241,11 +241,16 @@ export class World implements MachineWorld {
     hold(acknowledged >= ANSWERED_SHARE_MIN * asked, `without faults, only ${acknowledged} of ${asked} calls were acknowledged`);
   }
 
-  /** Membership changes may still be running, and scaling takes many steps. @throws if the cluster is not idle in the end */
+  /**
+   * Membership changes may still be running, and scaling takes many steps. So may a switch of protocols, after which the former leader
+   * leads its old term until it learns of the new one. @throws if the cluster is not idle in the end
+   */
   async #untilIdle(): Promise<void> {
     const isComplete = (): boolean => {
       const members = this.watcher.committedConfiguration?.members ?? [];
-      return members.length === this.operator.wanted && members.every(({ role }) => role === 'voter');
+      return (
+        members.length === this.operator.wanted && members.every(({ role }) => role === 'voter') && this.operator.hasSwitched
+      );
     };
     const endMs = this.nowMs + REST_MS_MAX;
     while (!isComplete() && this.nowMs < endMs) await this.#pass(1000);
