@@ -85,6 +85,7 @@ bench.standby = build
 bench.memory = build redis
 bench.large-values = build
 bench.hit-ratio = build newer-servers
+bench.lua = newer-servers
 bench.shards = build
 bench.scale = build
 bench.failover = build

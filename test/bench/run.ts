@@ -33,6 +33,7 @@ await runNamed('bench', {
     load: () => import('./large-values.ts'),
   },
   keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
+  lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
   operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
   growth: {
     about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',

@@ -173,6 +173,15 @@ function partsOf(value: object): readonly [number, ...(readonly unknown[])[]] {
   return [THREAD_BYTES + FRAME_BYTES * value.frames.length, [value.body], rootsOf(value.stack)];
 }
 
+/** For each piece of a string that is being built. True after every 256th. @throws ScriptStopped */
+export function countPiece(pieces: number, length: number): boolean {
+  if (length > run.bytesMax) throw new ScriptStopped('memory');
+  if ((pieces & 255) !== 0) return false;
+  charge(32);
+  chargeIfOnce(256);
+  return true;
+}
+
 /** Builds a long string from many pieces, without keeping them all. */
 export class TextBuilder {
   readonly #finished: string[] = [];
@@ -186,15 +195,13 @@ export class TextBuilder {
 
   /** @throws ScriptStopped */
   add(piece: string): void {
-    if ((this.#length += piece.length) > run.bytesMax) throw new ScriptStopped('memory');
+    const isBatchFull = countPiece(++this.#pieces, (this.#length += piece.length));
     this.#current += piece;
-    if (++this.#pieces % 256 !== 0) return;
+    if (!isBatchFull) return;
     // Reading it makes V8 join the pieces.
     this.#current.charCodeAt(0);
     this.#finished.push(this.#current);
     this.#current = '';
-    charge(32);
-    chargeIfOnce(256);
   }
 
   text(): string {

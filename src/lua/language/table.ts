@@ -51,6 +51,14 @@ function ceilLog2(count: number): number {
   return 32 - Math.clz32(count - 1);
 }
 
+/** @param counts by n: the integer keys above 2^(n-1), up to 2^n */
+function countKey(counts: number[], key: Value): void {
+  if (typeof key !== 'number' || (key | 0) !== key || key < 1 || key > 1 << ITEMS_LOG2_MAX) return;
+  const group = ceilLog2(key);
+  while (counts.length <= group) counts.push(0);
+  counts[group] = (counts[group] ?? 0) + 1;
+}
+
 export class Table {
   readonly id = ++run.lastId;
   metatable: Table | null = null;
@@ -242,25 +250,18 @@ export class Table {
   /** Makes room for one more key. The array gets the largest power of two as its size of which it uses more than half. */
   #rehash(newKey: Value): void {
     const { items, nodes } = this;
-    /** By n: the integer keys above 2^(n-1), up to 2^n. */
     const counts: number[] = [];
-    const count = (key: Value): void => {
-      if (typeof key !== 'number' || (key | 0) !== key || key < 1 || key > 1 << ITEMS_LOG2_MAX) return;
-      const group = ceilLog2(key);
-      while (counts.length <= group) counts.push(0);
-      counts[group] = (counts[group] ?? 0) + 1;
-    };
     let keys = 1;
-    count(newKey);
+    countKey(counts, newKey);
     for (let at = 0; at < items.length; at += 1) {
       if (items[at] === undefined) continue;
       keys += 1;
-      count(at + 1);
+      countKey(counts, at + 1);
     }
     for (let at = 0; at < nodes.length; at += NODE) {
       if (nodes[at + VALUE] === undefined) continue;
       keys += 1;
-      count(nodes[at]);
+      countKey(counts, nodes[at]);
     }
     let size = 0;
     let keysInArray = 0;

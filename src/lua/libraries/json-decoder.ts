@@ -6,6 +6,7 @@ import { leadingNumber } from '../language/numbers.ts';
 import { charge } from '../language/run-state.ts';
 import { Table } from '../language/table.ts';
 import type { Value } from '../language/values.ts';
+import { BACKSLASH, codeAt, DIGIT_0, DOT, isDigit, MINUS, QUOTE } from './codes.ts';
 import { JSON_DEPTH_MAX, JSON_NULL } from './json-encoder.ts';
 
 export interface DecoderSettings {
@@ -14,10 +15,14 @@ export interface DecoderSettings {
   decodesInvalid: number;
 }
 
-const PUNCTUATION: Readonly<Record<string, string>> = {
+const PUNCTUATION_NAMES: Readonly<Record<string, string>> = {
   ...{ '{': 'T_OBJ_BEGIN', '}': 'T_OBJ_END', '[': 'T_ARR_BEGIN', ']': 'T_ARR_END' },
   ...{ ':': 'T_COLON', ',': 'T_COMMA', '\0': 'T_END' },
 };
+/** By the code of the character. */
+const PUNCTUATION = Array.from({ length: 256 }, (_, code) => PUNCTUATION_NAMES[String.fromCharCode(code)]);
+/** A number with this many digits is exact, and so is its power of ten. Their quotient is then rounded correctly. */
+const EXACT_DIGITS_MAX = 15;
 const LITERALS = [
   ['true', 'T_BOOLEAN', true],
   ['false', 'T_BOOLEAN', false],
@@ -84,18 +89,42 @@ export class JsonDecoder {
 
   #advance(): string {
     const text = this.#text;
-    let first = text[this.#at] ?? '\0';
-    while (first === ' ' || first === '\n' || first === '\r' || first === '\t') first = text[++this.#at] ?? '\0';
-    this.#start = this.#at;
+    let at = this.#at;
+    let first = codeAt(text, at);
+    while (first === 32 || first === 10 || first === 13 || first === 9) first = codeAt(text, ++at);
+    this.#start = this.#at = at;
     this.#value = undefined;
-    const punctuation = first === '"' ? undefined : PUNCTUATION[first];
+    const punctuation = PUNCTUATION[first];
     if (punctuation !== undefined) this.#at += 1;
-    return (this.#kind = punctuation ?? (first === '"' ? this.#string() : this.#word(first)));
+    return (this.#kind = punctuation ?? (first === QUOTE ? this.#string() : this.#word(first)));
   }
 
-  #word(first: string): string {
-    const isNumber = first === '-' || (first >= '0' && first <= '9');
-    const literal = isNumber ? undefined : LITERALS.find(([word]) => this.#text.startsWith(word, this.#at));
+  /** Reads a short number without an exponent, unless something unusual follows. Otherwise it reads nothing. */
+  #plainNumber(isNegative: boolean): boolean {
+    const text = this.#text;
+    const start = isNegative ? this.#at + 1 : this.#at;
+    let at = start;
+    let digits = 0;
+    let scale = 1;
+    let code = codeAt(text, at);
+    for (; isDigit(code); code = codeAt(text, ++at)) digits = 10 * digits + code - DIGIT_0;
+    if (at === start || (at > start + 1 && text.charCodeAt(start) === DIGIT_0)) return false;
+    if (code === DOT) {
+      for (code = codeAt(text, ++at); isDigit(code); code = codeAt(text, ++at)) {
+        digits = 10 * digits + code - DIGIT_0;
+        scale *= 10;
+      }
+    }
+    if (at - start > EXACT_DIGITS_MAX || (code > 32 && PUNCTUATION[code] === undefined)) return false;
+    this.#at = at;
+    this.#value = (isNegative ? -digits : digits) / scale;
+    return true;
+  }
+
+  #word(first: number): string {
+    const isNumber = first === MINUS || isDigit(first);
+    if (isNumber && this.#plainNumber(first === MINUS)) return 'T_NUMBER';
+    const literal = isNumber ? undefined : literalAt(this.#text, this.#at);
     if (literal) {
       this.#at += literal[0].length;
       this.#value = literal[2];
@@ -117,13 +146,13 @@ export class JsonDecoder {
     let unescaped: TextBuilder | undefined;
     let copied = this.#at + 1;
     let at = copied;
-    for (let code = text.charCodeAt(at); code !== 34; code = text.charCodeAt(at)) {
-      if (code !== 92 && code > 0) {
+    for (let code = text.charCodeAt(at); code !== QUOTE; code = text.charCodeAt(at)) {
+      if (code !== BACKSLASH && code > 0) {
         at += 1;
         continue;
       }
       this.#start = at;
-      if (code !== 92) return 'unexpected end of string';
+      if (code !== BACKSLASH) return 'unexpected end of string';
       const isUnicode = text[at + 1] === 'u';
       const character = isUnicode ? unicodeAt(text, at) : ESCAPES[text.charAt(at + 1)];
       if (character === undefined) return isUnicode ? 'invalid unicode escape code' : 'invalid escape code';
@@ -132,9 +161,14 @@ export class JsonDecoder {
     }
     unescaped?.add(text.slice(copied, at));
     this.#value = unescaped?.text() ?? substring(text, copied, at);
-    [this.#start, this.#at] = [this.#at, at + 1];
+    this.#start = this.#at;
+    this.#at = at + 1;
     return 'T_STRING';
   }
+}
+
+function literalAt(text: string, at: number): (typeof LITERALS)[number] | undefined {
+  return LITERALS.find(([word]) => text.startsWith(word, at));
 }
 
 /** The bytes of a character in UTF-8. */

@@ -1,12 +1,13 @@
 /** `cjson.encode`. */
 import { libraryError } from '../language/errors.ts';
 import type { LuaError } from '../language/errors.ts';
-import { TextBuilder } from '../language/memory.ts';
 import { numberText } from '../language/numbers.ts';
 import { charge } from '../language/run-state.ts';
 import { Table } from '../language/table.ts';
 import { typeName, Userdata } from '../language/values.ts';
 import type { Value } from '../language/values.ts';
+import { ByteBuilder } from './byte-builder.ts';
+import { COLON, COMMA, LEFT_BRACE, LEFT_BRACKET, QUOTE, RIGHT_BRACKET } from './codes.ts';
 
 /** Stands for JSON's null, because a table can't hold nil. */
 export const JSON_NULL = new Userdata(0);
@@ -30,8 +31,10 @@ const ESCAPES = Array.from({ length: 128 }, (_, code) => {
   return character === '/' ? '\\/' : code === 127 ? '\\u007f' : undefined;
 });
 
+const IS_ESCAPED = Uint8Array.from({ length: 256 }, (_, code) => Number(ESCAPES[code] !== undefined));
+
 export function encodeJson(value: Value, settings: EncoderSettings): string {
-  const out = new TextBuilder();
+  const out = new ByteBuilder();
   addValue(out, value, settings, 0);
   return out.text();
 }
@@ -40,7 +43,7 @@ function cannotEncode(value: Value, reason: string): LuaError {
   return libraryError(`Cannot serialise ${typeName(value)}: ${reason}`);
 }
 
-function addValue(out: TextBuilder, value: Value, settings: EncoderSettings, depth: number): void {
+function addValue(out: ByteBuilder, value: Value, settings: EncoderSettings, depth: number): void {
   if (typeof value === 'string') addString(out, value);
   else if (typeof value === 'number') out.add(numberOf(value, settings));
   else if (typeof value === 'boolean') out.add(String(value));
@@ -55,19 +58,12 @@ function numberOf(number: number, { encodesInvalid, precision }: EncoderSettings
   return encodesInvalid === 2 ? 'null' : Number.isNaN(number) ? 'nan' : numberText(number);
 }
 
-function addString(out: TextBuilder, text: string): void {
-  let pending = '"';
-  let copied = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    const code = text.charCodeAt(at);
-    const escape = code < 128 ? ESCAPES[code] : undefined;
-    if (escape === undefined) continue;
-    out.add(pending + text.slice(copied, at) + escape);
-    pending = '';
-    copied = at + 1;
-  }
+function addString(out: ByteBuilder, text: string): void {
+  out.writeByte(QUOTE);
+  for (let at = out.writeUntil(text, 0, IS_ESCAPED); at < text.length; at = out.writeUntil(text, at + 1, IS_ESCAPED))
+    out.add(ESCAPES[text.charCodeAt(at)] ?? '');
   charge(text.length >> 3);
-  out.add(`${pending}${text.slice(copied)}"`);
+  out.addByte(QUOTE);
 }
 
 /** 0 if the table has to be an object. */
@@ -85,28 +81,28 @@ function arrayLength(table: Table, { convertsSparse, sparseRatio, sparseSafeLeng
   return 0;
 }
 
-function addTable(out: TextBuilder, table: Table, settings: EncoderSettings, depth: number): void {
+function addTable(out: ByteBuilder, table: Table, settings: EncoderSettings, depth: number): void {
   if (depth > Math.min(settings.encodeDepthMax, JSON_DEPTH_MAX))
     throw libraryError(`Cannot serialise, excessive nesting (${depth})`);
   const length = arrayLength(table, settings);
   for (let at = 1; at <= length; at += 1) {
     charge(1);
-    out.add(at === 1 ? '[' : ',');
+    out.addByte(at === 1 ? LEFT_BRACKET : COMMA);
     addValue(out, table.get(at), settings, depth);
   }
   if (length > 0) {
-    out.add(']');
+    out.addByte(RIGHT_BRACKET);
     return;
   }
-  let before = '{';
-  for (let slot = table.slotAfter(0); slot !== 0; slot = table.slotAfter(slot), before = ',') {
+  let before: number = LEFT_BRACE;
+  for (let slot = table.slotAfter(0); slot !== 0; slot = table.slotAfter(slot), before = COMMA) {
     const key = table.keyAt(slot);
     if (typeof key !== 'string' && typeof key !== 'number') throw cannotEncode(key, 'table key must be a number or string');
     charge(2);
-    out.add(before);
+    out.addByte(before);
     addString(out, typeof key === 'string' ? key : numberOf(key, settings));
-    out.add(':');
+    out.addByte(COLON);
     addValue(out, table.valueAt(slot), settings, depth);
   }
-  out.add(before === '{' ? '{}' : '}');
+  out.add(before === LEFT_BRACE ? '{}' : '}');
 }

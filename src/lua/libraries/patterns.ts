@@ -1,9 +1,11 @@
 /** Matches Lua's patterns (Reference Manual, section 5.4.1) by backtracking. A mistake in a pattern is found when matching reaches it. */
 import { libraryError } from '../language/errors.ts';
-import { substring } from '../language/memory.ts';
+import { interned, substring } from '../language/memory.ts';
 import { beforeZeroByte } from '../language/numbers.ts';
 import { charge } from '../language/run-state.ts';
 import type { Value } from '../language/values.ts';
+import { CARET, codeAt, DIGIT_0, DOLLAR, DOT, isDigit, LEFT_BRACKET, LEFT_PARENTHESIS, LETTER_B, LETTER_F } from './codes.ts';
+import { MINUS, PERCENT, PLUS, QUESTION_MARK, RIGHT_BRACKET, RIGHT_PARENTHESIS, STAR } from './codes.ts';
 
 const CAPTURES_MAX = 32;
 const DEPTH_MAX = 200;
@@ -25,17 +27,46 @@ for (const [letter, members] of Object.entries({ ...CLASSES, ...MORE_CLASSES }))
   }
 }
 
+/** Where each capture of the last match begins and ends. Matching calls no Lua, and its captures are read before the next one. */
+const [starts, ends] = [new Int32Array(CAPTURES_MAX), new Int32Array(CAPTURES_MAX)];
+
+const [CACHED_PATTERNS_MAX, CACHED_PATTERN_BYTES_MAX] = [256, 256];
+const cachedPatterns = new Map<string, Uint8Array>();
+
+/** The bytes of a pattern up to a zero byte, and then that byte. V8 reads them much faster than those of a string. */
+function bytesOf(pattern: string): Uint8Array {
+  const isShort = pattern.length <= CACHED_PATTERN_BYTES_MAX;
+  const known = isShort ? cachedPatterns.get(pattern) : undefined;
+  if (known) return known;
+  const bytes = Buffer.from(`${beforeZeroByte(pattern)}\0`, 'latin1');
+  if (cachedPatterns.size === CACHED_PATTERNS_MAX) cachedPatterns.clear();
+  // A part of a longer string would keep that in memory.
+  if (isShort) cachedPatterns.set(interned(pattern), bytes);
+  return bytes;
+}
+
 export class Matcher {
   readonly text: string;
-  readonly pattern: string;
-  readonly #starts: number[] = [];
-  readonly #ends: number[] = [];
+  readonly #pattern: Uint8Array;
   #captures = 0;
 
-  /** A pattern ends at a zero byte. */
   constructor(text: string, pattern: string) {
     this.text = text;
-    this.pattern = beforeZeroByte(pattern);
+    this.#pattern = bytesOf(pattern);
+  }
+
+  /** The first position from `start` on at which a match may begin. It costs the steps of trying each position before. */
+  skipFrom(start: number): number {
+    const { text } = this;
+    const pattern = this.#pattern;
+    const letter = pattern[0] === PERCENT ? (pattern[1] ?? 0) : 0;
+    if (letter === 0 || letter === LETTER_B || letter === LETTER_F || isDigit(letter)) return start;
+    const repetition = pattern[2];
+    if (repetition === STAR || repetition === MINUS || repetition === QUESTION_MARK) return start;
+    let at = start;
+    while (at < text.length && ESCAPED[256 * letter + text.charCodeAt(at)] === 0) at += 1;
+    charge(at - start);
+    return at;
   }
 
   /** Returns the end of a match that begins at `start`, or NO_MATCH. @param from where the pattern begins */
@@ -50,56 +81,84 @@ export class Matcher {
       if (number > 0) throw libraryError('invalid capture index');
       return substring(this.text, start, end);
     }
-    const [from = 0, to = 0] = [this.#starts[number], this.#ends[number]];
+    const from = starts[number] ?? 0;
+    const to = ends[number] ?? 0;
     if (to === OPEN) throw libraryError('unfinished capture');
     return to === POSITION ? from + 1 : substring(this.text, from, to);
   }
 
   /** @param countMin 1 to get the whole match if there are no captures */
   captures(start: number, end: number, countMin: number): Value[] {
-    const values: Value[] = [];
-    for (let number = 0; number < Math.max(countMin, this.#captures); number += 1) values.push(this.capture(number, start, end));
+    if (this.#captures === 0 && countMin === 0) return [];
+    const values: Value[] = [this.capture(0, start, end)];
+    for (let number = 1; number < this.#captures; number += 1) values.push(this.capture(number, start, end));
     return values;
   }
 
   #match(start: number, from: number, depth: number): number {
-    const { text, pattern } = this;
+    const { text } = this;
+    const pattern = this.#pattern;
     if (depth > DEPTH_MAX) throw libraryError('pattern too complex');
     for (let at = start, item = from; at !== NO_MATCH;) {
-      if (item === pattern.length) return at;
+      const symbol = pattern[item] ?? 0;
+      if (symbol === 0) return at;
       charge(1);
-      const symbol = pattern.charAt(item);
-      const next = pattern.charAt(item + 1);
-      if (symbol === '(') return this.#open(at, next === ')' ? item + 2 : item + 1, next === ')' ? POSITION : OPEN, depth);
-      if (symbol === ')') return this.#close(at, item + 1, depth);
-      if (symbol === '$' && next === '') return at === text.length ? at : NO_MATCH;
-      if (symbol === '%' && next === 'b') [at, item] = [this.#balanced(at, item + 2), item + 4];
-      else if (symbol === '%' && next >= '0' && next <= '9') [at, item] = [this.#repeated(at, Number(next) - 1), item + 2];
-      else if (symbol === '%' && next === 'f') {
-        if (pattern[item + 2] !== '[') throw libraryError("missing '[' after '%f' in pattern");
-        const end = this.#classEnd(item + 2);
-        const isMember = (position: number): boolean => this.#isInSet(text.charCodeAt(position) || 0, item + 2, end);
-        if (isMember(at - 1) || !isMember(at)) return NO_MATCH;
+      const next = pattern[item + 1] ?? 0;
+      if (symbol === LEFT_PARENTHESIS)
+        return next === RIGHT_PARENTHESIS ? this.#open(at, item + 2, POSITION, depth) : this.#open(at, item + 1, OPEN, depth);
+      if (symbol === RIGHT_PARENTHESIS) return this.#close(at, item + 1, depth);
+      if (symbol === DOLLAR && next === 0) return at === text.length ? at : NO_MATCH;
+      if (symbol === PERCENT && next === LETTER_B) {
+        at = this.#balanced(at, item + 2);
+        item += 4;
+      } else if (symbol === PERCENT && isDigit(next)) {
+        at = this.#repeated(at, next - DIGIT_0 - 1);
+        item += 2;
+      } else if (symbol === PERCENT && next === LETTER_F) {
+        if ((pattern[item + 2] ?? 0) !== LEFT_BRACKET) throw libraryError("missing '[' after '%f' in pattern");
+        const end = this.#setEnd(item + 2);
+        if (!this.#isFrontier(at, item + 2, end)) return NO_MATCH;
         item = end;
       } else {
-        const end = this.#classEnd(item);
-        const repetition = pattern.charAt(end);
-        if (repetition === '*' || repetition === '+') return this.#longest(at, repetition === '+' ? 1 : 0, item, end, depth);
-        if (repetition === '-') return this.#shortest(at, item, end, depth);
+        if (symbol === PERCENT && next === 0) throw libraryError("malformed pattern (ends with '%')");
+        const end = symbol === LEFT_BRACKET ? this.#setEnd(item) : symbol === PERCENT ? item + 2 : item + 1;
+        const repetition = pattern[end] ?? 0;
+        if (repetition === STAR || repetition === PLUS) return this.#longest(at, repetition === PLUS ? 1 : 0, item, end, depth);
+        if (repetition === MINUS) return this.#shortest(at, item, end, depth);
         const isMatch = this.#isInClass(at, item, end);
-        if (repetition === '?') {
+        if (repetition === QUESTION_MARK) {
           const found = isMatch ? this.#match(at + 1, end + 1, depth + 1) : NO_MATCH;
           if (found !== NO_MATCH) return found;
         } else at = isMatch ? at + 1 : NO_MATCH;
-        item = repetition === '?' ? end + 1 : end;
+        item = repetition === QUESTION_MARK ? end + 1 : end;
       }
     }
     return NO_MATCH;
   }
 
-  #longest(start: number, countMin: number, item: number, end: number, depth: number): number {
+  #isFrontier(at: number, item: number, end: number): boolean {
+    const { text } = this;
+    return !this.#isInSet(at === 0 ? 0 : text.charCodeAt(at - 1), item, end) && this.#isInSet(codeAt(text, at), item, end);
+  }
+
+  /** The first position from `start` on whose byte isn't in the class. */
+  #endOfRun(start: number, item: number, end: number): number {
+    const { text } = this;
+    const pattern = this.#pattern;
+    const { length } = text;
+    const symbol = pattern[item] ?? 0;
     let at = start;
-    while (this.#isInClass(at, item, end)) at += 1;
+    if (symbol === DOT) return length;
+    if (symbol === PERCENT) {
+      const row = 256 * (pattern[item + 1] ?? 0);
+      while (at < length && ESCAPED[row + text.charCodeAt(at)] === 1) at += 1;
+    } else if (symbol === LEFT_BRACKET) while (at < length && this.#isInSet(text.charCodeAt(at), item, end)) at += 1;
+    else while (at < length && text.charCodeAt(at) === symbol) at += 1;
+    return at;
+  }
+
+  #longest(start: number, countMin: number, item: number, end: number, depth: number): number {
+    let at = this.#endOfRun(start, item, end);
     charge((at - start) >> 1);
     for (; at >= start + countMin; at -= 1) {
       const found = this.#match(at, end + 1, depth + 1);
@@ -117,24 +176,25 @@ export class Matcher {
 
   #open(at: number, item: number, end: number, depth: number): number {
     if (this.#captures === CAPTURES_MAX) throw libraryError('too many captures');
-    this.#starts[this.#captures] = at;
-    this.#ends[this.#captures++] = end;
+    starts[this.#captures] = at;
+    ends[this.#captures++] = end;
     const found = this.#match(at, item, depth + 1);
     if (found === NO_MATCH) this.#captures -= 1;
     return found;
   }
 
   #close(at: number, item: number, depth: number): number {
-    const number = this.#captures === 0 ? -1 : this.#ends.lastIndexOf(OPEN, this.#captures - 1);
+    let number = this.#captures - 1;
+    while (number >= 0 && ends[number] !== OPEN) number -= 1;
     if (number < 0) throw libraryError('invalid pattern capture');
-    this.#ends[number] = at;
+    ends[number] = at;
     const found = this.#match(at, item, depth + 1);
-    if (found === NO_MATCH) this.#ends[number] = OPEN;
+    if (found === NO_MATCH) ends[number] = OPEN;
     return found;
   }
 
   #repeated(at: number, number: number): number {
-    const [from = 0, to = OPEN] = number < this.#captures ? [this.#starts[number], this.#ends[number]] : [];
+    const [from = 0, to = OPEN] = number < this.#captures ? [starts[number], ends[number]] : [];
     if (to === OPEN) throw libraryError('invalid capture index');
     if (to === POSITION) return NO_MATCH;
     charge((to - from) >> 6);
@@ -143,26 +203,26 @@ export class Matcher {
 
   #balanced(start: number, item: number): number {
     const { text } = this;
-    const [opening, closing] = [this.pattern[item], this.pattern[item + 1]];
-    if (closing === undefined) throw libraryError('unbalanced pattern');
-    if (text[start] !== opening) return NO_MATCH;
+    const opening = this.#pattern[item];
+    const closing = this.#pattern[item + 1] ?? 0;
+    if (closing === 0) throw libraryError('unbalanced pattern');
+    if (codeAt(text, start) !== opening) return NO_MATCH;
     let at = start;
-    for (let open = 1; open > 0 && ++at < text.length;) open += text[at] === closing ? -1 : text[at] === opening ? 1 : 0;
+    for (let open = 1; open > 0 && ++at < text.length;)
+      open += text.charCodeAt(at) === closing ? -1 : text.charCodeAt(at) === opening ? 1 : 0;
     charge((at - start) >> 2);
     return at < text.length ? at + 1 : NO_MATCH;
   }
 
-  /** The position after the single character, class or set at `item`. */
-  #classEnd(item: number): number {
-    const { pattern } = this;
-    if (pattern[item] === '%' && item + 1 === pattern.length) throw libraryError("malformed pattern (ends with '%')");
-    if (pattern[item] !== '[') return pattern[item] === '%' ? item + 2 : item + 1;
+  /** The position after the set at `item`. */
+  #setEnd(item: number): number {
+    const pattern = this.#pattern;
     // The first member can be a closing bracket.
-    let at = pattern[item + 1] === '^' ? item + 2 : item + 1;
+    let at = (pattern[item + 1] ?? 0) === CARET ? item + 2 : item + 1;
     do {
-      if (at >= pattern.length) throw libraryError("malformed pattern (missing ']')");
-      at += pattern[at] === '%' ? 2 : 1;
-    } while (pattern[at] !== ']');
+      if ((pattern[at] ?? 0) === 0) throw libraryError("malformed pattern (missing ']')");
+      at += (pattern[at] ?? 0) === PERCENT ? 2 : 1;
+    } while ((pattern[at] ?? 0) !== RIGHT_BRACKET);
     if (at - item > 32) charge((at - item) >> 4);
     return at + 1;
   }
@@ -170,24 +230,24 @@ export class Matcher {
   #isInClass(at: number, item: number, end: number): boolean {
     if (at >= this.text.length) return false;
     const byte = this.text.charCodeAt(at);
-    const symbol = this.pattern.charAt(item);
-    if (symbol === '%') return ESCAPED[256 * this.pattern.charCodeAt(item + 1) + byte] === 1;
-    return symbol === '[' ? this.#isInSet(byte, item, end) : symbol === '.' || symbol.charCodeAt(0) === byte;
+    const symbol = this.#pattern[item] ?? 0;
+    if (symbol === PERCENT) return ESCAPED[256 * (this.#pattern[item + 1] ?? 0) + byte] === 1;
+    return symbol === LEFT_BRACKET ? this.#isInSet(byte, item, end) : symbol === DOT || symbol === byte;
   }
 
   #isInSet(byte: number, item: number, end: number): boolean {
-    const { pattern } = this;
-    const isNegated = pattern[item + 1] === '^';
+    const pattern = this.#pattern;
+    const isNegated = (pattern[item + 1] ?? 0) === CARET;
     for (let at = isNegated ? item + 2 : item + 1; at < end - 1; at += 1) {
-      const code = pattern.charCodeAt(at);
+      const code = pattern[at] ?? 0;
       let isMember = code === byte;
-      if (pattern[at] === '%') isMember = ESCAPED[256 * pattern.charCodeAt(++at) + byte] === 1;
-      else if (pattern[at + 1] === '-' && at + 2 < end - 1) {
+      if (code === PERCENT) isMember = ESCAPED[256 * (pattern[++at] ?? 0) + byte] === 1;
+      else if (at + 2 < end - 1 && (pattern[at + 1] ?? 0) === MINUS) {
         at += 2;
-        isMember = code <= byte && byte <= pattern.charCodeAt(at);
+        isMember = code <= byte && byte <= (pattern[at] ?? 0);
       }
       if (isMember) return !isNegated;
-      if ((at - item) % 32 === 0) charge(1);
+      if (((at - item) & 31) === 0) charge(1);
     }
     return isNegated;
   }

@@ -59,13 +59,23 @@ function rep(values: Value[]): string {
   return newString(text.repeat(count));
 }
 
+/** Up to this length, a loop is faster than a regular expression. */
+const SHORT_BYTES = 16;
+
+function isAscii(text: string): boolean {
+  if (text.length > SHORT_BYTES) return !/[\x80-\xff]/.test(text);
+  let all = 0;
+  for (let at = 0; at < text.length; at += 1) all |= text.charCodeAt(at);
+  return all < 128;
+}
+
 /** Only ASCII letters have a case. */
 function changingCase(from: 'A' | 'a'): Native {
   const firstLetter = from.charCodeAt(0);
   return (values) => {
     const text = checkText(values, 0);
     charge(text.length >> 3);
-    if (!/[\x80-\xff]/.test(text)) return newString(from === 'A' ? text.toLowerCase() : text.toUpperCase());
+    if (isAscii(text)) return newString(from === 'A' ? text.toLowerCase() : text.toUpperCase());
     const bytes = Buffer.from(text, 'latin1').map((code) => (code >= firstLetter && code < firstLetter + 26 ? code ^ 32 : code));
     return newString(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'));
   };
@@ -84,7 +94,8 @@ function findText(text: string, wanted: string, start: number): number {
 }
 
 function search(values: Value[], isFind: boolean): Results {
-  const [text, pattern] = [checkText(values, 0), checkText(values, 1)];
+  const text = checkText(values, 0);
+  const pattern = checkText(values, 1);
   let start = Math.min(text.length, Math.max(0, positionAt(values, 2, text, 1) - 1));
   charge(pattern.length >> 5);
   if (isFind && (isTrue(values[3]) || !SPECIAL.test(beforeZeroByte(pattern)))) {
@@ -94,16 +105,19 @@ function search(values: Value[], isFind: boolean): Results {
   const matcher = new Matcher(text, pattern);
   const from = pattern.startsWith('^') ? 1 : 0;
   do {
+    start = matcher.skipFrom(start);
     const end = matcher.matchAt(start, from);
     if (end !== NO_MATCH) return isFind ? [start + 1, end, ...matcher.captures(start, end, 0)] : matcher.captures(start, end, 1);
   } while (start++ < text.length && from === 0);
   return undefined;
 }
 
-const NEXT_MATCH = nativeCode((_, { upvalues }) => {
-  const [text, pattern, position] = upvalues as [string, string, Box];
-  const matcher = new Matcher(text, pattern);
+const NEXT_MATCH = nativeCode((_, self) => {
+  const text = self.upvalues[0] as string;
+  const position = self.upvalues[2] as Box;
+  const matcher = new Matcher(text, self.upvalues[1] as string);
   for (let start = position.value as number; start <= text.length; start += 1) {
+    start = matcher.skipFrom(start);
     const end = matcher.matchAt(start, 0);
     if (end === NO_MATCH) continue;
     position.value = end === start ? end + 1 : end;
@@ -144,6 +158,7 @@ function gsub(values: Value[]): Results {
   let [count, copied] = [0, 0];
   if (typeof source !== 'string') hold(result);
   for (let start = 0; count < countMax && start <= text.length;) {
+    start = matcher.skipFrom(start);
     const end = matcher.matchAt(start, from);
     if (end !== NO_MATCH) {
       result.add(text.slice(copied, start));
