@@ -19,6 +19,8 @@ export default {
   modulePathIgnorePatterns: ['<rootDir>/.cache/'],
   // Only a hang takes this long: no test fails because the machine is busy.
   testTimeout: 600_000,
+  // On a busy machine, a worker that has left nothing open needs more than the default of 500 ms to exit.
+  workerGracefulExitTimeout: 30_000,
   collectCoverageFrom: ['src/**/*.ts'],
   projects: [
     {

@@ -19,6 +19,8 @@ function connect(member: LocalMember): Redis {
     password: PASSWORD,
     maxRetriesPerRequest: 0,
     enableOfflineQueue: true,
+    // Otherwise `disconnect` leaves a timer of 2 s behind if the connection is closed already.
+    disconnectTimeout: 0,
   });
   client.on('error', () => undefined);
   clients.push(client);
