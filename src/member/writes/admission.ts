@@ -48,8 +48,8 @@ export class Admission {
     this.#routedBytes -= bytes;
   }
 
-  enter(bytes: number): void {
-    this.#calls += 1;
+  enter(bytes: number, calls = 1): void {
+    this.#calls += calls;
     this.#bytes += bytes;
   }
 

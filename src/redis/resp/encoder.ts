@@ -10,12 +10,16 @@ import { decimalText, doubleText } from '../../base/double-text.ts';
 import { isPaired, itemsOf } from '../../base/reply.ts';
 import type { LazyReply, Reply } from '../../base/reply.ts';
 import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
+import { BLOCK_BYTES } from '../../base/block-pool.ts';
+import type { BlockPool } from '../../base/block-pool.ts';
 
 export type RespVersion = 2 | 3;
 
 /** Receives the output that doesn't lie in the encoder's last buffer, in order. */
 export interface OutputSink {
   sendPart(part: BytePart): void;
+  /** Sends the start of a buffer, which is overwritten after this call. */
+  sendBorrowed(bytes: Buffer, length: number): void;
   /** Each step of the iteration encodes one more piece. */
   sendLazy(pieces: Iterable<BytePart>): void;
 }
@@ -50,6 +54,14 @@ export class ReplyEncoder {
   /** The output before `#buffer`; null if there is none. */
   #earlier: (BytePart | Iterable<BytePart>)[] | null = null;
   #earlierBytes = 0;
+  readonly #blocks: BlockPool | null;
+  /** The pool that `#buffer` belongs to; null if it is not a block. */
+  #lender: BlockPool | null = null;
+
+  /** @param blocks for short output. The encoder must then end with `take`, `moveTo` or `discard` */
+  constructor(blocks: BlockPool | null = null) {
+    this.#blocks = blocks;
+  }
 
   get length(): number {
     return this.#earlierBytes + this.#length;
@@ -58,9 +70,13 @@ export class ReplyEncoder {
   /**
    * Returns everything written so far, and starts with a new buffer. The caller may free the result.
    *
-   * @param sink gets everything up to the last long or lazy reply instead, which then needs no copy
+   * @param sink gets a block, or everything up to the last long or lazy reply, which then needs no copy
    */
   take(sink?: OutputSink): Buffer {
+    if (sink && this.#lender && this.#earlier === null) {
+      sink.sendBorrowed(this.#buffer, this.#length);
+      this.#dropBuffer();
+    }
     if (this.#earlier === null) return this.#takeBuffer();
     if (!sink) return Buffer.concat(Array.from(this.#takePieces(), ({ bytes }) => bytes));
     for (const output of this.#takeEarlier()) {
@@ -73,7 +89,37 @@ export class ReplyEncoder {
   /** Frees everything written so far. */
   discard(): void {
     for (const output of this.#takeEarlier()) if ('bytes' in output && !output.isShared) freeMemory(output.bytes);
-    freeMemory(this.#takeBuffer());
+    this.#dropBuffer();
+  }
+
+  /** Appends everything written so far to another encoder. */
+  moveTo(target: ReplyEncoder): void {
+    if (this.#earlier !== null) {
+      const earlierBytes = this.#earlierBytes;
+      for (const output of this.#takeEarlier()) target.#refer(output, 0);
+      target.#earlierBytes += earlierBytes;
+    }
+    if (target.#length > 0) {
+      const at = target.#reserve(this.#length);
+      this.#buffer.copy(target.#buffer, at, 0, this.#length);
+      this.#dropBuffer();
+      return;
+    }
+    if (target.#buffer !== EMPTY) target.#dropBuffer();
+    target.#buffer = this.#buffer;
+    target.#length = this.#length;
+    target.#lender = this.#lender;
+    this.#buffer = EMPTY;
+    this.#length = 0;
+    this.#lender = null;
+  }
+
+  #dropBuffer(): void {
+    if (this.#lender) this.#lender.give(this.#buffer);
+    else freeMemory(this.#buffer);
+    this.#buffer = EMPTY;
+    this.#length = 0;
+    this.#lender = null;
   }
 
   #takeEarlier(): (BytePart | Iterable<BytePart>)[] {
@@ -117,6 +163,11 @@ export class ReplyEncoder {
 
   #takeBuffer(): Buffer {
     if (this.#length === 0) return EMPTY;
+    if (this.#lender) {
+      const copy = Buffer.from(this.#buffer.subarray(0, this.#length));
+      this.#dropBuffer();
+      return copy;
+    }
     const taken = this.#buffer.subarray(0, this.#length);
     this.#buffer = EMPTY;
     this.#expectedBytes = Math.min(this.#length + NUMBER_BYTES_MAX, EXPECTED_BYTES_MAX);
@@ -234,14 +285,18 @@ export class ReplyEncoder {
   }
 
   #makeRoom(count: number): void {
-    const needed = this.#length + count;
-    if (needed <= this.#buffer.length) return;
-    const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2, this.#expectedBytes, CAPACITY_MIN));
-    if (this.#length > 0) {
-      this.#buffer.copy(grown, 0, 0, this.#length);
-      freeMemory(this.#buffer);
-    }
+    if (this.#length + count > this.#buffer.length) this.#grow(this.#length + count);
+  }
+
+  #grow(needed: number): void {
+    const length = this.#length;
+    const block = length === 0 && needed <= BLOCK_BYTES ? (this.#blocks?.take() ?? null) : null;
+    const grown = block ?? Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2, this.#expectedBytes, CAPACITY_MIN));
+    if (length > 0) this.#buffer.copy(grown, 0, 0, length);
+    if (this.#buffer !== EMPTY) this.#dropBuffer();
     this.#buffer = grown;
+    this.#length = length;
+    this.#lender = block && this.#blocks;
   }
 
   #raw(bytes: Uint8Array): void {

@@ -31,6 +31,12 @@ export interface SlowCommand {
   readonly clientName: string;
 }
 
+/** Commands that took the same time. They share one entry in the ring, and their words are only read when somebody asks. */
+interface SlowRun extends Omit<SlowCommand, 'words'> {
+  readonly firstId: number;
+  readonly run: { wordsAt(position: number): CommandArguments };
+}
+
 /** Copies what the slow log shows of a command, so that its other bytes can be released. */
 export function summaryOf(words: CommandArguments): CommandArguments {
   const shown = withoutSecrets(words.length > SHOWN_WORDS_MAX ? words.slice(0, SHOWN_WORDS_MAX - 1) : words).map((word) => {
@@ -54,7 +60,7 @@ export class SlowLog {
   #next = 0;
   #length = 0;
   /** A ring, by ID. Under overload, every command is slow, so adding one must be cheap. */
-  #commands: SlowCommand[] = [];
+  #commands: (SlowCommand | SlowRun)[] = [];
 
   constructor(threshold = SLOW_MICROSECONDS_DEFAULT) {
     this.threshold = threshold;
@@ -96,12 +102,26 @@ export class SlowLog {
     this.#length = Math.min(this.#length + 1, this.#lengthMax);
   }
 
+  /** Like `add`, for several short commands that came in one chunk of input. */
+  addRun(common: Omit<SlowCommand, 'words'>, run: SlowRun['run'], count: number): void {
+    if (count === 1 || this.#lengthMax > LENGTH_DEFAULT) {
+      for (let position = 0; position < count; position += 1) this.add({ ...common, words: run.wordsAt(position) });
+      return;
+    }
+    if (common.clientName === CONSOLE_CLIENT_NAME || this.#lengthMax === 0) return;
+    const entry = { ...common, firstId: this.#next, run };
+    for (let left = count; left > 0; left -= 1) this.#commands[this.#next++ % this.#lengthMax] = entry;
+    this.#length = Math.min(this.#length + count, this.#lengthMax);
+  }
+
   /** Newest first. */
   latest(count: number): readonly (SlowCommand & { readonly id: number })[] {
     return Array.from({ length: Math.min(count, this.#length) }, (_, age) => {
       const id = this.#next - 1 - age;
       const command = present(this.#commands[id % this.#lengthMax], 'the ring holds the latest commands');
-      return { ...command, id, words: command.isSummary ? command.words : summaryOf(command.words) };
+      const { unixSeconds, amount, clientAddress, clientName, isSummary } = command;
+      const words = 'run' in command ? command.run.wordsAt(id - command.firstId) : command.words;
+      return { id, unixSeconds, amount, clientAddress, clientName, words: isSummary ? words : summaryOf(words) };
     });
   }
 

@@ -20,9 +20,13 @@ import { Redirects } from '../tracking/redirects.ts';
 import type { Tracker } from '../tracking/tracker.ts';
 import { TrackingTable } from '../tracking/tracking-table.ts';
 import { ClientPause } from './client-pause.ts';
+import { BlockPool } from '../../base/block-pool.ts';
 
 /** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
 const CHANNEL_LISTING_CALLERS_MAX = 8;
+
+/** For the replies that wait for their round. Further ones get memory of their own, which is slower. */
+const REPLY_BLOCKS_MAX = 256;
 
 export interface ClientState {
   /** Unique and increasing since the start of the process. */
@@ -48,7 +52,7 @@ export interface ClientState {
   libraryVersion: string;
   /** The names of the channels and patterns, in Latin-1. */
   readonly subscriptions: Readonly<Record<SubscriptionKind, Set<string>>>;
-  /** Set by CLIENT NO-EVICT and NO-TOUCH, and only shown by CLIENT LIST: nothing is evicted here. */
+  /** Set by CLIENT NO-EVICT and NO-TOUCH, and only shown by CLIENT LIST. */
   noEvict: boolean;
   noTouch: boolean;
   /** Null unless CLIENT TRACKING is on. */
@@ -115,6 +119,7 @@ export class ClientRegistry {
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly unread: UnreadReplies;
+  readonly blocks = new BlockPool(REPLY_BLOCKS_MAX);
   #users: ReadonlyMap<string, User> = new Map();
   #lastId: number;
   connectionsOpened = 0;

@@ -6,7 +6,12 @@ import type { ClientRegistry, ClientState } from './client-state.ts';
 import { isAdministrative } from '../server-commands/local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
 import { summaryOf } from '../server-commands/slow-log.ts';
-import type { SlowLog } from '../server-commands/slow-log.ts';
+import type { SlowCommand, SlowLog } from '../server-commands/slow-log.ts';
+import { SingleRun } from './command-runs.ts';
+import type { CommandRun } from './command-runs.ts';
+
+/** @param bytes the size of the reply */
+export type ReplyReport = (reply: Reply, isRefused: boolean, bytes: number) => void;
 
 export class CommandReporter {
   readonly #client: ClientState;
@@ -51,18 +56,45 @@ export class CommandReporter {
     this.#registry.commands.rejected(name, reply);
   }
 
+  /** The current command has run on the leader. Pass the result to `ranAll` when its round has ended. */
+  runOf(command: Command, bytes: number, reply: Reply, replyBytes: number): CommandRun {
+    this.#replied(this.#words, replyBytes);
+    return new SingleRun(this.#client.lastCommand, this.#client.lastCommandAtMs, this.#words, bytes, command, reply);
+  }
+
+  /** The replies of these commands are released. */
+  ranAll(runs: readonly CommandRun[]): void {
+    const { commands, slowLog, monitors } = this.#registry;
+    const nowMs = this.#registry.nowMs();
+    for (const run of runs) {
+      const { name, count } = run;
+      const milliseconds = nowMs - run.arrivedAtMs;
+      commands.ran(name, run.error, milliseconds, count);
+      if (slowLog.takes(milliseconds * 1000) && !mayBlock(name))
+        slowLog.addRun(this.#logged(Math.round(milliseconds * 1000)), run, count);
+      if (monitors.size > 0) for (const { words } of run.commands()) this.#show(words);
+    }
+  }
+
   /** Returns a function that reports the current command later. */
-  later(): (reply: Reply, isRefused: boolean, bytes: number) => void {
+  later(): ReplyReport {
     const { lastCommand, lastCommandAtMs } = this.#client;
-    const words = this.#words;
     // A command that waits may never end, so MONITOR shows it now.
     const isShown = this.#registry.monitors.size > 0 && mayBlock(lastCommand);
-    if (isShown) this.#show(words);
+    if (isShown) this.#show(this.#words);
+    return this.laterFor(lastCommand, this.#words, lastCommandAtMs, isShown);
+  }
+
+  laterFor(name: string, words: CommandArguments, arrivedAtMs: number, isShown = false): ReplyReport {
     return (reply, isRefused, bytes) => {
-      if (this.#registry.largeReplies.takes(bytes)) this.#log(this.#registry.largeReplies, words, bytes);
-      if (isRefused) this.#registry.commands.rejected(lastCommand, reply);
-      else this.#report(lastCommand, words, reply, this.#registry.nowMs() - lastCommandAtMs, isShown);
+      this.#replied(words, bytes);
+      if (isRefused) this.#registry.commands.rejected(name, reply);
+      else this.#report(name, words, reply, this.#registry.nowMs() - arrivedAtMs, isShown);
     };
+  }
+
+  #replied(words: CommandArguments, bytes: number): void {
+    if (this.#registry.largeReplies.takes(bytes)) this.#log(this.#registry.largeReplies, words, bytes);
   }
 
   #report(name: string, words: CommandArguments, reply: Reply, milliseconds: number, isShown = false): void {
@@ -73,8 +105,12 @@ export class CommandReporter {
   }
 
   #log(log: SlowLog, words: CommandArguments, amount: number): void {
+    log.add({ ...this.#logged(amount), words });
+  }
+
+  #logged(amount: number): Omit<SlowCommand, 'words'> {
     const { address: clientAddress, name: clientName } = this.#client;
-    log.add({ unixSeconds: Math.floor(this.#registry.wallMs() / 1000), amount, words, clientAddress, clientName });
+    return { unixSeconds: Math.floor(this.#registry.wallMs() / 1000), amount, clientAddress, clientName };
   }
 
   #show(words: CommandArguments): void {

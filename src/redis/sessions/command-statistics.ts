@@ -63,12 +63,13 @@ export class CommandStatistics {
     return { reads: callsOf('readonly'), writes: callsOf('write'), crossSlot: this.crossSlot };
   }
 
-  ran(name: string, reply: Reply, milliseconds: number): void {
+  /** @param reply only matters if it is an error */
+  ran(name: string, reply: Reply | null, milliseconds: number, count = 1): void {
     const counts = this.#countsOf(name);
-    counts.calls += 1;
-    counts.milliseconds += milliseconds;
-    counts.latencies.add(milliseconds * 1000);
-    if (reply.type !== 'error') return;
+    counts.calls += count;
+    counts.milliseconds += milliseconds * count;
+    counts.latencies.add(milliseconds * 1000, count);
+    if (reply?.type !== 'error') return;
     counts.failed += 1;
     this.#noteError(reply.message, commandTable.get(name)?.categories.includes('scripting') === true);
   }

@@ -12,11 +12,11 @@ function limitOf(bucket: number): number {
 export class LatencyHistogram {
   readonly #counts = new Float64Array((32 - SPLIT_BITS) * SPLIT);
 
-  add(microseconds: number): void {
+  add(microseconds: number, count = 1): void {
     const below = Math.max(0, Math.ceil(Math.min(microseconds, MICROSECONDS_MAX)) - 1);
     const shift = Math.max(0, 31 - SPLIT_BITS - Math.clz32(below));
     const bucket = shift * SPLIT + (below >>> shift);
-    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + 1;
+    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + count;
   }
 
   /** The duration that this share of all doesn't exceed. */

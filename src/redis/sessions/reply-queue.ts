@@ -11,15 +11,16 @@ import { UnreadValues } from './unread-replies.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
-type Protocol = RespVersion | null;
+export type ReplyProtocol = RespVersion | null;
 
 /** Limits for finished replies that wait behind an open command, which can take seconds during a failover. */
 export const WAITING_REPLIES_MAX = 1024;
 const WAITING_BYTES_MAX = 256 * 1024;
 
 export interface ReplySlot {
-  reply: Reply | null;
-  readonly protocol: Protocol;
+  /** An encoder holds the replies of a batch of commands. */
+  reply: Reply | ReplyEncoder | null;
+  readonly protocol: ReplyProtocol;
   /** The size of a reply that was appended behind an open command; otherwise 0. */
   waitingBytes: number;
   next: ReplySlot | null;
@@ -56,7 +57,7 @@ export class ReplyQueue {
   }
 
   /** Reserves the next place in the order; `fill` fills it. */
-  reserve(protocol: Protocol): ReplySlot {
+  reserve(protocol: ReplyProtocol): ReplySlot {
     const slot: ReplySlot = { reply: null, protocol, waitingBytes: 0, next: null, afterwards: null };
     if (this.#last) this.#last.next = slot;
     else this.#first = slot;
@@ -64,9 +65,21 @@ export class ReplyQueue {
     return slot;
   }
 
-  append(reply: Reply, protocol: Protocol): void {
+  /** Turns an open place into this many consecutive ones. */
+  split(slot: ReplySlot, count: number): ReplySlot[] {
+    const slots = [slot];
+    let last = slot;
+    while (slots.length < count) {
+      last = last.next = { reply: null, protocol: slot.protocol, waitingBytes: 0, next: last.next, afterwards: null };
+      slots.push(last);
+    }
+    if (this.#last === slot) this.#last = last;
+    return slots;
+  }
+
+  append(reply: Reply, protocol: ReplyProtocol): void {
     if (!this.isWaiting) {
-      this.#encode(reply, protocol);
+      this.writeTo(this.#encoder, reply, protocol);
       return;
     }
     const slot = this.reserve(protocol);
@@ -76,12 +89,11 @@ export class ReplyQueue {
     this.#waitingBytes += slot.waitingBytes;
   }
 
-  fill(slot: ReplySlot, reply: Reply): void {
+  fill(slot: ReplySlot, reply: Reply | ReplyEncoder): void {
     slot.reply = reply;
     for (let first = this.#first; first?.reply; first = this.#first) {
-      const bytesBefore = this.#encoder.length;
-      this.#encode(first.reply, first.protocol);
-      this.values.add(first.reply, this.#encoder.length - bytesBefore);
+      if (first.reply instanceof ReplyEncoder) first.reply.moveTo(this.#encoder);
+      else this.writeTo(this.#encoder, first.reply, first.protocol);
       this.#first = first.next;
       if (first.waitingBytes > 0) this.#waitingReplies -= 1;
       this.#waitingBytes -= first.waitingBytes;
@@ -90,6 +102,14 @@ export class ReplyQueue {
       first.afterwards?.();
     }
     if (this.#first === null) this.#last = null;
+  }
+
+  /** Encodes the reply of a command, for this queue or for a batch. */
+  writeTo(encoder: ReplyEncoder, reply: Reply, protocol: ReplyProtocol): void {
+    const bytesBefore = encoder.length;
+    if (protocol !== null) encoder.write(reply, protocol);
+    else if (reply.type === 'array') reply.memory?.forEach(freeMemory);
+    this.values.add(reply, encoder.length - bytesBefore);
   }
 
   /** Sends a message to a subscriber now. It doesn't wait for the replies of earlier commands. */
@@ -105,10 +125,6 @@ export class ReplyQueue {
   /** Frees the output that was not taken yet. */
   discard(): void {
     this.#encoder.discard();
-  }
-
-  #encode(reply: Reply, protocol: Protocol): void {
-    if (protocol !== null) this.#encoder.write(reply, protocol);
-    else if (reply.type === 'array') reply.memory?.forEach(freeMemory);
+    for (let slot = this.#first; slot; slot = slot.next) if (slot.reply instanceof ReplyEncoder) slot.reply.discard();
   }
 }

@@ -9,7 +9,7 @@ import { KILL_SCRIPTS } from '../commands/scripts.ts';
 import { assert, assertNever } from '../../base/assert.ts';
 import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { OutputSink, RespVersion } from '../resp/encoder.ts';
+import type { OutputSink, ReplyEncoder, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
 import { SessionAccess, TOO_MANY_UNAUTHENTICATED } from './access.ts';
@@ -27,6 +27,7 @@ import { keepCommand } from './packed-command.ts';
 import { HELD_BYTES_MAX, PipelineWindow, phaseOf } from './pipeline-window.ts';
 import type { Phase } from './pipeline-window.ts';
 import { ReplyQueue } from './reply-queue.ts';
+import type { ReplySlot } from './reply-queue.ts';
 import { refusalWhileSubscribed, SessionChannels } from './channels.ts';
 import { SessionReads } from './reads.ts';
 import { SessionTransactions, QUEUED } from './multi.ts';
@@ -43,8 +44,13 @@ import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { RefusedCommand } from '../command-table.ts';
 import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
+import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import { isNotServed } from '../../store/shard/refusals.ts';
 
 const READING = Buffer.from('evalsha_ro');
+
+/** Reads with longer replies go through reads.ts, which first reserves memory for them. */
+const DIRECT_READ_BYTES_MAX = 256 * 1024;
 
 export type DisconnectReason = 'slow-reader' | 'slow-sender' | 'not-redis' | 'killed' | 'unauthenticated' | 'access-revoked';
 
@@ -117,8 +123,10 @@ export class ClientSession {
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
     this.#direct = new DirectCalls(environment.service, environment.limits, {
-      reserve: () => this.#reserve(),
-      fill: (place, reply, bytes) => this.#fill(place, reply, bytes, false),
+      replies: this.#replies,
+      reporter: this.#reporter,
+      blocks: environment.registry.blocks,
+      release: (slot, output) => this.#release(slot, output),
       fail: (place, outcome) => this.#fill(place, outcomeReply(outcome), 0, outcome.type === 'refused'),
       resend: (place, command) => this.#resend(place, command),
       wrote: (isKnown) => this.#waits.endWrite(this.#waits.beginWrite(), isKnown ? 'replied' : 'unknown'),
@@ -157,7 +165,7 @@ export class ClientSession {
   }
 
   get #isStopped(): boolean {
-    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull || this.#direct.isFull;
+    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull || this.#direct.room <= 0;
   }
 
   /** True if all replies were taken and no more will follow: the connection can be closed. */
@@ -212,6 +220,7 @@ export class ClientSession {
     this.#cancelPause?.();
     this.client.tracker?.stop();
     this.#parser.close();
+    this.#replies.discard();
     this.#transactions.leave();
     this.#channels.close();
     this.#waits.cancel();
@@ -230,7 +239,7 @@ export class ClientSession {
   }
 
   get #unreadBytes(): number {
-    return this.#replies.values.countOf(this.#replies.encodedBytes + this.#carrier.unreadBytes()) + this.#direct.replyBytes;
+    return this.#replies.values.countOf(this.#replies.encodedBytes + this.#carrier.unreadBytes() + this.#direct.replyBytes);
   }
 
   #advance(): void {
@@ -341,7 +350,6 @@ export class ClientSession {
 
   #cutOff(reason: DisconnectReason): void {
     this.disconnect();
-    this.#replies.discard();
     this.#carrier.disconnect(reason);
   }
 
@@ -406,13 +414,34 @@ export class ClientSession {
     this.#reporter.prepared(prepared, mustWait);
     const isTracked = this.client.tracker?.concerns(prepared) === true;
     const mayRun = !isBlocking && !mustWait && !isTracked && this.#window.isEmpty && !unread.isCrowded;
-    if (mayRun && this.#direct.tryRun(prepared, bytes, this.client.lastCommandAtMs)) return;
+    if (mayRun && this.#tryOnLeader(prepared, bytes)) return;
     // Behind writes, a script would go to the leader, and this member wouldn't see which keys it reads.
     const isAlone = isBlocking || (isTracked && prepared.definition.isScript && prepared.action.type === 'read');
     const phase = isAlone ? 'alone' : phaseOf(prepared);
     // Most commands start at once, which needs no closures.
     if (!mustWait && this.#admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
     else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
+  }
+
+  /** False, without any effect, if the command can't run here now. The connection must have no open calls but direct ones. */
+  #tryOnLeader(command: Command, bytes: number): boolean {
+    const { service, registry } = this.#environment;
+    const leader = service.leaderFor(command);
+    if (!leader) return false;
+    leader.catchUp(this.client.lastCommandAtMs);
+    const reply = leader.run(command, undefined, DIRECT_READ_BYTES_MAX);
+    if (!reply || isNotServed(reply) || (reply === REPLY_TOO_LONG && command.action.type !== 'write')) return false;
+    const length = replyBytes(reply);
+    const batch = this.#direct.batchFor(leader, this.#protocol);
+    this.#direct.add(batch, this.#reporter.runOf(command, bytes, reply, length));
+    if (length < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, countedBytes(reply, length)))
+      this.#replies.writeTo(batch.output, reply, this.#protocol);
+    return true;
+  }
+
+  #release(slot: ReplySlot, output: ReplyEncoder): void {
+    if (this.#disconnected || this.#cutsOffSlowReader()) output.discard();
+    else this.#replies.fill(slot, output);
   }
 
   #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
@@ -486,13 +515,19 @@ export class ClientSession {
   }
 
   #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
-    const { limits, registry } = this.#environment;
     report(reply, isRefused, bytes);
-    if (this.#disconnected) return;
-    // One reply may exceed the limit: the command may have taken effect, so an error in its place would be wrong.
-    if (this.#unreadBytes - this.#direct.replyBytes > limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
-    else if (bytes < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, countedBytes(reply, bytes)))
+    if (this.#disconnected || this.#cutsOffSlowReader()) return;
+    if (bytes < LONG_REPLY_BYTES || this.#environment.registry.unread.makeRoom(this.client, countedBytes(reply, bytes)))
       this.#replies.fill(slot, reply);
+  }
+
+  /** Call this before a reply is added. That one may exceed the limit: its command may have taken effect, so an error would be wrong. */
+  #cutsOffSlowReader(): boolean {
+    const { clientUnreadBytesMax } = this.#environment.limits;
+    const sentBytes = this.#replies.encodedBytes + this.#carrier.unreadBytes();
+    if (sentBytes - this.#replies.values.uncountedBytes <= clientUnreadBytesMax) return false;
+    this.#cutOff('slow-reader');
+    return true;
   }
 
   #signal(): void {

@@ -58,6 +58,11 @@ export class SocketOutput implements OutputSink {
     else this.#enqueue({ bytes, isShared: false }, bytes.length);
   }
 
+  sendBorrowed(bytes: Buffer, length: number): void {
+    this.#counters.bytesSent += length;
+    this.send(Buffer.from(bytes.subarray(0, length)));
+  }
+
   /** Even a short part is queued: together they are long output, and the session waits for `onSent`. */
   sendPart(part: BytePart): void {
     this.#counters.bytesSent += part.bytes.length;

@@ -192,6 +192,10 @@ export class UnreadValues {
     if (bytes > LONG_ARGUMENT_BYTES_MIN) this.#bytes += longValueBytes(reply);
   }
 
+  get uncountedBytes(): number {
+    return Math.floor(this.#bytes * (1 - LONG_VALUE_SHARE));
+  }
+
   /** How much counts of all that the client hasn't read. */
   countOf(unreadBytes: number): number {
     if (this.#bytes === 0) return unreadBytes;
