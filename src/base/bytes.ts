@@ -19,6 +19,15 @@ type ViewClass = new (memory: ArrayBufferLike, byteOffset: number, length: numbe
  */
 export const BufferView = Reflect.get(Buffer, Symbol.species) as ViewClass;
 
+/** For fewer bytes, a loop is faster than a call of `Buffer.copy`. */
+const SHORT_COPY_BYTES = 32;
+
+export function copyBytes(source: Buffer, from: number, target: Buffer, to: number, length: number): void {
+  if (length <= SHORT_COPY_BYTES) for (let at = 0; at < length; at += 1) target[to + at] = source[from + at] ?? 0;
+  else if (length === source.length) target.set(source, to);
+  else source.copy(target, to, from, from + length);
+}
+
 /** Appends little-endian numbers, length-prefixed bytes and text to a growing buffer. */
 export class ByteWriter {
   #buffer: Buffer;

@@ -4,16 +4,17 @@ import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
 import { NO_KEY, RecordTree } from './record-tree.ts';
 import { Deadlines } from './deadlines.ts';
-import { Entry, entryAt, entryBytes } from './entry.ts';
+import { Entry, entryAt, entryBytes, HAS_DEADLINE } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
 import type { Pace } from './pace.ts';
 import type { Page } from './page.ts';
-import { loadRecord } from './record.ts';
+import { beginRecord, copyBytes, INTEGER_BYTES, loadRecord, scratchRecord, writeInteger } from './record.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
+import type { KeyCursor } from './key-cursor.ts';
 
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
 interface PrefixFilter {
@@ -67,6 +68,35 @@ export class Database {
     return accounted + this.listHash(key, null, fieldDeadlineMs);
   }
 
+  /** Stores a short string at a key that is missing or has one. Returns the accounted bytes that this adds. */
+  storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null, revision: number): number {
+    const { keyBytes, keyStart, keyEnd, exists, deadlineMs: beforeMs } = key;
+    const length = end - start;
+    const lengthBefore = key.valueEnd - key.valueStart;
+    const hasDeadline = deadlineMs !== null;
+    if (beforeMs !== deadlineMs) {
+      if (beforeMs !== null) this.deadlines.remove(beforeMs, keyBytes, keyStart, keyEnd);
+      if (hasDeadline) this.deadlines.add(deadlineMs, keyBytes, keyStart, keyEnd);
+    }
+    const valueAt = hasDeadline ? 2 * INTEGER_BYTES : INTEGER_BYTES;
+    const hasSameSize = exists && length === lengthBefore && hasDeadline === (beforeMs !== null);
+    const isInPlace = hasSameSize && this.records.ownsLocated(key.recordStart);
+    const payloadStart = isInPlace
+      ? key.valueStart - valueAt
+      : beginRecord(hasDeadline ? HAS_DEADLINE : 0, keyBytes, valueAt + length, keyStart, keyEnd);
+    const record = isInPlace ? key.bytes : scratchRecord;
+    writeInteger(record, payloadStart, revision);
+    if (hasDeadline) writeInteger(record, payloadStart + INTEGER_BYTES, deadlineMs);
+    copyBytes(value, start, record, payloadStart + valueAt, length);
+    if (!isInPlace) this.records.setLocated(key.position, payloadStart + valueAt + length);
+    if (hasSameSize) return 0;
+    const bytesBefore = exists ? entryBytes(keyEnd - keyStart, lengthBefore, beforeMs !== null) : 0;
+    const bytes = entryBytes(keyEnd - keyStart, length, hasDeadline);
+    this.account(key, -bytesBefore, beforeMs !== null);
+    this.account(key, bytes, hasDeadline);
+    return bytes - bytesBefore;
+  }
+
   /** Call this when the earliest deadline of a key's fields changes. Returns the accounted bytes that this adds. */
   listHash(key: Key, beforeMs: number | null, afterMs: number | null): number {
     if (beforeMs === afterMs) return 0;
@@ -78,12 +108,12 @@ export class Database {
   }
 
   /** @param bytes negative if the key has become smaller */
-  account(key: Key, bytes: number, hasDeadline: boolean): void {
+  account(key: Key | KeyCursor, bytes: number, hasDeadline: boolean): void {
     if (this.#matching?.filter.matches(key, hasDeadline)) this.#matching.bytes += bytes;
     this.#add(key, bytes);
   }
 
-  #add(key: Key, bytes: number): void {
+  #add(key: Key | KeyCursor, bytes: number): void {
     this.dataBytes += bytes;
     const slot = slotAt(key.position);
     (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;

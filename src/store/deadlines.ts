@@ -18,12 +18,13 @@ export class Deadlines {
     return this.#tree.size;
   }
 
-  add(deadlineMs: number, key: Buffer): void {
-    this.#tree.set(orderOf(deadlineMs), key, beginRecord(0, key, 0));
+  add(deadlineMs: number, key: Buffer, start = 0, end = key.length): void {
+    this.#tree.locate(orderOf(deadlineMs), key, start, end);
+    this.#tree.setLocated(orderOf(deadlineMs), beginRecord(0, key, 0, start, end));
   }
 
-  remove(deadlineMs: number, key: Buffer): void {
-    this.#tree.delete(orderOf(deadlineMs), key);
+  remove(deadlineMs: number, key: Buffer, start = 0, end = key.length): void {
+    if (this.#tree.locate(orderOf(deadlineMs), key, start, end)) this.#tree.deleteLocated();
   }
 
   /** The first deadline after a time; null if there is none. */

@@ -29,7 +29,7 @@ import { LargeValue } from './value.ts';
 import type { ExternalValue, StringValue, Value } from './value.ts';
 import { hasPackedDeadlines } from './values/field-deadlines.ts';
 
-const HAS_DEADLINE = 1;
+export const HAS_DEADLINE = 1;
 /** The value has its own buffer. */
 const IS_LARGE = 2;
 /** The value is a collection with trees. */

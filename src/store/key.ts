@@ -43,7 +43,12 @@ export function hasBytesAt(bytes: Buffer, start: number, part: Buffer): boolean 
 }
 
 export function positionOf(key: Buffer): number {
-  return slotOf(key) * HASHES + hashOf(key);
+  return positionIn(key, 0, key.length);
+}
+
+/** The position of the key from `start` to `end`. */
+export function positionIn(bytes: Buffer, start: number, end: number): number {
+  return slotIn(bytes, start, end) * HASHES + hashIn(bytes, start, end);
 }
 
 /** The hash slot of a position. */
@@ -61,18 +66,29 @@ const CLOSING_BRACE = 0x7d;
 
 /** If the key contains a hash tag (`{…}`), only the tag determines the slot. */
 export function slotOf(key: Buffer): number {
-  let from = 0;
-  let to = key.length;
-  // Keys are short, so a loop is faster than `indexOf`.
-  let opening = 0;
-  while (opening < to && key[opening] !== OPENING_BRACE) opening += 1;
-  if (opening < to) {
-    const closing = key.indexOf(CLOSING_BRACE, opening + 1);
-    if (closing > opening + 1) [from, to] = [opening + 1, closing];
-  }
+  return slotIn(key, 0, key.length);
+}
+
+function slotIn(bytes: Buffer, start: number, end: number): number {
   let crc = 0;
-  for (let at = from; at < to; at += 1) crc = ((crc << 8) ^ (crcTable[((crc >>> 8) ^ (key[at] ?? 0)) & 0xff] ?? 0)) & 0xffff;
+  // Only the first brace can open a tag.
+  let mayHaveTag = true;
+  for (let at = start; at < end; at += 1) {
+    const byte = bytes[at] ?? 0;
+    if (byte === OPENING_BRACE && mayHaveTag) {
+      mayHaveTag = false;
+      let tagCrc = 0;
+      let closing = at + 1;
+      for (; closing < end && bytes[closing] !== CLOSING_BRACE; closing += 1) tagCrc = withByte(tagCrc, bytes[closing] ?? 0);
+      if (closing < end && closing > at + 1) return tagCrc % SLOTS;
+    }
+    crc = withByte(crc, byte);
+  }
   return crc % SLOTS;
+}
+
+function withByte(crc: number, byte: number): number {
+  return ((crc << 8) ^ (crcTable[((crc >>> 8) ^ byte) & 0xff] ?? 0)) & 0xffff;
 }
 
 /**
@@ -80,9 +96,13 @@ export function slotOf(key: Buffer): number {
  * order of snapshots and clients' cursors depend on it, so it never changes within a format version.
  */
 export function hashOf(bytes: Buffer): number {
-  let first = 0x9e3779b9 ^ bytes.length;
-  let second = 0x7f4a7c15 ^ bytes.length;
-  for (let at = 0; at < bytes.length; at += 1) {
+  return hashIn(bytes, 0, bytes.length);
+}
+
+export function hashIn(bytes: Buffer, start: number, end: number): number {
+  let first = 0x9e3779b9 ^ (end - start);
+  let second = 0x7f4a7c15 ^ (end - start);
+  for (let at = start; at < end; at += 1) {
     const byte = bytes[at] ?? 0;
     first = imul(first ^ byte, 0x01000193);
     first ^= first >>> 15;

@@ -24,7 +24,7 @@ import { KeyUsage } from './eviction/key-usage.ts';
 import { EvictionSettings } from './eviction/settings.ts';
 import { hashIn, hasNoFieldLeft, removeExpiredFields, removeExpiredFieldsIn } from './field-expiry.ts';
 import { drawFrom, hashOf, Key, slotAt } from './key.ts';
-import { EXPIRIES_PER_ENTRY_MAX, FLUSH_TOMBSTONES_MAX } from './limits.ts';
+import { COMPACT_VALUE_BYTES_MAX, EXPIRIES_PER_ENTRY_MAX, FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
 import { Pace } from './pace.ts';
@@ -41,6 +41,7 @@ import { Waiters } from './waiters.ts';
 import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 import type { Catalog } from './catalog.ts';
+import { CURSOR_KEY_BYTES_MAX, KeyCursor } from './key-cursor.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -119,6 +120,7 @@ export class Keyspace implements KeyspaceWriter {
   /** The current operation gets a new revision with its first change. */
   #needsRevision = false;
   #draws = 0;
+  readonly #cursor = new KeyCursor();
   /** True if the keyspace may contain a key that has expired and wasn't removed yet. */
   #mayContainExpired = false;
   /** Null until it is needed. */
@@ -303,6 +305,7 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Begins an entry that holds changes. */
   beginChanges(): void {
+    this.#cursor.release();
     this.announcements = [];
     this.changedKeys = this.listsChangedKeys ? new ChangedKeys() : null;
     this.hashesChanges = this.#needsRevision = false;
@@ -369,7 +372,10 @@ export class Keyspace implements KeyspaceWriter {
     this.isServingWaiter = isServingWaiter;
     this.hasChanged = false;
     if (this.#changes) this.#needsRevision = true;
-    else [this.#revision, this.#draws] = [this.#revision + 1, 0];
+    else {
+      this.#revision += 1;
+      this.#draws = 0;
+    }
   }
 
   nextRevision(): void {
@@ -418,6 +424,12 @@ export class Keyspace implements KeyspaceWriter {
   held(key: Key): Entry | undefined {
     const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
     return place ? entryAt(place) : undefined;
+  }
+
+  /** Like `held`, for a key that is a part of some bytes. Each call moves the same cursor. */
+  cursorAt(database: number, position: number, bytes: Buffer, start: number, end: number): KeyCursor {
+    this.#cursor.moveTo(this.databaseAt(database).records, database, position, bytes, start, end);
+    return this.#cursor;
   }
 
   bytesOf(value: StringValue): Buffer {
@@ -551,8 +563,39 @@ export class Keyspace implements KeyspaceWriter {
     for (const announcement of this.announcements.slice(announced)) changes?.announce(announcement);
   }
 
+  /** Whether `storeShort` may be used, because nothing needs a changed key as an object. */
+  get storesInPlace(): boolean {
+    return !this.hashesChanges && this.changedKeys === null && !this.#eviction.isEnabled;
+  }
+
+  /** Whether, in addition, changes are recorded and cause no notifications. */
+  get takesDirectWrites(): boolean {
+    const { onKeyChannels, onEventChannels } = this.#notifiedEvents;
+    return this.#changes !== null && this.storesInPlace && !onKeyChannels && !onEventChannels;
+  }
+
+  storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
+    this.#recorder()?.putShort(key, value, start, end, deadlineMs);
+    this.#undo?.addShort(key);
+    this.#dataBytes += this.databaseAt(key.database).storeShort(key, value, start, end, deadlineMs, this.#revision);
+    if (deadlineMs !== null) this.#expect(deadlineMs);
+    if (this.#shard) this.slotWrites.add(slotAt(key.position));
+    this.hasChanged = true;
+  }
+
   /** Stores a value without telling any client. True if it replaces another. */
   store(key: Key, value: Value, deadlineMs: number | null): boolean {
+    const { bytes } = key;
+    const isShort =
+      value instanceof Uint8Array && value.length <= COMPACT_VALUE_BYTES_MAX && bytes.length <= CURSOR_KEY_BYTES_MAX;
+    const at = isShort && this.storesInPlace ? this.cursorAt(key.database, key.position, bytes, 0, bytes.length) : null;
+    if (!isShort || !at?.isShortOrMissing) return this.#storeAny(key, value, deadlineMs);
+    const { exists } = at;
+    this.storeShort(at, value, 0, value.length, deadlineMs);
+    return exists;
+  }
+
+  #storeAny(key: Key, value: Value, deadlineMs: number | null): boolean {
     const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
     const before = place ? entryAt(place) : undefined;
     this.#recorder()?.put(key, before, value, deadlineMs);

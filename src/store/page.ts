@@ -6,7 +6,7 @@
  * A copy usually takes over the buffer and adds its records after the existing ones. The original then keeps a copy of only its index.
  */
 import { assert } from '../base/assert.ts';
-import { copyBytes, copyOfRange, INDEX_BYTES, pageBytesFor, partsOf } from './record.ts';
+import { compareKeys, copyBytes, copyOfRange, INDEX_BYTES, pageBytesFor, partsOf } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
 /** Sort keys are integers from 0 to SORT_KEYS - 1. */
@@ -22,9 +22,6 @@ export const PAGE_BYTES = 16 * 1024;
 const INDEX_WORDS = INDEX_BYTES / 4;
 export { INDEX_BYTES };
 const TWO_TO_16 = 2 ** 16;
-
-/** Up to this length, a loop compares keys faster than a call of `Buffer.compare`. */
-const SHORT_KEY_BYTES = 256;
 
 /** A copy of a fuller page would soon need a buffer of its own anyway. */
 const ROOM_TO_SHARE_BYTES = 512;
@@ -141,7 +138,7 @@ export class Page {
   }
 
   /** The index of the record at (order, key). If there is none, the bitwise complement of the index where it belongs. */
-  search(order: number, key: Buffer): number {
+  search(order: number, key: Buffer, start = 0, end = key.length): number {
     const high = Math.floor(order / TWO_TO_16);
     // The same as `% TWO_TO_16`, which would be a call into the C library for such a large number.
     const low = order & 0xffff;
@@ -149,7 +146,7 @@ export class Page {
     let to = this.#count;
     while (from < to) {
       const middle = (from + to) >>> 1;
-      const comparison = this.#compare(middle, high, low, key);
+      const comparison = this.#compare(middle, high, low) || this.#compareKey(middle, key, start, end);
       if (comparison === 0) return middle;
       if (comparison < 0) from = middle + 1;
       else to = middle;
@@ -163,24 +160,17 @@ export class Page {
     return found < 0 ? ~found : found;
   }
 
-  #compare(at: number, high: number, low: number, key: Buffer): number {
+  #compare(at: number, high: number, low: number): number {
     const word = this.#wordOf(at);
     const ownHigh = this.#words[word] ?? 0;
     if (ownHigh !== high) return ownHigh < high ? -1 : 1;
-    const ownLow = (this.#words[word + 1] ?? 0) >>> 16;
-    return ownLow === low ? this.#compareKey(at, key) : ownLow - low;
+    return ((this.#words[word + 1] ?? 0) >>> 16) - low;
   }
 
-  #compareKey(at: number, key: Buffer): number {
+  #compareKey(at: number, key: Buffer, start: number, end: number): number {
     const { bytes } = this;
     const { keyStart, payloadStart } = partsOf(bytes, this.startAt(at));
-    const length = Math.min(payloadStart - keyStart, key.length);
-    if (length > SHORT_KEY_BYTES) return bytes.compare(key, 0, key.length, keyStart, payloadStart);
-    for (let offset = 0; offset < length; offset += 1) {
-      const difference = (bytes[keyStart + offset] ?? 0) - (key[offset] ?? 0);
-      if (difference !== 0) return difference;
-    }
-    return payloadStart - keyStart - key.length;
+    return compareKeys(bytes, keyStart, payloadStart, key, start, end);
   }
 
   /** The index that splits the records into two halves of about the same size. There must be at least two records. */
@@ -210,6 +200,11 @@ export class Page {
     this.#write(at, order, record, length);
     if (outside && !this.#outside) this.#outside = new Array<ExternalValue | null>(this.#count - 1).fill(null);
     this.#outside?.splice(at, 0, outside);
+  }
+
+  /** Whether no older page has the record that starts here. */
+  ownsRecord(start: number): boolean {
+    return start >= this.#sharedEnd;
   }
 
   /** Whether a record of this length can take the very bytes of the one at this index. */

@@ -5,7 +5,7 @@
  */
 import { present } from '../base/assert.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
-import { hasOwnScratch, takeScratch, unpooled } from './record.ts';
+import { compareKeys, hasOwnScratch, takeScratch, unpooled } from './record.ts';
 import type { ExternalValue } from './value.ts';
 
 export const NO_KEY = Buffer.alloc(0);
@@ -71,7 +71,7 @@ export class RecordTree {
   #page: Page | null = null;
   #at = 0;
   #isFound = false;
-  /** NaN after a search by rank. */
+  /** NaN unless `#lastKey` has the key. */
   #order = 0;
   readonly #lastKey: LastKey;
 
@@ -115,26 +115,56 @@ export class RecordTree {
   /** Finds the place of (order, key). True if there is a record. */
   #seek(order: number, key: Buffer): boolean {
     const last = this.#lastKey;
-    if (!this.#page || this.#order !== order || last.key !== key || last.owner !== this.#owner) {
-      let node = this.#root;
-      let depth = 0;
-      while (!node.isPage) {
-        const step = childAt(node, order, key);
-        this.#branches[depth] = node;
-        this.#steps[depth] = step;
-        depth += 1;
-        node = present(node.children[step], INSIDE);
-      }
-      if (this.#branches.length !== depth) this.#branches.length = depth;
-      const found = node.search(order, key);
-      this.#page = node;
-      this.#isFound = found >= 0;
-      this.#at = found < 0 ? ~found : found;
-      this.#order = order;
-      last.owner = this.#owner;
-      last.key = key;
-    }
+    if (this.#page && this.#order === order && last.key === key && last.owner === this.#owner) return this.#isFound;
+    this.locate(order, key, 0, key.length);
+    this.#order = order;
+    last.owner = this.#owner;
+    last.key = key;
     return this.#isFound;
+  }
+
+  /** Finds the place of a key that is a part of some bytes. True if there is a record. The place is valid until the next search or change. */
+  locate(order: number, key: Buffer, start: number, end: number): boolean {
+    let node = this.#root;
+    let depth = 0;
+    while (!node.isPage) {
+      const step = childAt(node, order, key, start, end);
+      this.#branches[depth] = node;
+      this.#steps[depth] = step;
+      depth += 1;
+      node = present(node.children[step], INSIDE);
+    }
+    if (this.#branches.length !== depth) this.#branches.length = depth;
+    const found = node.search(order, key, start, end);
+    this.#page = node;
+    this.#isFound = found >= 0;
+    this.#at = found < 0 ? ~found : found;
+    this.#order = NaN;
+    return found >= 0;
+  }
+
+  get locatedPage(): Page {
+    return present(this.#page, INSIDE);
+  }
+
+  get locatedAt(): number {
+    return this.#at;
+  }
+
+  /** Whether the bytes of the located record, which starts here, may be changed where they are. */
+  ownsLocated(start: number): boolean {
+    const page = this.locatedPage;
+    return page.owner === this.#owner && page.ownsRecord(start);
+  }
+
+  /** Like `set`, at the located place. */
+  setLocated(order: number, length: number): void {
+    this.#put(this.#isFound, order, length, null);
+  }
+
+  /** Like `delete`, for the located record. */
+  deleteLocated(): void {
+    this.#remove();
   }
 
   /** Finds the record with `rank` records before it, or the end of the tree. True if there is a record. */
@@ -495,7 +525,7 @@ function* walkPages(root: Node, order: number): Generator<RecordLocation, void, 
   let isFirst = true;
   while (node) {
     while (!node.isPage) {
-      const step: number = isFirst ? childAt(node, order, NO_KEY) : 0;
+      const step: number = isFirst ? childAt(node, order, NO_KEY, 0, 0) : 0;
       path.push({ branch: node, next: step + 1 });
       node = present(node.children[step], INSIDE);
     }
@@ -516,15 +546,19 @@ function sizeOf(node: Node): number {
 }
 
 /** The index of the only child that can contain (order, key): the last one whose lower bound is not greater. */
-function childAt({ orders, keys }: Branch, order: number, key: Buffer): number {
+function childAt({ orders, keys }: Branch, order: number, key: Buffer, start: number, end: number): number {
   let low = 1;
   let high = orders.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const middleOrder = orders[middle] ?? 0;
-    const isAbove = middleOrder === order ? Buffer.compare(keys[middle] ?? NO_KEY, key) > 0 : middleOrder > order;
+    const isAbove = middleOrder === order ? isKeyAbove(keys[middle] ?? NO_KEY, key, start, end) : middleOrder > order;
     if (isAbove) high = middle;
     else low = middle + 1;
   }
   return low - 1;
+}
+
+function isKeyAbove(bound: Buffer, key: Buffer, start: number, end: number): boolean {
+  return compareKeys(bound, 0, bound.length, key, start, end) > 0;
 }

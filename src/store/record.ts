@@ -3,6 +3,10 @@
  * key, the payload.
  */
 
+import { copyBytes } from '../base/bytes.ts';
+
+export { copyBytes };
+
 /** Maximum length of what follows the key. */
 export const PAYLOAD_BYTES_MAX = 2048;
 
@@ -23,14 +27,8 @@ export const RECORD_HEADER_BYTES_MAX = 1 + 3 + 3;
 
 const TWO_TO_32 = 2 ** 32;
 
-/** For fewer bytes, a loop is faster than a call of `Buffer.copy`. */
-const SHORT_COPY_BYTES = 64;
-
-export function copyBytes(source: Buffer, from: number, target: Buffer, to: number, length: number): void {
-  if (length <= SHORT_COPY_BYTES) for (let at = 0; at < length; at += 1) target[to + at] = source[from + at] ?? 0;
-  else if (length === source.length) target.set(source, to);
-  else source.copy(target, to, from, from + length);
-}
+/** Up to this length, a loop compares keys faster than a call of `Buffer.compare`. */
+const SHORT_KEY_BYTES = 256;
 
 /** Faster than `Buffer.from` of a subarray, which creates two buffers. */
 export function copyOfRange(source: Buffer, from: number, to: number): Buffer {
@@ -151,10 +149,29 @@ export function loadRecord(bytes: Buffer, start: number, length: number): void {
 }
 
 /** Writes the start of a record, including its key, into `scratchRecord`. Returns the offset for the rest. */
-export function beginRecord(first: number, key: Buffer, payloadLength: number): number {
-  reserveScratch(1 + lengthBytes(key.length) + lengthBytes(payloadLength) + key.length + payloadLength);
+export function beginRecord(first: number, key: Buffer, payloadLength: number, start = 0, end = key.length): number {
+  const keyLength = end - start;
+  reserveScratch(1 + lengthBytes(keyLength) + lengthBytes(payloadLength) + keyLength + payloadLength);
   scratchRecord[0] = first;
-  const keyStart = writeLength(scratchRecord, writeLength(scratchRecord, 1, key.length), payloadLength);
-  copyBytes(key, 0, scratchRecord, keyStart, key.length);
-  return keyStart + key.length;
+  const keyStart = writeLength(scratchRecord, writeLength(scratchRecord, 1, keyLength), payloadLength);
+  copyBytes(key, start, scratchRecord, keyStart, keyLength);
+  return keyStart + keyLength;
+}
+
+/** Compares the key from `start` to `end` with another one, like `Buffer.compare`. */
+export function compareKeys(
+  bytes: Buffer,
+  start: number,
+  end: number,
+  other: Buffer,
+  otherStart: number,
+  otherEnd: number,
+): number {
+  const length = Math.min(end - start, otherEnd - otherStart);
+  if (length > SHORT_KEY_BYTES) return bytes.compare(other, otherStart, otherEnd, start, end);
+  for (let offset = 0; offset < length; offset += 1) {
+    const difference = (bytes[start + offset] ?? 0) - (other[otherStart + offset] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return end - start - (otherEnd - otherStart);
 }

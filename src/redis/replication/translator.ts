@@ -10,7 +10,8 @@ import { Collection } from '../../store/collection.ts';
 import type { Entry } from '../../store/entry.ts';
 import { EvictionSettings } from '../../store/eviction/settings.ts';
 import { slotAt } from '../../store/key.ts';
-import type { Key } from '../../store/key.ts';
+import { Key } from '../../store/key.ts';
+import type { KeyCursor } from '../../store/key-cursor.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import type { ScriptKind } from '../../store/scripts.ts';
 import { StateMachine } from '../../store/state-machine.ts';
@@ -70,6 +71,11 @@ export class Translator extends ChangeRecorder {
     if (value instanceof Collection) value.trackEdits(null);
     // The next change of a stream is compared with this version.
     if (value instanceof StreamValue) value.onStored(NOBODY);
+  }
+
+  override putShort(at: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
+    const key = new Key(at.keyBytes.subarray(at.keyStart, at.keyEnd), at.database, at.position);
+    this.put(key, undefined, value.subarray(start, end), deadlineMs);
   }
 
   /** Applying an entry only calls this for a key that is about to be removed. */

@@ -23,6 +23,8 @@ import type { Value } from '../value.ts';
 import type { ChangeReader } from './bytes.ts';
 import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
 import { LIBRARY_ELEMENTS } from '../pace.ts';
+import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
+import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
 
 /**
  * @param outcomes receives those of forwarded operations; null if nobody waits for them
@@ -33,10 +35,15 @@ export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes:
     const kind = reader.byte();
     keyspace.pace.count(1);
     if (kind === CHANGE.nextRevision) keyspace.nextRevision();
+    else if (kind === CHANGE.put) applyPut(keyspace, reader);
     else if (kind <= CHANGE.patch) {
       const key = readKey(reader);
       const deadlineMs = reader.byte() === 0 ? null : reader.number();
       keyspace.store(key, readValue(kind, keyspace, key, reader), deadlineMs);
+    } else if (kind === CHANGE.outcome && !outcomes) {
+      reader.skip();
+      reader.number();
+      reader.skip();
     } else if (kind === CHANGE.outcome) {
       const [member, request, reply] = [reader.bytes(), reader.number(), reader.bytes()];
       outcomes?.push({ member: member.toString(), request, reply: () => readReply(new ByteReader(reply)) });
@@ -44,8 +51,26 @@ export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes:
   }
 }
 
+/** Most changes store a short string, which goes from the entry to its page without any object. */
+function applyPut(keyspace: Keyspace, reader: ChangeReader): void {
+  const database = readDatabase(reader);
+  const position = readPosition(reader);
+  const keyStart = reader.skip();
+  const keyEnd = reader.offset;
+  const deadlineMs = reader.byte() === 0 ? null : reader.number();
+  const type = known(TYPES[reader.byte()]);
+  const start = reader.skip();
+  const end = reader.offset;
+  const isShort = type === 'string' && end - start <= COMPACT_VALUE_BYTES_MAX && keyEnd - keyStart <= CURSOR_KEY_BYTES_MAX;
+  const at = isShort && keyspace.storesInPlace ? keyspace.cursorAt(database, position, reader.input, keyStart, keyEnd) : null;
+  if (at?.isShortOrMissing) keyspace.storeShort(at, reader.input, start, end, deadlineMs);
+  else {
+    const value = known(storedValue(type, reader.view(start, end), keyspace.owner));
+    keyspace.store(new Key(reader.view(keyStart, keyEnd), database, position), value, deadlineMs);
+  }
+}
+
 function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeReader): Value {
-  if (kind === CHANGE.put) return known(storedValue(known(TYPES[reader.byte()]), reader.bytes(), keyspace.owner));
   if (kind === CHANGE.putTrees) {
     const [type, header] = [known(TYPES[reader.byte()]), Buffer.from(reader.bytes())];
     const trees = Array.from({ length: reader.number() }, () => edit(new ElementTree(), reader, keyspace));
@@ -208,9 +233,14 @@ function readAnnouncement(reader: ChangeReader): Announcement {
 
 function readKey(reader: ChangeReader): Key {
   const database = readDatabase(reader);
+  const position = readPosition(reader);
+  return new Key(reader.bytes(), database, position);
+}
+
+function readPosition(reader: ChangeReader): number {
   const position = reader.number();
   if (position >= SORT_KEYS) throw new MalformedBytesError(`a change has a key at ${position}, which is out of range`);
-  return new Key(reader.bytes(), database, position);
+  return position;
 }
 
 function readDatabase(reader: ChangeReader): number {

@@ -8,6 +8,21 @@ const BUFFER_BYTES_MAX = 256 * 1024;
 const NUMBER_BYTES_MAX = 8;
 const NO_BYTES = Buffer.alloc(0);
 
+const TWO_TO_28 = 2 ** 28;
+
+/** Divides at most once, because most of the digits fit into integers. */
+function writeNumber(buffer: Buffer, start: number, value: number): number {
+  let at = start;
+  let rest = value | 0;
+  if (value >= TWO_TO_28) {
+    for (; at < start + 4; rest >>>= 7) buffer[at++] = rest | 0x80;
+    rest = (value / TWO_TO_28) | 0;
+  }
+  for (; rest >= 0x80; rest >>>= 7) buffer[at++] = rest | 0x80;
+  buffer[at] = rest;
+  return at + 1;
+}
+
 export class ChangeWriter {
   #pieces: Buffer[] = [];
   #piecesBytes = 0;
@@ -29,11 +44,16 @@ export class ChangeWriter {
   /** @param value an integer from 0 to 2^53 - 1 */
   number(value: number): this {
     this.#reserve(NUMBER_BYTES_MAX);
-    const buffer = this.#buffer;
-    let [at, rest] = [this.#end, value];
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) buffer[at++] = (rest & 0x7f) | 0x80;
-    buffer[at] = rest;
-    this.#end = at + 1;
+    this.#end = writeNumber(this.#buffer, this.#end, value);
+    return this;
+  }
+
+  /** Like `bytes`, for a part that is always copied. */
+  part(bytes: Buffer, start: number, end: number): this {
+    this.#reserve(NUMBER_BYTES_MAX + end - start);
+    const at = writeNumber(this.#buffer, this.#end, end - start);
+    copyBytes(bytes, start, this.#buffer, at, end - start);
+    this.#end = at + end - start;
     return this;
   }
 
@@ -86,7 +106,10 @@ export class ChangeWriter {
   }
 
   #reserve(count: number): void {
-    if (this.#end + count <= this.#buffer.length) return;
+    if (this.#end + count > this.#buffer.length) this.#grow(count);
+  }
+
+  #grow(count: number): void {
     this.#endPiece();
     this.#buffer = Buffer.allocUnsafe(Math.min(BUFFER_BYTES_MAX, 2 * (this.#buffer.length + count) + 64));
     this.#start = this.#end = 0;
@@ -125,19 +148,41 @@ export class ChangeReader {
   }
 
   number(): number {
-    let value = 0;
-    for (let factor = 1; factor <= Number.MAX_SAFE_INTEGER; factor *= 0x80) {
+    let low = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.byte();
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80 && value <= Number.MAX_SAFE_INTEGER) return value;
+      low |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return low;
+    }
+    let high = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.byte();
+      high |= (byte & 0x7f) << shift;
+      if (byte < 0x80 && high < 2 ** 25) return high * TWO_TO_28 + low;
     }
     throw new MalformedBytesError('a number in a change is larger than 2^53-1');
   }
 
+  get input(): Buffer {
+    return this.#buffer;
+  }
+
+  get offset(): number {
+    return this.#at;
+  }
+
+  /** Passes over a byte string, and returns its start. It ends at `offset`. */
+  skip(): number {
+    return this.#take(this.number());
+  }
+
   /** A view of the input. */
   bytes(): Buffer {
-    const length = this.number();
-    return new BufferView(this.#memory, this.#memoryAt + this.#take(length), length);
+    return this.view(this.skip(), this.#at);
+  }
+
+  view(start: number, end: number): Buffer {
+    return new BufferView(this.#memory, this.#memoryAt + start, end - start);
   }
 
   text(): string {

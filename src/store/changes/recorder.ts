@@ -22,6 +22,7 @@ import type { Value } from '../value.ts';
 import type { Waiter } from '../waiters.ts';
 import { ChangeWriter } from './bytes.ts';
 import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
+import type { KeyCursor } from '../key-cursor.ts';
 
 export class ChangeRecorder {
   readonly out = new ChangeWriter();
@@ -44,6 +45,14 @@ export class ChangeRecorder {
       this.#begin(CHANGE.patch, key, deadlineMs).number(patches.length);
       for (const { offset, bytes } of patches) this.out.number(offset).bytes(bytes);
     } else this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(valueBytes(value));
+  }
+
+  /** The same as `put`, for a short string. */
+  putShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
+    const out = this.out.byte(CHANGE.put).number(key.database).number(key.position).part(key.keyBytes, key.keyStart, key.keyEnd);
+    if (deadlineMs === null) out.byte(0);
+    else out.byte(1).number(deadlineMs);
+    out.byte(0).part(value, start, end);
   }
 
   #putPacked(key: Key, before: Entry | undefined, { type }: Collection, packed: Packed, deadlineMs: number | null): void {

@@ -4,6 +4,8 @@ import type { Keyspace } from '../keyspace.ts';
 import { copyBytes } from '../record.ts';
 import type { RecordLocation } from '../record-tree.ts';
 import type { ExternalValue } from '../value.ts';
+import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
+import type { KeyCursor } from '../key-cursor.ts';
 
 /** It may run more than once, on clones, so it must change nothing but the keyspace that it gets. */
 type Inverse = (keyspace: Keyspace) => void;
@@ -16,7 +18,6 @@ const KEPT_BYTES_MAX = 1024 * 1024;
 
 /** After this many steps, short keys are copied into the records, where they need a fraction of the memory of their objects. */
 const OBJECT_STEPS_MAX = 4096;
-const PACKED_KEY_BYTES_MAX = 255;
 /** Approximate memory of a place in the lists, and of a key or function in it. */
 const STEP_BYTES = 30;
 const OBJECT_BYTES = 200;
@@ -65,7 +66,10 @@ export class UndoLog {
 
   /** Call before a key's record changes. @param place null if there is none yet */
   addRecord(key: Key, place: RecordLocation | null, value: EarlierValue): void {
-    const step = this.length > OBJECT_STEPS_MAX && key.bytes.length <= PACKED_KEY_BYTES_MAX ? this.#pack(key) : key;
+    const step =
+      this.length > OBJECT_STEPS_MAX && key.bytes.length <= CURSOR_KEY_BYTES_MAX
+        ? this.#pack(key.database, key.bytes, 0, key.bytes.length)
+        : key;
     if (!place) {
       this.#push(step, NO_RECORD, null);
       return;
@@ -77,11 +81,20 @@ export class UndoLog {
     this.#push(step, start, value);
   }
 
-  #pack({ database, bytes }: Key): number {
-    const start = this.#reserve(2 + bytes.length);
+  /** The same for a key that is missing or has a short string. */
+  addShort(key: KeyCursor): void {
+    const step = this.#pack(key.database, key.keyBytes, key.keyStart, key.keyEnd);
+    const length = key.valueEnd - key.recordStart;
+    const start = key.exists ? this.#reserve(length) : NO_RECORD;
+    if (key.exists) copyBytes(key.bytes, key.recordStart, this.#records, start, length);
+    this.#push(step, start, null);
+  }
+
+  #pack(database: number, key: Buffer, from: number, to: number): number {
+    const start = this.#reserve(2 + to - from);
     this.#records[start] = database;
-    this.#records[start + 1] = bytes.length;
-    copyBytes(bytes, 0, this.#records, start + 2, bytes.length);
+    this.#records[start + 1] = to - from;
+    copyBytes(key, from, this.#records, start + 2, to - from);
     return start;
   }
 
