@@ -1,6 +1,6 @@
 /** The operations of all interfaces. Every member can apply all of them, even if it doesn't serve their interface. */
 import { etcdMachine } from './etcd/store/machine.ts';
-import { commandByOpcode, prepareForScript } from './redis/command-table.ts';
+import { commandByOpcode, directDefinitionOf, prepareForScript } from './redis/command-table.ts';
 import { onlyReads } from './redis/reading-scripts.ts';
 import { objectsMachine } from './s3/objects/machine.ts';
 import type { Catalog } from './store/catalog.ts';
@@ -8,6 +8,7 @@ import type { Catalog } from './store/catalog.ts';
 export const CATALOG: Catalog = {
   commandByOpcode,
   prepareForScript,
+  directDefinitionOf,
   onlyReads,
   spaces: { etcd: etcdMachine, objects: objectsMachine },
 };

@@ -41,7 +41,7 @@ export class Glob {
     this.#endsWithStar = ((this.#stars[this.#lastWord] ?? 0) & this.#lastBit) !== 0;
   }
 
-  matches(text: Buffer): boolean {
+  matches(text: Buffer, start = 0, end = text.length): boolean {
     const others = this.#others;
     const listed = this.#listed;
     const stars = this.#stars;
@@ -50,7 +50,7 @@ export class Glob {
     states[0] = 1;
     // The last word that has a state.
     let top = 0;
-    for (let at = 0; at < text.length; at += 1) {
+    for (let at = start; at < end; at += 1) {
       if (this.#endsWithStar && this.#isComplete(top)) return true;
       const row = (text[at] ?? 0) * words;
       let carry = 0;

@@ -16,6 +16,8 @@ import { NO_VALUES } from './language/values.ts';
 import type { Value } from './language/values.ts';
 import { bytesOfString, textOfString, valueOfReply } from './replies.ts';
 import type { Protocol } from './replies.ts';
+import type { ReplySink, Words } from '../base/words.ts';
+import { ValueSink, wordsOf } from './command-words.ts';
 
 /** What a running script can reach. */
 export interface ScriptHost extends Supervisor {
@@ -24,6 +26,8 @@ export interface ScriptHost extends Supervisor {
    * as `ERR Unknown Redis command called from script`. The command may be kept; it isn't changed later.
    */
   call(command: readonly Buffer[]): Reply;
+  /** Is tried before `call`. False, without any effect, if the command has no direct version that can run now. */
+  callDirect?(command: Words, out: ReplySink): boolean;
   /** For `redis.log`: 0 is debug, 1 verbose, 2 notice, 3 warning. */
   log(level: number, message: string): void;
   /** For `redis.acl_check_cmd`: null if there is no such command. Without this method, everything is permitted. */
@@ -48,7 +52,7 @@ export function apiError(message: string): LuaError {
 }
 
 /** The words of a command, or what is wrong with them. It uses up `values`. */
-function commandOf(values: Value[]): Buffer[] | string {
+function commandOf(values: Value[]): Words | Buffer[] | string {
   if (values.length === 0) return 'Please specify at least one argument for this redis lib call';
   let length = 0;
   for (let at = 0; at < values.length; at += 1) {
@@ -59,8 +63,14 @@ function commandOf(values: Value[]): Buffer[] | string {
   }
   if (length > run.bytesMax) throw new ScriptStopped('memory');
   charge(100 + 4 * values.length + Math.floor(length / 16));
-  return (values as string[]).map(bytesOfString);
+  return wordsOf(values as string[], length) ?? (values as string[]).map(bytesOfString);
 }
+
+function viewsOf(command: Words | Buffer[]): Buffer[] {
+  return Array.isArray(command) ? command : command.views();
+}
+
+const sink = new ValueSink();
 
 function call(values: Value[], raises: boolean): Value {
   const command = commandOf(values);
@@ -69,7 +79,13 @@ function call(values: Value[], raises: boolean): Value {
     if (raises) throw LuaError.of(error, callerSite());
     return error;
   }
-  const reply = session.host.call(command);
+  sink.protocol = session.protocol;
+  if (!Array.isArray(command) && session.host.callDirect?.(command, sink) === true) {
+    const value = sink.take();
+    afterCommand();
+    return value;
+  }
+  const reply = session.host.call(viewsOf(command));
   const value = valueOfReply(reply, session.protocol);
   if (reply.type === 'array') reply.memory?.forEach(freeMemory);
   afterCommand();
@@ -131,7 +147,7 @@ export const SCRIPT_API: Readonly<Record<string, Native | Value>> = {
   acl_check_cmd: (values) => {
     const command = commandOf(values);
     if (typeof command === 'string') throw apiError(command);
-    const answer = session.host?.permits?.(command);
+    const answer = session.host?.permits?.(viewsOf(command));
     if (answer === null) throw apiError('Invalid command passed to redis.acl_check_cmd()');
     return answer ?? true;
   },

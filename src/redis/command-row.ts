@@ -9,6 +9,7 @@ import type { Key } from '../store/key.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Access } from '../users/commands.ts';
 import type { ScriptCaller } from './restricted-scripts.ts';
+import type { DirectCommand } from '../store/direct.ts';
 
 /** The positions of the first and last key, and the distance between keys; see CommandInformation. */
 type Keys = readonly [first: number, last: number, step: number];
@@ -110,6 +111,8 @@ export interface DataRow extends CommandRow {
   /** See `CommandDefinition.isFast`. The flag `fast` implies it. */
   readonly isFast?: true;
   readonly parse: Parse;
+  /** A faster version for the usual case. Only for a name of up to six letters, and one key as the first argument. */
+  readonly direct?: DirectCommand;
   /** If the command has gained options since release 0.2.0: `parse` without them. It must reject them with the same errors. */
   readonly parseAtLevel1?: Parse;
   /** 1 by default. A new command needs a level that no release has, so that older members never receive it (rule S16). */

@@ -57,6 +57,10 @@ import type { Permissions } from '../users/permissions.ts';
 import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
 import { absoluteDeadlineOf } from './commands/deadline.ts';
 import { errorReply } from '../base/reply.ts';
+import { wordCode } from '../base/words.ts';
+import type { Words } from '../base/words.ts';
+import type { DirectDefinition } from '../store/direct.ts';
+import { assert } from '../base/assert.ts';
 
 /** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
 const rows = [
@@ -130,6 +134,18 @@ for (const definition of [...definitions, ...restrictedDefinitions(definitions, 
 export const commandTable: ReadonlyMap<string, CommandDefinition & CommandDescription> = new Map(
   definitions.map((definition) => [definition.name, definition]),
 );
+
+/** By the code of their name. */
+const directDefinitions = new Map<number, DirectDefinition>(
+  rows.flatMap(({ name, arity, direct }) => (direct ? [[wordCode(name), { name, arity, direct }]] : [])),
+);
+assert(!directDefinitions.has(0), 'the name of a direct command has a code');
+
+/** See `Catalog.directDefinitionOf`. */
+export function directDefinitionOf(words: Words): DirectDefinition | null {
+  const definition = words.count < 2 ? undefined : directDefinitions.get(words.codeOf(0));
+  return definition && fitsArity(definition.arity, words.count) ? definition : null;
+}
 
 export function commandByOpcode(opcode: number): CommandDefinition | undefined {
   return byOpcode[opcode];

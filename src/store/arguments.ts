@@ -1,5 +1,6 @@
 /** Parses command arguments: integers as strictly as Redis does, options in any case. */
 import type { CommandArguments } from './command.ts';
+import type { Words } from '../base/words.ts';
 
 export const INT64_MAX = 2n ** 63n - 1n;
 export const INT64_MIN = -(2n ** 63n);
@@ -49,6 +50,25 @@ export function parseInteger(bytes: Buffer): number | bigint | null {
   if (digits <= SAFE_INTEGER_DIGITS) return isNegative ? -value : value;
   const exact = BigInt(textOf(bytes));
   return exact > INT64_MAX || exact < INT64_MIN ? null : narrow(exact);
+}
+
+/** Like `parseInteger`, for a part of some bytes. NaN if it is invalid, and also if it has more than 15 digits. */
+export function shortIntegerIn(bytes: Buffer, start: number, end: number): number {
+  const isNegative = end > start && bytes[start] === MINUS;
+  const from = isNegative ? start + 1 : start;
+  if (end <= from || end - from > SAFE_INTEGER_DIGITS) return NaN;
+  if (bytes[from] === ZERO) return end - start === 1 ? 0 : NaN;
+  let value = 0;
+  for (let at = from; at < end; at += 1) {
+    const digit = (bytes[at] ?? 0) - ZERO;
+    if (digit < 0 || digit > 9) return NaN;
+    value = value * 10 + digit;
+  }
+  return isNegative ? -value : value;
+}
+
+export function shortIntegerAt(words: Words, word: number): number {
+  return shortIntegerIn(words.bytes, words.startOf(word), words.endOf(word));
 }
 
 export function integerAt(command: CommandArguments, at: number): number | bigint | null {

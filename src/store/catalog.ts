@@ -2,11 +2,16 @@
 import type { CommandDefinition, CommandArguments, Command } from './command.ts';
 import type { Reply } from '../base/reply.ts';
 import type { SpaceName, SpaceMachine } from '../base/space.ts';
+import type { Words } from '../base/words.ts';
+import type { DirectDefinition } from './direct.ts';
+
 export interface Catalog {
   /** Logs and other members name a command by its opcode. */
   commandByOpcode(opcode: number): CommandDefinition | undefined;
   /** Returns the command that a script calls, or the error for the script. */
   prepareForScript(words: CommandArguments, database: number, isReadOnly: boolean, featureLevel: number): Command | Reply;
+  /** Null unless the words name a command with a direct version, and fit its arity. */
+  directDefinitionOf(words: Words): DirectDefinition | null;
   /** False unless the script certainly writes nothing. */
   onlyReads(script: Buffer): boolean;
   readonly spaces: Readonly<Record<SpaceName, SpaceMachine>>;

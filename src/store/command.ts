@@ -14,9 +14,19 @@ import type { Scripts } from './scripts.ts';
 import type { StringValue, Value } from './value.ts';
 import type { Budget } from './budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
+import type { ReplySink, Words } from '../base/words.ts';
+import type { KeyCursor } from './key-cursor.ts';
 
 /** The command's name, then its arguments. */
 export type CommandArguments = readonly Buffer[];
+
+/** What a running script may do. */
+export interface ScriptAccess {
+  readonly database: number;
+  readonly isReadOnly: boolean;
+  /** Whether its user certainly may run this command with one key. */
+  allowsKey(name: string, words: Words): boolean;
+}
 
 /** The keyspace as seen by a command that reads only the keys in its arguments. Expired keys are not visible. */
 export interface KeyspaceView {
@@ -38,6 +48,8 @@ export interface KeyspaceView {
   readonly usage: KeyUsage | null;
   /** Runs a command for a script. An error is an error reply, worded as in Redis. */
   callFromScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
+  /** The same on the direct path (direct.ts). False, without any effect, if the command has to take the general one. */
+  directFromScript(words: Words, out: ReplySink, script: ScriptAccess): boolean;
   /** A random integer from 0 to `count` - 1.  */
   draw(count: number): number;
 }
@@ -63,6 +75,8 @@ export interface KeyspaceWriter extends KeyspaceView {
   changeable<Kind extends Collection>(collection: Kind): Kind;
   /** Stores a value. */
   put(key: Key, value: Value, deadlineMs: number | null): void;
+  /** For direct commands: stores the string from `start` to `end`. It must fit into the record, and so must the key's current value. */
+  storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void;
   /** Like `put`, for a change that can't end the wait of any command. */
   putQuietly(key: Key, value: Value, deadlineMs: number | null): void;
   /** Stores a collection, or removes the key if no element is left. */

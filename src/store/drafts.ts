@@ -26,6 +26,8 @@ import type { ShardState } from './shard/shard-state.ts';
 import { hasBranchOf, withBranch } from './site-history.ts';
 import type { Spaces } from './spaces/spaces.ts';
 import type { StateHash } from './state-hash.ts';
+import type { ReplySink } from '../base/words.ts';
+import type { DirectCall } from './direct.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -133,6 +135,11 @@ export class Drafts {
     if (commands) return commands.run(operation, origin);
     const lengthBefore = this.#recorder.out.length;
     return this.#logOutcome(this.#executor.run(operation), origin, lengthBefore);
+  }
+
+  /** Like `run`, for a direct write (direct.ts). */
+  runDirect(call: DirectCall, out: ReplySink): boolean {
+    return this.#open?.commands === null && this.#executor.runDirect(call, out);
   }
 
   /** Like `run`, for a script that takes long. Only at feature level 2 and above. */

@@ -13,6 +13,7 @@ import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import { ChangeWriter } from './changes/bytes.ts';
 import { EDIT } from './changes/kinds.ts';
+import type { ReplySink } from '../base/words.ts';
 
 export interface Element {
   readonly order: number;
@@ -69,6 +70,23 @@ export class ElementTree {
   get(order: number, key: Buffer): Buffer | undefined {
     const place = this.#tree.find(order, key);
     return place ? valueAt(place) : undefined;
+  }
+
+  /** Like `get`, in place: replies with the value or with null. False, without a reply, if the value is too long. */
+  writeValue(order: number, key: Buffer, start: number, end: number, out: ReplySink, bytesMax: number): boolean {
+    if (!this.#tree.locate(order, key, start, end)) {
+      out.null();
+      return true;
+    }
+    const { locatedPage: page, locatedAt: at } = this.#tree;
+    const outside = page.externalAt(at);
+    if (outside instanceof LargeValue) {
+      if (outside.length <= bytesMax) outside.writeTo(out);
+      return outside.length <= bytesMax;
+    }
+    const { payloadStart, end: payloadEnd } = partsOf(page.bytes, page.startAt(at));
+    out.bulk(page.bytes, payloadStart, payloadEnd);
+    return true;
   }
 
   /**

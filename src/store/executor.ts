@@ -7,7 +7,7 @@ import type { WaiterId } from './announcement.ts';
 import type { Budget } from './budget.ts';
 import { MemoryBudget } from './budget.ts';
 import { BLOCKED, sentBytesMax, waitOf } from './command.ts';
-import type { Command, CommandArguments, ReadAction, ScanAction } from './command.ts';
+import type { Command, CommandArguments, ReadAction, ScanAction, ScriptAccess } from './command.ts';
 import {
   LIMIT_ERRORS,
   NO_ROOM_FOR_ARGUMENT,
@@ -32,6 +32,9 @@ import { commandRefusal } from './shard/refusals.ts';
 import { applyShardStep } from './shard/steps.ts';
 import type { Waiter } from './waiters.ts';
 import { BYTES_PER_ELEMENT } from './pace.ts';
+import type { ReplySink, Words } from '../base/words.ts';
+import { readDirectly, writeDirectly } from './direct.ts';
+import type { DirectCall } from './direct.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -58,6 +61,7 @@ export abstract class Executor {
   /** Runs the commands of a transaction whose watched keys are unchanged. */
   protected abstract runQueued(commands: readonly Command[]): Reply;
   protected abstract runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
+  protected directForScript?(words: Words, out: ReplySink, script: ScriptAccess): boolean;
   protected abstract runRead(action: ReadAction): Reply;
   protected abstract runScan(action: ScanAction, command: Command): Reply;
   protected abstract countCommand(command: Command): void;
@@ -68,6 +72,7 @@ export abstract class Executor {
     const { keyspace } = this;
     keyspace.budget = this.budget;
     keyspace.callFromScript = this.#runForScript;
+    keyspace.directFromScript = this.#directForScript;
     keyspace.advanceTime(timeMs);
     keyspace.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
     for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
@@ -76,6 +81,9 @@ export abstract class Executor {
 
   readonly #runForScript = (words: CommandArguments, database: number, isReadOnly: boolean): Reply =>
     this.runForScript(words, database, isReadOnly);
+
+  readonly #directForScript = (words: Words, out: ReplySink, script: ScriptAccess): boolean =>
+    this.directForScript?.(words, out, script) ?? false;
 
   /** Runs an operation, and then the blocked commands whose keys it has changed. They may change further keys, as BLMOVE does. */
   run(operation: Operation): Reply {
@@ -261,6 +269,15 @@ export class LeaderExecutor extends Executor {
     return reply;
   }
 
+  /** Like `run`, for a direct write. */
+  runDirect(call: DirectCall, out: ReplySink): boolean {
+    this.budget.dataBytesMax = this.keyspace.eviction.limit(this.#memberBytesMax);
+    this.beginOperation(false);
+    if (!writeDirectly(this.keyspace, call, out, this.budget)) return false;
+    this.serveWaiters();
+    return true;
+  }
+
   /** Like `run`, for a script that takes long. Nothing else may use the keyspace until it has ended, or the entry is undone. */
   start(script: Command): PausedScript {
     this.beginOperation(false);
@@ -325,6 +342,18 @@ export class LeaderExecutor extends Executor {
     const reply = budget.withOwnReply(() => this.runCommand(command));
     if (reply.type === 'error' && keyspace.hasChanged && LIMIT_ERRORS.has(reply)) budget.stop = reply;
     return reply;
+  }
+
+  protected override directForScript(words: Words, out: ReplySink, script: ScriptAccess): boolean {
+    const { budget, keyspace } = this;
+    const call = this.calls.prepareDirect(words, script);
+    if (!call) return false;
+    budget.checkChanges();
+    if (budget.stop) return false;
+    const { isWrite } = call.command;
+    const hasRun = isWrite ? writeDirectly(keyspace, call, out, budget) : readDirectly(keyspace, call, out, keyspace.nowMs, null);
+    if (hasRun) this.calls.ranDirectly(call);
+    return hasRun;
   }
 
   protected runRead(action: ReadAction): Reply {

@@ -93,6 +93,7 @@ export class Keyspace implements KeyspaceWriter {
   /** The executor of the current entry sets these two. */
   budget: Budget = new MemoryBudget(this, false);
   callFromScript: KeyspaceWriter['callFromScript'] = () => errorReply('ERR scripts cannot run here');
+  directFromScript: KeyspaceWriter['directFromScript'] = () => false;
   /** What the current entry has announced so far. */
   announcements: Announcement[] = [];
   /** The keys that it has changed so far; null unless `listsChangedKeys`. */

@@ -3,8 +3,9 @@
  * lengths. A change copies the buffer, so old views stay valid.
  */
 import { assert } from '../base/assert.ts';
-import { copyBytes, lengthBytes, readLength, writeLength } from './record.ts';
+import { compareKeys, copyBytes, lengthBytes, readLength, writeLength } from './record.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
+import type { ReplySink } from '../base/words.ts';
 
 const COUNT_BYTES = 2;
 
@@ -195,6 +196,20 @@ export class Packed {
 
 /** The number of elements is stored in two bytes. */
 export const PACKED_ELEMENTS_MAX = 2 ** 16 - 1;
+
+/** For pairs that are packed at `at`, read in place: replies with the second element of the pair that has this first one, or with null. */
+export function writePackedValue(bytes: Buffer, at: number, first: Buffer, start: number, end: number, out: ReplySink): void {
+  let offset = at + COUNT_BYTES;
+  for (let left = (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8); left > 1; left -= 2) {
+    const length = readLength(bytes, offset);
+    const secondAt = offset + lengthBytes(length) + length;
+    offset = endOf(bytes, secondAt);
+    if (length !== end - start || compareKeys(bytes, secondAt - length, secondAt, first, start, end) !== 0) continue;
+    out.bulk(bytes, offset - readLength(bytes, secondAt), offset);
+    return;
+  }
+  out.null();
+}
 
 function endOf(bytes: Buffer, offset: number): number {
   const length = readLength(bytes, offset);

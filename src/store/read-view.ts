@@ -25,6 +25,7 @@ export class ReadView implements WholeKeyspaceView {
   found = 0;
   missed = 0;
   callFromScript: KeyspaceView['callFromScript'] = () => errorReply('ERR scripts cannot run here');
+  directFromScript: KeyspaceView['directFromScript'] = () => false;
   readonly #keyspace: Keyspace;
   #draws = 0;
 

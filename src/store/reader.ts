@@ -11,6 +11,9 @@ import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
 import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
+import type { ReplySink } from '../base/words.ts';
+import { readDirectly } from './direct.ts';
+import type { DirectCall } from './direct.ts';
 
 const NOT_A_READ = errorReply('ERR this command changes the keyspace');
 
@@ -31,6 +34,17 @@ export class Reader {
       this.view.database = database;
       return this.budget.withOwnReply(() => this.#run(command));
     };
+    this.view.directFromScript = (words, out, script) => {
+      const call = calls.prepareDirect(words, script);
+      if (!call || call.command.isWrite || !this.readDirectly(call, out, this.view.nowMs)) return false;
+      calls.ranDirectly(call);
+      return true;
+    };
+  }
+
+  /** See direct.ts. */
+  readDirectly(call: DirectCall, out: ReplySink, nowMs: number): boolean {
+    return readDirectly(this.#keyspace, call, out, Math.max(nowMs, this.#keyspace.nowMs), this.view);
   }
 
   /**

@@ -1,9 +1,11 @@
 /** Decides which slot an operation uses, and which commands its scripts may call. */
 import type { Reply } from '../base/reply.ts';
-import type { Command, CommandArguments } from './command.ts';
+import type { Command, CommandArguments, ScriptAccess } from './command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Operation } from './operation.ts';
-import { scriptRefusal, slotOfOperation, slotRefusal } from './shard/refusals.ts';
+import { scriptRefusal, SEVERAL_SLOTS, slotOfOperation, slotRefusal } from './shard/refusals.ts';
+import type { Words } from '../base/words.ts';
+import { DirectCall } from './direct.ts';
 
 export class ScriptCalls {
   /** Calls that would have failed with several shards. A statistic, not part of the state. */
@@ -12,6 +14,7 @@ export class ScriptCalls {
   #operation: Operation = { type: 'tick' };
   /** Null until it is needed. */
   #slot: number | null = null;
+  #direct: DirectCall | null = null;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
@@ -35,5 +38,22 @@ export class ScriptCalls {
     if (refusal) this.crossSlot += 1;
     if (this.#operation.type === 'command') this.#operation.onCall?.(prepared);
     return prepared;
+  }
+
+  /** Like `prepare`, for the direct path; null if the command has to take the general one. Call `ranDirectly` if it runs. */
+  prepareDirect(words: Words, script: ScriptAccess): DirectCall | null {
+    const { catalog, featureLevel, shard } = this.#keyspace;
+    const isWatched = this.#operation.type === 'command' && this.#operation.onCall !== null;
+    const definition = featureLevel === 1 || isWatched ? null : catalog.directDefinitionOf(words);
+    if (!definition || (definition.direct.isWrite && script.isReadOnly)) return null;
+    const call = this.#direct?.words === words ? this.#direct : (this.#direct = new DirectCall(words));
+    if (!call.prepare(definition, script.database) || !script.allowsKey(definition.name, words)) return null;
+    this.#slot ??= slotOfOperation(this.#operation);
+    return shard?.isSharded && call.slot !== this.#slot ? null : call;
+  }
+
+  ranDirectly({ slot }: DirectCall): void {
+    // A script whose own keys have several slots is counted by its session.
+    if (slot !== this.#slot && this.#slot !== SEVERAL_SLOTS) this.crossSlot += 1;
   }
 }

@@ -36,6 +36,8 @@ import type { StateHash } from './state-hash.ts';
 import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
 import type { Catalog } from './catalog.ts';
+import type { ReplySink } from '../base/words.ts';
+import type { DirectCall } from './direct.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -125,6 +127,11 @@ export class StateMachine {
   /** See `Reader.read`. */
   read(command: Command, nowMs: number, replyBytesMax?: number): Reply {
     return this.#reader.read(command, nowMs, replyBytesMax);
+  }
+
+  /** See direct.ts. A key that has expired by this time is left to the general path. */
+  readDirectly(call: DirectCall, out: ReplySink, nowMs: number): boolean {
+    return this.#reader.readDirectly(call, out, nowMs);
   }
 
   /** What a standby answers instead of running an operation. Some clients send every cached read in a transaction. */

@@ -10,6 +10,7 @@ import { unpooled } from './record.ts';
 import { asBuffer } from '../base/bytes.ts';
 import type { EarlierValue } from './changes/undo-log.ts';
 import type { Entry } from './entry.ts';
+import type { ReplySink } from '../base/words.ts';
 
 /** A string. */
 export type StringValue = Buffer | LargeValue;
@@ -80,6 +81,11 @@ export class LargeValue {
   /** Copies a part, so that the value can still be changed in place. */
   copyPart(start: number, end: number): Buffer {
     return Buffer.from(this.#bytes.subarray(start, end));
+  }
+
+  /** The sink copies the bytes, so the value can still be changed in place. */
+  writeTo(out: ReplySink): void {
+    out.bulk(this.#bytes, 0, this.#length);
   }
 
   /** Whether this log entry has lent the bytes, so that changing the value copies it. The result is the same on every member. */

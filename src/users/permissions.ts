@@ -9,6 +9,7 @@ import { argumentAt, optionAt, textOf } from '../store/arguments.ts';
 import { isKeyAt } from '../store/command.ts';
 import type { CommandArguments, KeyPositions } from '../store/command.ts';
 import { Glob } from '../base/glob.ts';
+import type { Words } from '../base/words.ts';
 
 /** If all selectors deny a command, the reason that comes last here is reported. */
 const REASONS = ['command', 'key', 'channel', 'sort'] as const;
@@ -23,6 +24,7 @@ export class Permissions {
   /** The text of the rules. */
   readonly source: Buffer;
   readonly #selectors: readonly CompiledSelector[];
+  readonly #keysByCommand = new Map<string, readonly Glob[]>();
 
   constructor({ text, selectors }: Rules) {
     this.source = Buffer.from(text);
@@ -45,6 +47,17 @@ export class Permissions {
       if (reported === null || REASONS.indexOf(denial.reason) > REASONS.indexOf(reported.reason)) reported = denial;
     }
     return reported;
+  }
+
+  /**
+   * For a direct command, whose only key is its first argument, and which has none of the options that need further access. If the result
+   * is false, `denial` decides.
+   */
+  allowsKey(command: string, words: Words): boolean {
+    let globs = this.#keysByCommand.get(command);
+    if (!globs) this.#keysByCommand.set(command, (globs = this.#selectors.flatMap((selector) => selector.keysFor(command))));
+    for (const glob of globs) if (glob.matches(words.bytes, words.startOf(1), words.endOf(1))) return true;
+    return false;
   }
 }
 
@@ -83,6 +96,14 @@ class CompiledSelector {
     if (channel) return { reason: 'channel', object: channel };
     const option = this.#readsAllKeys ? null : (positions?.patternOptionOf?.(words) ?? null);
     return option === null ? null : { reason: 'sort', object: Buffer.from(option) };
+  }
+
+  /** The patterns of the keys on which a command with one key may run. */
+  keysFor(name: string): readonly Glob[] {
+    const command = aclCommands.get(name);
+    if (!command || !this.#commands.has(name) || command.revealsData) return [];
+    const needed = command.keyAccess[0] ?? FULL_ACCESS;
+    return this.#keys.flatMap(({ glob, access }) => ((access & needed) === needed ? [glob] : []));
   }
 
   #deniedKey(command: AclCommand, positions: KeyPositions, words: CommandArguments): Buffer | undefined {

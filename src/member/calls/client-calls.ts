@@ -22,6 +22,7 @@ import type { Admission } from '../writes/admission.ts';
 import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
 import type {
   CommandFacts,
+  Confirmed,
   ShardService,
   NodeFacts,
   Outcome,
@@ -39,7 +40,15 @@ export type ClientRequest = Write | ReadAfterWrite | SpaceOperation | ReadCall;
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  'leaderFor' | 'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
+  | 'leaderFor'
+  | 'confirmationOf'
+  | 'waitForReplicas'
+  | 'isReady'
+  | 'facts'
+  | 'commandFacts'
+  | 'halt'
+  | 'subscriptions'
+  | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
@@ -104,8 +113,12 @@ export class ClientCalls implements ShardService {
     this.#holding = holding;
   }
 
-  leaderFor(command: Command): Leader | null {
+  leaderFor(command: Command | null): Leader | null {
     return this.#inFlight === 0 && this.#held.length === 0 ? this.#target.leaderFor(command) : null;
+  }
+
+  confirmationOf(read: Command): Confirmed | null {
+    return this.#target.confirmationOf(read);
   }
 
   wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {

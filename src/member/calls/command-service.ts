@@ -14,6 +14,7 @@ import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { Operation, TransactionOperation } from '../../store/operation.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Leader } from '../writes/leader.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
 
 /** The session repeats the read later, so clients never get this code: see `CommandService.read`. */
 export const CROWDED = 'CROWDED';
@@ -95,10 +96,18 @@ export interface ReadAfterWrite {
   readonly command: Command;
 }
 
+/** A committed state that reads may use if they had arrived before a certain read began (rule S14), and their time. */
+export interface Confirmed {
+  readonly state: Pick<StateMachine, 'readDirectly'>;
+  readonly nowMs: number;
+}
+
 /** The calls of one connection to the whole cluster. Those for different shards may take effect in any order. */
 export interface CommandService extends ShardService {
   /** Null for a plain client. */
   readonly cluster: ClusterClient | null;
+  /** Whether a command for this slot may run on this member without being routed. */
+  admitsDirectly(slot: number, isWrite: boolean): boolean;
   /** Call before the first key of a transaction is watched. */
   forgetWatches(): void;
   /** Connects to all other shards, and calls back once they have answered, or after a short time. False, without a call, if there are none. */
@@ -110,8 +119,10 @@ export interface CommandService extends ShardService {
  * They never complete synchronously.
  */
 export interface ShardService {
-  /** The leader, if that is this member and the command may run there at once (direct-calls.ts). */
-  leaderFor(command: Command): Leader | null;
+  /** The leader, if that is this member and the command may run there at once (direct-calls.ts). @param command null for a direct one */
+  leaderFor(command: Command | null): Leader | null;
+  /** Null, except while this member passes the outcome of this read to its callback. */
+  confirmationOf(read: Command): Confirmed | null;
   /** Writes that ran there have an outcome. @param arrivedAtMs on the monotonic clock */
   wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void;
   /** Executes a write command that `prepareCommand` has checked, a transaction, or a read that follows them. */

@@ -13,7 +13,7 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { CommandFacts, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
+import type { CommandFacts, Confirmed, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
@@ -50,8 +50,12 @@ export class NodeService implements RequestTarget, LocalNode {
     return this.#node.serving?.shards ?? null;
   }
 
-  leaderFor(command: Command): Leader | null {
+  leaderFor(command: Command | null): Leader | null {
     return this.#node.serving?.commands.leaderFor(command) ?? null;
+  }
+
+  confirmationOf(read: Command): Confirmed | null {
+    return this.#node.serving?.reads.confirmationOf(read) ?? null;
   }
 
   leaderTerm(): number | null {

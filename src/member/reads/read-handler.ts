@@ -22,7 +22,7 @@ import { arrayReply, integerReply } from '../../base/reply.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
 import { outcomeOfRead } from '../calls/command-service.ts';
-import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import type { Confirmed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
@@ -108,6 +108,9 @@ export class ReadHandler implements ReplicaComponent {
   #isExhausted = false;
   /** The confirmation of the last read that timed out. */
   #missed: Confirmation | null = null;
+  /** The read that is being answered, and its time. */
+  #answering: Command | null = null;
+  #answeringAtMs = 0;
 
   constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog }: LeaderParts, tick: Tick) {
     this.#leader = leader;
@@ -127,6 +130,12 @@ export class ReadHandler implements ReplicaComponent {
   read(call: ReadCall, done: OutcomeCallback): void {
     this.#arrived.push({ call, done });
     this.#replica.wake();
+  }
+
+  /** See `ShardService.confirmationOf`. */
+  confirmationOf(read: Command): Confirmed | null {
+    const { state } = this.#replica;
+    return this.#answering === read && state.drafts.isEmpty ? { state, nowMs: this.#answeringAtMs } : null;
   }
 
   onIndexRequest(from: PeerAddress, { term, request, mayWaitForStream }: ReadIndexRequest): void {
@@ -358,8 +367,12 @@ export class ReadHandler implements ReplicaComponent {
     const { state } = this.#replica;
     const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
     const reply = isQuick ? state.read(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
-    if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
-    else {
+    if (reply !== SCRIPT_TIMED_OUT) {
+      this.#answering = command;
+      this.#answeringAtMs = nowMs;
+      this.#release(outcomeOfRead(reply, replyBytesMax), done);
+      this.#answering = null;
+    } else {
       const paused = state.startRead(command, nowMs);
       this.#release({ type: 'replied', reply }, (outcome) => {
         if (outcome.type === 'replied') this.#watchdog.runSlowly(paused, (result) => done({ type: 'replied', reply: result }));

@@ -81,10 +81,10 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   /** The leader, if a command that has just arrived may run without waiting for a turn. */
-  leaderFor({ definition }: Command): Leader | null {
+  leaderFor(command: Command | null): Leader | null {
     if (!this.#mayOvertake || !this.#leader.isReady) return null;
     // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).
-    return definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
+    return !command || command.definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
   }
 
   /** No later write may run before the next turn: it could serve a blocked command that has ended, or abort an earlier EXEC. */

@@ -29,6 +29,8 @@ import type { RequestNumbers } from './request-numbers.ts';
 import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
+import type { ReplySink } from '../../base/words.ts';
+import type { DirectCall } from '../../store/direct.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -140,6 +142,26 @@ export class Leader implements ReplicaComponent {
     return null;
   }
 
+  /** Call this before `runDirect`. Afterwards, `round` is the one of that command. False if it may not run now. */
+  beginDirect(isWrite: boolean): boolean {
+    const { state } = this.#replica;
+    if (!this.isReady || (isWrite && (state.isStandby || state.featureLevel === 1))) return false;
+    if (isWrite) this.#openFor(false, null);
+    return true;
+  }
+
+  /** Like `run`, on the direct path. False, without any effect, if the command has to take the general one. */
+  runDirect(call: DirectCall, out: ReplySink): boolean {
+    const { state } = this.#replica;
+    if (!call.command.isWrite) return state.readDirectly(call, out, (this.#readTimeMs ??= this.#replica.timeMs()));
+    try {
+      return state.drafts.runDirect(call, out);
+    } catch (error) {
+      this.#failed(error);
+      return false;
+    }
+  }
+
   /**
    * Call this before a command runs. The operations of an entry share its time, so after a slow command or a stall of the process, their
    * keys would expire early (rule S13).
@@ -174,19 +196,25 @@ export class Leader implements ReplicaComponent {
 
   #write(operation: Operation, origin?: Origin): Reply {
     const { state } = this.#replica;
-    const [{ drafts }, { type }] = [state, operation];
+    const { type } = operation;
     if (state.isStandby && type !== 'primary-site') return state.standbyReply(operation, this.#replica.timeMs());
     const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
-    const beginsEntry = isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level';
-    if (beginsEntry || drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
-    if (!drafts.isOpen) this.#begin(type === 'tick', isLong ? operation : null);
+    if (isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level') this.#seal();
+    this.#openFor(type === 'tick', isLong ? operation : null);
     if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
     if (type === 'raise-feature-level') this.#holdUntil(this.round);
     try {
-      return drafts.run(operation, origin);
+      return state.drafts.run(operation, origin);
     } catch (error) {
       return this.#failed(error);
     }
+  }
+
+  /** Makes sure that an entry is open, and has room. */
+  #openFor(hasTick: boolean, long: Operation | null): void {
+    const { drafts } = this.#replica.state;
+    if (drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
+    if (!drafts.isOpen) this.#begin(hasTick, long);
   }
 
   #holdUntil(round: Round): void {

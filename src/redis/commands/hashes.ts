@@ -25,6 +25,7 @@ import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
+import { directAddition, directHget } from './direct-collections.ts';
 
 /** The hash at a key, without its expired fields. */
 export function hashAt(view: KeyspaceView, key: Key): HashValue {
@@ -224,12 +225,15 @@ function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, und
 export const hashCommands = dataCommands('hash', [
   { name: 'hset', syntax: 'key (field value)...', since: '2.0.0', summary: 'Stores fields in a hash',
     opcode: 64, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'hash',
-    parse: parseHset('hset', integerReply) },
+    parse: parseHset('hset', integerReply),
+    direct: directAddition('hash', parseHset('hset', integerReply)) },
   { name: 'hmset', syntax: 'key (field value)...', since: '2.0.0', summary: 'Stores fields in a hash, and replies with OK',
     opcode: 65, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'hash',
-    parse: parseHset('hmset', () => OK) },
+    parse: parseHset('hmset', () => OK),
+    direct: directAddition('hash', parseHset('hmset', () => OK)) },
   { name: 'hget', syntax: 'key field', since: '2.0.0', summary: 'Reads one field of a hash',
-    opcode: 66, arity: 3, flags: FAST_READ, keys: ONE_KEY, valueType: 'hash', parse: parseHget },
+    opcode: 66, arity: 3, flags: FAST_READ, keys: ONE_KEY, valueType: 'hash', parse: parseHget,
+    direct: directHget },
   { name: 'hdel', syntax: 'key field...', since: '2.0.0', summary: 'Removes fields from a hash',
     opcode: 67, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'hash', parse: parseHdel },
   { name: 'hlen', syntax: 'key', since: '2.0.0', summary: 'Counts the fields of a hash',

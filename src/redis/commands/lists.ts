@@ -34,6 +34,7 @@ import {
 } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
 import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../../store/format-2/limits.ts';
+import { directAddition } from './direct-collections.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -366,9 +367,11 @@ const BLOCKING_KEYS = [1, -2, 1] as const;
 // prettier-ignore
 export const listCommands = dataCommands('list', [
   { name: 'lpush', syntax: 'key element...', since: '1.0.0', summary: 'Adds elements at the head of a list',
-    opcode: 96, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('left') },
+    opcode: 96, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('left'),
+    direct: directAddition('list', parsePush('left')) },
   { name: 'rpush', syntax: 'key element...', since: '1.0.0', summary: 'Adds elements at the tail of a list',
-    opcode: 97, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('right') },
+    opcode: 97, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('right'),
+    direct: directAddition('list', parsePush('right')) },
   { name: 'lpushx', syntax: 'key element...', since: '2.2.0', summary: 'Adds elements at the head of a list that exists',
     opcode: 98, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'list', parse: parsePush('left', true) },
   { name: 'rpushx', syntax: 'key element...', since: '2.2.0', summary: 'Adds elements at the tail of a list that exists',

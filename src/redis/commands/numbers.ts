@@ -15,6 +15,7 @@ import type { ParsedLongDouble } from './long-double.ts';
 import { LargeValue } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
 import { FLOAT_DIGITS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { directIncrement } from './direct-strings.ts';
 
 /** INCR and DECR. */
 function parseStep(step: 1 | -1): CommandDefinition['parse'] {
@@ -102,13 +103,17 @@ function floatText(value: StringValue): string {
 // prettier-ignore
 export const numberCommands = dataCommands('string', [
   { name: 'decr', syntax: 'key', since: '1.0.0', summary: 'Subtracts 1 from a counter',
-    opcode: 19, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(-1) },
+    opcode: 19, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(-1),
+    direct: directIncrement(-1) },
   { name: 'decrby', syntax: 'key decrement:int', since: '1.0.0', summary: 'Subtracts a whole number from a counter',
-    opcode: 20, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseDecrby },
+    opcode: 20, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseDecrby,
+    direct: directIncrement(-1) },
   { name: 'incr', syntax: 'key', since: '1.0.0', summary: 'Adds 1 to a counter',
-    opcode: 34, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(1) },
+    opcode: 34, arity: 2, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseStep(1),
+    direct: directIncrement(1) },
   { name: 'incrby', syntax: 'key increment:int', since: '1.0.0', summary: 'Adds a whole number to a counter',
-    opcode: 35, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseIncrby },
+    opcode: 35, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseIncrby,
+    direct: directIncrement(1) },
   { name: 'incrbyfloat', syntax: 'key increment:float', since: '2.6.0', summary: 'Adds a decimal number to a counter',
     opcode: 36, arity: 3, flags: FAST_GROW, keys: ONE_KEY, valueType: 'string', parse: parseIncrbyfloat },
 ]);

@@ -9,7 +9,7 @@ import { commandNameOf } from '../command-name.ts';
 import { countedKeys } from '../command-row.ts';
 import type { Parse, CommandRow } from '../command-row.ts';
 import { fitsArity, invalid, read, write, writeOrRead } from '../../store/command.ts';
-import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
+import type { Action, CommandArguments, KeyspaceView, ScriptAccess } from '../../store/command.ts';
 import { choiceAt } from './collections.ts';
 import { COMPARISONS } from './comparisons.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
@@ -20,6 +20,7 @@ import type { ScriptCaller } from '../restricted-scripts.ts';
 import type { Program } from '../../store/budget.ts';
 import { subcommandOf } from './subcommands.ts';
 import { infoForScript } from './script-info.ts';
+import type { ReplySink, Words } from '../../base/words.ts';
 
 export const NOT_IN_SCRIPT = errorReply('ERR This Redis command is not allowed from script');
 const TOO_MANY_KEYS = errorReply("ERR Number of keys can't be greater than number of args");
@@ -74,22 +75,30 @@ function refusalFor({ permissions, find }: ScriptCaller, words: CommandArguments
 }
 
 /** Commands that only depend on the script itself. Others that the session answers elsewhere aren't available to scripts. */
-class Host implements ScriptHost {
+class Host implements ScriptHost, ScriptAccess {
+  readonly isReadOnly: boolean;
+  database: number;
   readonly #view: KeyspaceView;
-  readonly #isReadOnly: boolean;
   readonly #caller: ScriptCaller | undefined;
-  #database: number;
 
   constructor(view: KeyspaceView, database: number, isReadOnly: boolean, caller: ScriptCaller | undefined) {
     this.#view = view;
     this.#caller = caller;
-    this.#database = database;
-    this.#isReadOnly = isReadOnly;
+    this.database = database;
+    this.isReadOnly = isReadOnly;
   }
 
   permits(words: readonly Buffer[]): boolean | null {
     const refusal = this.#caller && refusalFor(this.#caller, words, this.#view.budget.isFormat2);
     return refusal === UNKNOWN_IN_SCRIPT ? null : !refusal;
+  }
+
+  allowsKey(name: string, words: Words): boolean {
+    return this.#caller?.permissions.allowsKey(name, words) ?? true;
+  }
+
+  callDirect(words: Words, out: ReplySink): boolean {
+    return this.#view.directFromScript(words, out, this);
   }
 
   call(words: readonly Buffer[]): Reply {
@@ -113,14 +122,14 @@ class Host implements ScriptHost {
       case 'select': {
         const database = integerAt(words, 1);
         if (typeof database !== 'number' || database < 0 || database >= this.#view.databaseCount) return DATABASE_OUT_OF_RANGE;
-        this.#database = database;
+        this.database = database;
         return OK;
       }
       case 'wait':
         // While the script runs, no other member is known to have its writes.
         return words.length === 3 ? integerReply(0) : WRONG_COUNT;
       default:
-        return this.#view.callFromScript(words, this.#database, this.#isReadOnly);
+        return this.#view.callFromScript(words, this.database, this.isReadOnly);
     }
   }
 

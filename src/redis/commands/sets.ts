@@ -25,6 +25,7 @@ import {
 } from './collections.ts';
 import type { Combination } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { directAddition } from './direct-collections.ts';
 
 function parseSadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
@@ -251,7 +252,8 @@ function* scannable(
 // prettier-ignore
 export const setCommands = dataCommands('set', [
   { name: 'sadd', syntax: 'key member...', since: '1.0.0', summary: 'Adds members to a set',
-    opcode: 128, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'set', parse: parseSadd },
+    opcode: 128, arity: -3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'set', parse: parseSadd,
+    direct: directAddition('set', parseSadd) },
   { name: 'srem', syntax: 'key member...', since: '1.0.0', summary: 'Removes members from a set',
     opcode: 129, arity: -3, flags: FAST_WRITE, keys: ONE_KEY, access: 'W', valueType: 'set', parse: parseSrem },
   { name: 'scard', syntax: 'key', since: '1.0.0', summary: 'Counts the members of a set',

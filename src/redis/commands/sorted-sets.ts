@@ -19,6 +19,7 @@ import { drawRanks, repeatedly } from './sets.ts';
 import { parseTimeout } from './timeout.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
+import { directAddition } from './direct-collections.ts';
 
 const NOT_A_NUMBER = errorReply('ERR resulting score is not a number (NaN)');
 const OPTIONS_CLASH = errorReply('ERR GT, LT, and/or NX options at the same time are not compatible');
@@ -262,7 +263,8 @@ const KEYS_BEFORE_TIMEOUT = [1, -2, 1] as const;
 export const sortedSetCommands = dataCommands('sorted-set', [
   { name: 'zadd', syntax: 'key [NX | XX] [GT | LT] [CH] [INCR] (score:float member)...', since: '1.2.0',
     summary: 'Stores members with their scores in a sorted set',
-    opcode: 160, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'zset', parse: parseZadd },
+    opcode: 160, arity: -4, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'zset', parse: parseZadd,
+    direct: directAddition('zset', parseZadd) },
   { name: 'zincrby', syntax: 'key increment:int member', since: '1.2.0', summary: 'Adds a number to the score of a member',
     opcode: 161, arity: 4, flags: FAST_GROW, keys: ONE_KEY, valueType: 'zset', parse: parseZincrby },
   { name: 'zrem', syntax: 'key member...', since: '1.2.0', summary: 'Removes members from a sorted set',

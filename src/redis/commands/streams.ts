@@ -21,6 +21,7 @@ import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { POLICIES, POLICY_SYNTAX, trimByPolicy } from './stream-references.ts';
 import type { Policy } from './stream-references.ts';
+import { directAddition } from './direct-collections.ts';
 
 const TWO_STRATEGIES = errorReply('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
 const NEGATIVE_LENGTH = errorReply('ERR The MAXLEN argument must be >= 0.');
@@ -295,7 +296,8 @@ export const streamCommands = dataCommands('stream', [
   { name: 'xadd',
     syntax: `key [NOMKSTREAM] ${POLICY_SYNTAX} [(MAXLEN | MINID) [= | ~] threshold [LIMIT:count:int]] (* | id) (field value)...`,
     since: '5.0.0', summary: 'Adds an entry at the end of a stream, and can trim it',
-    opcode: 208, arity: -5, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', ...withNewOptions(parseXadd) },
+    opcode: 208, arity: -5, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'stream', ...withNewOptions(parseXadd),
+    direct: directAddition('stream', (words, keys) => parseXadd(words, keys, true)) },
   { name: 'xlen', syntax: 'key', since: '5.0.0', summary: 'Counts the entries of a stream',
     opcode: 209, arity: 2, flags: FAST_READ, keys: ONE_KEY, access: '-', valueType: 'stream', parse: parseXlen },
   { name: 'xdel', syntax: 'key id...', since: '5.0.0', summary: 'Removes entries from a stream by ID',

@@ -27,6 +27,7 @@ import { COMPARISON_SYNTAX, comparisonAt, holds } from './comparisons.ts';
 import type { Comparison } from './comparisons.ts';
 import { withNewOptions } from './new-options.ts';
 import type { MovableKeys } from '../command-row.ts';
+import { directGet, directSet, directSetWithTime } from './direct-strings.ts';
 
 /** Returns REPLY_TOO_LONG if the value doesn't fit into the reply. A write must then change nothing. */
 export function valueReply(view: KeyspaceView, entry: Entry | undefined, memory: ReplyMemory | null = null): Reply {
@@ -266,7 +267,7 @@ export const stringCommands = dataCommands('string', [
     summary: 'Adds bytes to the end of a string, which starts empty if the key is missing',
     opcode: 16, arity: 3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', valueType: 'string', parse: parseAppend },
   { name: 'get', syntax: 'key', since: '1.0.0', summary: 'Reads a string',
-    opcode: 28, arity: 2, flags: FAST_READ, keys: ONE_KEY, valueType: 'string', parse: parseGet },
+    opcode: 28, arity: 2, flags: FAST_READ, keys: ONE_KEY, valueType: 'string', parse: parseGet, direct: directGet },
   { name: 'getdel', syntax: 'key', since: '6.2.0', summary: 'Reads a string and removes its key in one step',
     opcode: 30, arity: 2, flags: FAST_WRITE, keys: ONE_KEY, valueType: 'string', parse: parseGetdel },
   { name: 'getrange', syntax: 'key start:int end:int', since: '2.4.0',
@@ -286,14 +287,16 @@ export const stringCommands = dataCommands('string', [
     opcode: 40, arity: -3, flags: GROW, keys: PAIRS, access: 'W', parse: parseMset('msetnx') },
   { name: 'psetex', syntax: 'key milliseconds:int value', since: '2.6.0',
     summary: 'Stores a string that expires after some milliseconds',
-    opcode: 45, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('psetex') },
+    opcode: 45, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('psetex'),
+    direct: directSetWithTime(1) },
   { name: 'set',
     syntax: `key value [NX | XX | ${COMPARISON_SYNTAX}] [GET] [${TIME_SYNTAX} | KEEPTTL]`,
     since: '1.0.0', summary: 'Stores a string, optionally on a condition or with an expiry',
     opcode: 51, arity: -3, flags: GROW, keys: ONE_KEY, access: { keys: 'W', fullWith: { options: ['GET'], from: 3 } },
-    isFast: true, ...withNewOptions(parseSet) },
+    isFast: true, ...withNewOptions(parseSet), direct: directSet },
   { name: 'setex', syntax: 'key seconds:int value', since: '2.0.0', summary: 'Stores a string that expires after some seconds',
-    opcode: 53, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('setex') },
+    opcode: 53, arity: 4, flags: GROW, keys: ONE_KEY, access: 'W', parse: parseSetWithTime('setex'),
+    direct: directSetWithTime(1000) },
   { name: 'setnx', syntax: 'key value', since: '1.0.0', summary: 'Stores a string unless the key exists',
     opcode: 54, arity: 3, flags: FAST_GROW, keys: ONE_KEY, access: 'W', parse: parseSetnx },
   { name: 'setrange', syntax: 'key offset:int value', since: '2.2.0', summary: 'Writes bytes into a string from an offset on',

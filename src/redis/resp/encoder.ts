@@ -3,7 +3,7 @@
  * Redis: a map as a flat array, a boolean as an integer, a double or verbatim text as a bulk string.
  */
 import { assertNever } from '../../base/assert.ts';
-import { SHARED_BYTES_MIN } from '../../base/bytes.ts';
+import { copyBytes, SHARED_BYTES_MIN } from '../../base/bytes.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
 import { decimalText, doubleText } from '../../base/double-text.ts';
@@ -12,6 +12,7 @@ import type { LazyReply, Reply } from '../../base/reply.ts';
 import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
 import { BLOCK_BYTES } from '../../base/block-pool.ts';
 import type { BlockPool } from '../../base/block-pool.ts';
+import type { ReplySink } from '../../base/words.ts';
 
 export type RespVersion = 2 | 3;
 
@@ -47,7 +48,7 @@ export function encodeReply(reply: Reply, protocol: RespVersion): Buffer {
  * Appends replies to one buffer, so that all replies of a batch are sent in one write. A long bulk string or a lazy reply ends the
  * buffer, and is kept by reference.
  */
-export class ReplyEncoder {
+export class ReplyEncoder implements ReplySink {
   #buffer: Buffer = EMPTY;
   #expectedBytes = 0;
   #length = 0;
@@ -55,12 +56,17 @@ export class ReplyEncoder {
   #earlier: (BytePart | Iterable<BytePart>)[] | null = null;
   #earlierBytes = 0;
   readonly #blocks: BlockPool | null;
+  readonly #sinkProtocol: RespVersion;
   /** The pool that `#buffer` belongs to; null if it is not a block. */
   #lender: BlockPool | null = null;
 
-  /** @param blocks for short output. The encoder must then end with `take`, `moveTo` or `discard` */
-  constructor(blocks: BlockPool | null = null) {
+  /**
+   * @param blocks for short output. The encoder must then end with `take`, `moveTo` or `discard`
+   * @param sinkProtocol for the replies of direct commands
+   */
+  constructor(blocks: BlockPool | null = null, sinkProtocol: RespVersion = 2) {
     this.#blocks = blocks;
+    this.#sinkProtocol = sinkProtocol;
   }
 
   get length(): number {
@@ -175,6 +181,31 @@ export class ReplyEncoder {
     return taken;
   }
 
+  ok(): void {
+    this.#shortRaw(OK_LINE);
+  }
+
+  null(): void {
+    this.#shortRaw(NULL_LINE[this.#sinkProtocol]);
+  }
+
+  integer(value: number | bigint): void {
+    if (typeof value === 'number' && value === (value & 0x7fff_ffff)) this.#count(COLON, value);
+    else this.#shortLine(':', value.toString());
+  }
+
+  bulk(bytes: Buffer, start: number, end: number): void {
+    this.#makeRoom(end - start + NUMBER_BYTES_MAX);
+    this.#count(DOLLAR, end - start);
+    copyBytes(bytes, start, this.#buffer, this.#length, end - start);
+    this.#length += end - start + 2;
+    this.#endLine();
+  }
+
+  reply(reply: Reply): void {
+    this.#write(reply, this.#sinkProtocol);
+  }
+
   write(reply: Reply, protocol: RespVersion): void {
     // Growing in steps would leave behind garbage of the same size.
     if (reply.type === 'array') this.#makeRoom(copiedBytes(reply) + NUMBER_BYTES_MAX);
@@ -191,8 +222,7 @@ export class ReplyEncoder {
         this.#line('-', reply.message);
         return;
       case 'integer':
-        if (typeof reply.value === 'number' && reply.value === (reply.value & 0x7fff_ffff)) this.#count(COLON, reply.value);
-        else this.#shortLine(':', reply.value.toString());
+        this.integer(reply.value);
         return;
       case 'bulk':
         this.#bulk(reply.bytes);

@@ -7,7 +7,8 @@
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { splitInline } from '../../base/inline.ts';
-import { BufferView } from '../../base/bytes.ts';
+import { Words } from '../../base/words.ts';
+import { afterLength, WHOLE_BYTES_MAX, wholeArgumentAt, wholeCommandAt } from './whole-command.ts';
 
 const MIB = 1024 * 1024;
 
@@ -44,11 +45,9 @@ const ASTERISK = 0x2a;
 const DOLLAR = 0x24;
 const CARRY_BYTES_MIN = 256;
 const EMPTY = Buffer.alloc(0);
-const NO_MEMORY = EMPTY.buffer;
-/** With these limits, no command that `#wholeCommand` accepts can exceed another limit. */
-const WHOLE_ARGUMENTS_MAX = 64;
-const WHOLE_DIGITS_MAX = 5;
-const WHOLE_BYTES_MAX = 10 ** WHOLE_DIGITS_MAX - 1;
+
+/** Parsers run one at a time, so they share these. */
+const found = new Words();
 
 export type RespArguments = Buffer[];
 
@@ -73,9 +72,6 @@ export class RespParser {
   #reservedBytes = 0;
   readonly #chunks: Buffer[] = [];
   #chunk: Buffer = EMPTY;
-  /** The memory of the current chunk, and where the chunk starts in it. */
-  #memory: ArrayBufferLike = NO_MEMORY;
-  #memoryAt = 0;
   #at = 0;
   #waitingBytes = 0;
   /** The start of a line or bulk string whose rest hasn't arrived yet. */
@@ -137,11 +133,34 @@ export class RespParser {
     for (;;) {
       const command = this.#refusal === null ? this.#advance() : null;
       if (command !== null) return command;
-      const following = this.#chunks.shift();
-      if (following === undefined) return null;
-      this.#waitingBytes -= following.length;
-      this.#begin(following);
+      if (!this.#beginNext()) return null;
     }
+  }
+
+  /** False if no further chunk has arrived. */
+  #beginNext(): boolean {
+    const following = this.#chunks.length === 0 ? undefined : this.#chunks.shift();
+    if (following === undefined) return false;
+    this.#waitingBytes -= following.length;
+    this.#begin(following);
+    return true;
+  }
+
+  /** Finds the words of the next command without consuming it, and returns its end; -1 unless it is short and lies in one chunk. */
+  peek(words: Words): number {
+    if (this.#missing > 0 || this.#carried > 0 || !this.authenticated) return -1;
+    if (this.#at === this.#chunk.length && !this.#beginNext()) return -1;
+    return wholeCommandAt(this.#chunk, this.#at, words);
+  }
+
+  /** Where that command starts. */
+  get offset(): number {
+    return this.#at;
+  }
+
+  /** Consumes it. */
+  skipTo(end: number): void {
+    this.#at = end;
   }
 
   /** Discards all input, and releases what was reserved for it. */
@@ -151,50 +170,17 @@ export class RespParser {
 
   #begin(chunk: Buffer): void {
     this.#chunk = chunk;
-    this.#memory = chunk.buffer;
-    this.#memoryAt = chunk.byteOffset;
     this.#at = 0;
-  }
-
-  /** The usual case: a short command that the chunk contains completely. Returns null for anything else, and then `#at` must be reset. */
-  #wholeCommand(): RespArguments | null {
-    const count = this.#shortLength(ASTERISK);
-    if (count < 0 || count > WHOLE_ARGUMENTS_MAX) return null;
-    const words = new Array<Buffer>(count);
-    for (let index = 0; index < count; index += 1) {
-      const word = this.#wholeArgument();
-      if (word === null) return null;
-      words[index] = word;
-    }
-    return words;
   }
 
   /** A short argument that the chunk contains completely needs no search, and no view of its length. Null consumes nothing. */
   #wholeArgument(): Buffer | null {
-    const start = this.#at;
-    const length = this.#shortLength(DOLLAR);
-    const from = this.#at;
-    const isWhole = length >= 0 && from + length + 2 <= this.#chunk.length;
-    this.#at = isWhole ? from + length + 2 : start;
-    return isWhole ? new BufferView(this.#memory, this.#memoryAt + from, length) : null;
-  }
-
-  /** Reads a line with `mark` and a short number without leading zeros; -1 if something else follows. */
-  #shortLength(mark: number): number {
-    const chunk = this.#chunk;
-    const first = this.#at + 1;
-    const end = Math.min(chunk.length - 1, first + WHOLE_DIGITS_MAX + 1);
-    if (first >= end || chunk[this.#at] !== mark) return -1;
-    for (let at = first, value = 0; at < end; at += 1) {
-      const byte = chunk[at] ?? 0;
-      if (byte === CARRIAGE_RETURN && at > first) {
-        this.#at = at + 2;
-        return value;
-      }
-      if (byte < 0x30 || byte > 0x39 || (value === 0 && at > first)) break;
-      value = value * 10 + byte - 0x30;
-    }
-    return -1;
+    const length = wholeArgumentAt(this.#chunk, this.#at);
+    if (length < 0) return null;
+    found.begin(this.#chunk);
+    found.add(afterLength, afterLength + length);
+    this.#at = afterLength + length + 2;
+    return found.viewOf(0);
   }
 
   /** Returns a command from the current chunk; null at the end of the chunk or after invalid input. */
@@ -202,10 +188,11 @@ export class RespParser {
     for (;;) {
       if (this.#missing === 0) {
         if (this.#carried === 0 && this.#at === this.#chunk.length) return this.#useUp();
-        const start = this.#at;
-        const whole = this.#carried === 0 && this.authenticated ? this.#wholeCommand() : null;
-        if (whole) return whole;
-        this.#at = start;
+        const end = this.peek(found);
+        if (end >= 0) {
+          this.#at = end;
+          return found.views();
+        }
         const first = this.#carried > 0 ? this.#carry[0] : this.#chunk[this.#at];
         if (first !== ASTERISK) return this.#inline();
         this.#room = this.room;
@@ -398,7 +385,6 @@ export class RespParser {
 
   #useUp(): null {
     this.#chunk = EMPTY;
-    this.#memory = NO_MEMORY;
     this.#at = 0;
     return null;
   }

@@ -35,6 +35,13 @@ export class CommandReporter {
     if (largeRequests.takes(sentBytes)) this.#log(largeRequests, words, sentBytes);
   }
 
+  /** The same for direct commands. */
+  arrivedAll({ name, arrivedAtMs, count }: CommandRun): void {
+    this.#client.lastCommand = name;
+    this.#client.lastCommandAtMs = arrivedAtMs;
+    this.#registry.commandsBegun += count;
+  }
+
   /** @param mustWait its bytes are stored elsewhere until it can start. Only MONITOR needs all of its words. */
   prepared(command: Command, mustWait: boolean): void {
     this.#registry.commands.note(command, this.#client);

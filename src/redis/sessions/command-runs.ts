@@ -1,6 +1,12 @@
 /** What a session remembers of commands that have run, until their round ends: enough to count them, and to send them again. */
 import type { Reply } from '../../base/reply.ts';
-import type { Command, CommandArguments } from '../../store/command.ts';
+import { present } from '../../base/assert.ts';
+import { Words } from '../../base/words.ts';
+import { Command } from '../../store/command.ts';
+import type { CommandArguments } from '../../store/command.ts';
+import type { DirectDefinition } from '../../store/direct.ts';
+import { commandTable } from '../command-table.ts';
+import { wholeCommandAt } from '../resp/whole-command.ts';
 
 export interface SentCommand {
   /** As the client sent them. */
@@ -53,3 +59,62 @@ export class SingleRun implements CommandRun, SentCommand {
     return [this];
   }
 }
+
+/** Direct commands. They stay in the input, and are parsed again if their words are needed. */
+export class InputRun implements CommandRun {
+  readonly arrivedAtMs: number;
+  readonly error = null;
+  count = 0;
+  readonly #definition: DirectDefinition;
+  readonly #database: number;
+  readonly #input: Buffer;
+  readonly #start: number;
+  #end: number;
+
+  constructor(definition: DirectDefinition, arrivedAtMs: number, database: number, input: Buffer, start: number) {
+    this.#definition = definition;
+    this.arrivedAtMs = arrivedAtMs;
+    this.#database = database;
+    this.#input = input;
+    this.#start = this.#end = start;
+  }
+
+  get name(): string {
+    return this.#definition.name;
+  }
+
+  get bytes(): number {
+    return this.#end - this.#start;
+  }
+
+  get isWrite(): boolean {
+    return this.#definition.direct.isWrite;
+  }
+
+  /** Whether the next command of the connection belongs to this run. */
+  isContinuedBy(definition: DirectDefinition, input: Buffer, start: number): boolean {
+    return definition === this.#definition && input === this.#input && start === this.#end;
+  }
+
+  /** Adds the command that ends here. */
+  add(end: number): void {
+    this.#end = end;
+    this.count += 1;
+  }
+
+  wordsAt(position: number): CommandArguments {
+    for (let at = this.#start, left = position; left >= 0; left -= 1) at = wholeCommandAt(this.#input, at, found);
+    return found.views();
+  }
+
+  *commands(): Generator<SentCommand, void, undefined> {
+    const definition = present(commandTable.get(this.name), 'a direct command has a general version');
+    for (let at = this.#start; at < this.#end;) {
+      at = wholeCommandAt(this.#input, at, found);
+      const words = found.views();
+      yield { words, command: Command.arrived(definition, words, this.#database) };
+    }
+  }
+}
+
+const found = new Words();

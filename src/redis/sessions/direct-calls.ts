@@ -94,7 +94,7 @@ export class DirectCalls {
     if (newest?.round === round && newest.slot.next === null && newest.slot.protocol === protocol) return newest;
     const { replies, blocks } = this.#session;
     const slot = replies.reserve(protocol);
-    const output = new ReplyEncoder(blocks);
+    const output = new ReplyEncoder(blocks, protocol ?? 2);
     const batch: Batch = { round, leader, slot, output, runs: null, count: 0, bytes: 0, hasWrites: false, failure: undefined };
     this.#olderReplyBytes += newest?.output.length ?? 0;
     this.#newest = batch;

@@ -46,6 +46,7 @@ import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
 import { REPLY_TOO_LONG } from '../../store/errors.ts';
 import { isNotServed } from '../../store/shard/refusals.ts';
+import { InPlaceCommands } from './in-place.ts';
 
 const READING = Buffer.from('evalsha_ro');
 
@@ -85,6 +86,7 @@ export class ClientSession {
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
   readonly #direct: DirectCalls;
+  readonly #inPlace: InPlaceCommands;
   readonly #transactions: SessionTransactions;
   readonly #channels: SessionChannels;
   readonly #waits: SessionWaits;
@@ -96,6 +98,7 @@ export class ClientSession {
   #isPaused = false;
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
+  #receivedBytes = 0;
   #inputFinished = false;
   #draining = false;
   #disconnected = false;
@@ -131,6 +134,13 @@ export class ClientSession {
       resend: (place, command) => this.#resend(place, command),
       wrote: (isKnown) => this.#waits.endWrite(this.#waits.beginWrite(), isKnown ? 'replied' : 'unknown'),
       resume: () => this.resume(),
+    });
+    this.#inPlace = new InPlaceCommands(client, environment, {
+      parser: this.#parser,
+      replies: this.#replies,
+      direct: this.#direct,
+      reporter: this.#reporter,
+      isPlain: () => !this.#transactions.isOpen && !this.#channels.isSubscribed,
     });
     this.#transactions = new SessionTransactions(client, environment, calls);
     this.#channels = new SessionChannels(client, environment, calls, (reply) => this.#push(reply));
@@ -176,6 +186,7 @@ export class ClientSession {
   receive(bytes: Buffer): void {
     if (this.#ending || this.#disconnected || this.#draining) return;
     this.#environment.registry.bytesReceived += bytes.length;
+    this.#receivedBytes += bytes.length;
     this.#parser.push(bytes);
     this.resume();
   }
@@ -251,6 +262,7 @@ export class ClientSession {
         this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
         continue;
       }
+      if (this.#window.isEmpty && this.#inPlace.runOnLeader()) continue;
       const words = this.#parser.nextCommand();
       if (words === null && this.#parser.refusal !== null) {
         this.#environment.registry.protocolErrors += 1;
@@ -459,6 +471,7 @@ export class ClientSession {
   #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
     const { service } = this.#environment;
     const isWrite = command.action.type === 'write';
+    const isFirst = this.#window.isEmpty;
     const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite);
     const { tracker } = this.client;
     if (mayWait(command)) {
@@ -469,12 +482,25 @@ export class ClientSession {
     }
     const remember = tracker?.track([command], this.#replies.newest);
     if (!isWrite && !this.#window.hasWrites) {
-      this.#reads.read(command, done, copiedBytes > 0, remember);
+      const isShared = isFirst && this.#inPlace.shouldWait();
+      this.#reads.read(command, isShared ? this.#sharingConfirmation(command, done) : done, copiedBytes > 0, remember);
       return;
     }
     remember?.();
     if (isWrite) service.write(command, tracker?.writing([command], false, done) ?? done);
     else service.write({ type: 'read-after-write', command }, done);
+  }
+
+  /** Holds back the reads that have arrived with this one, and runs them in place with its confirmation. */
+  #sharingConfirmation(read: Command, done: OutcomeCallback): OutcomeCallback {
+    const receivedBytes = this.#receivedBytes;
+    const proceed = this.#pauseBefore(() => {
+      if (!this.#ending && !this.#isStopped) this.#inPlace.runConfirmed(read, this.#receivedBytes - receivedBytes);
+    });
+    return (outcome) => {
+      done(outcome);
+      proceed();
+    };
   }
 
   #trackTransaction(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {

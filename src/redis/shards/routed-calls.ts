@@ -13,6 +13,7 @@ import type { ChannelCall, ChannelResult } from '../../member/channels/channel-c
 import type { ChannelCallback } from '../../member/channels/channel-part.ts';
 import type {
   CommandService,
+  Confirmed,
   Outcome,
   OutcomeCallback,
   ReadAfterWrite,
@@ -59,14 +60,22 @@ export class RoutedCalls implements CommandService, DispatchRules {
     this.cluster = clusterHost === null ? null : cluster;
   }
 
-  leaderFor(command: Command): Leader | null {
+  leaderFor(command: Command | null): Leader | null {
     const leader = this.#local.leaderFor(command);
+    if (!leader || !command) return leader;
+    if (command.keys.length === 0 && concernsAllShards(command)) return null;
+    return this.admitsDirectly(slotOfKeys(command.keys), command.action.type === 'write') ? leader : null;
+  }
+
+  admitsDirectly(slot: number, isWrite: boolean): boolean {
     const shards = this.#node.shards();
-    if (!leader || !shards || (command.keys.length === 0 && concernsAllShards(command))) return null;
-    if (!shards.isSharded) return leader;
+    if (!shards?.isSharded) return shards !== null;
     // A plain client's next command would probably be for another shard, and have to wait for this one.
-    const slot = this.cluster ? slotOfKeys(command.keys) : NO_SLOT;
-    return slot >= 0 && shards.admits(slot, command.action.type === 'write') ? leader : null;
+    return this.cluster !== null && slot >= 0 && shards.admits(slot, isWrite);
+  }
+
+  confirmationOf(read: Command): Confirmed | null {
+    return this.#local.confirmationOf(read);
   }
 
   wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {

@@ -33,7 +33,7 @@ export interface Use {
 }
 
 /** Identifies a key in the table and between members. Never 0. */
-export function usageId({ position, database }: Key): number {
+export function usageId({ position, database }: Pick<Key, 'position' | 'database'>): number {
   return finalMix((position >>> 0) ^ finalMix(Math.floor(position / 2 ** 32) + database * 2 ** 16)) >>> 0 || 1;
 }
 
@@ -108,7 +108,7 @@ export class KeyUsage {
   }
 
   /** A client of this member, or a command that runs here, has used a key. */
-  use(key: Key, nowMs: number): void {
+  use(key: Pick<Key, 'position' | 'database'>, nowMs: number): void {
     const id = usageId(key);
     this.count(id, nowMs);
     if (this.#unsharedCount < UNSHARED_USES_MAX) this.#unshared[this.#unsharedCount++] = id;

@@ -1,60 +1,13 @@
 /** A leader runs commands before they are committed. Nobody may notice that, whatever happens to it (rule S27). */
 import { describe, expect, test } from '@jest/globals';
-import { ClientRegistry } from '../../../src/redis/sessions/client-state.ts';
-import { ClientSession } from '../../../src/redis/sessions/session.ts';
 import { present } from '../../../src/base/assert.ts';
 import { digestOf } from '../../simulation/replay-checker.ts';
 import { NodeGroup, textOf } from '../../support/node-group.ts';
 import type { GroupMember, SentFrame } from '../../support/node-group.ts';
-import { encodeCommand } from '../../support/resp-client.ts';
+import { MemberClient as Client } from '../../support/member-client.ts';
 import { ORPHAN_WAIT_MS } from '../../../src/member/limits.ts';
 
 const MIB = 1024 * 1024;
-const LIMITS = {
-  clientsMax: 10,
-  clientUnreadBytesMax: 8 * MIB,
-  commandsInFlightMax: 64,
-  pipelineBytesMax: 8 * MIB,
-  requestBytesMax: 16 * MIB,
-};
-
-class Client {
-  #output = '';
-  readonly #group: NodeGroup;
-  readonly #session: ClientSession;
-
-  constructor(group: NodeGroup, member: GroupMember) {
-    const registry = new ClientRegistry(present(member.node, 'the node runs').ports.clock);
-    const flush = (): void => {
-      this.#output += this.#session.takeOutput().toString();
-      this.#session.resume();
-    };
-    this.#group = group;
-    this.#session = new ClientSession(
-      registry.open('client', member.name, true),
-      { service: group.connect(member), registry, passwords: () => null, limits: LIMITS },
-      { ready: () => queueMicrotask(flush), unreadBytes: () => 0, disconnect: () => undefined },
-    );
-  }
-
-  write(...commands: readonly string[]): void {
-    this.#session.receive(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
-  }
-
-  /** Sends a pipeline, and waits until a leader has proposed it. */
-  async send(...commands: readonly string[]): Promise<this> {
-    this.write(...commands);
-    await this.#group.time.advance(10);
-    return this;
-  }
-
-  /** The lines that have arrived since the last call, without the lengths of strings and arrays. */
-  take(): string[] {
-    const lines = this.#output.split('\r\n').filter((line) => !/^([$*]\d+)?$/.test(line));
-    this.#output = '';
-    return lines;
-  }
-}
 
 function leaderOf(group: NodeGroup): GroupMember {
   return present(group.leader(), 'there is a leader');

@@ -33,6 +33,10 @@ class Scene implements RequestTarget {
   readonly subscriptions = new Subscriptions();
   readonly calls = new ClientCalls(this, new HeldCallsTimer(this.time));
 
+  confirmationOf(): null {
+    return null;
+  }
+
   leaderFor(): null {
     return null;
   }

@@ -115,6 +115,14 @@ export class ScriptedService implements CommandService {
     return null;
   }
 
+  admitsDirectly(): boolean {
+    return false;
+  }
+
+  confirmationOf(): null {
+    return null;
+  }
+
   wroteDirectly(): void {
     throw new Error('nothing runs directly here');
   }

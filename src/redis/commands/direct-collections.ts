@@ -1,0 +1,48 @@
+/** The direct versions (store/direct.ts) of commands on single elements of collections. */
+import type { ValueType } from '../../store/collections.ts';
+import { DIRECT_BYTES_MAX, directRead, directWrite, keyOf } from '../../store/direct.ts';
+import type { DirectCommand } from '../../store/direct.ts';
+import { hashIn } from '../../store/key.ts';
+import type { KeyCursor } from '../../store/key-cursor.ts';
+import { writePackedValue } from '../../store/packed.ts';
+import { LargeValue } from '../../store/value.ts';
+import { hasPackedDeadlines } from '../../store/values/field-deadlines.ts';
+import type { Parse } from '../command-row.ts';
+
+export const directHget = directRead((words, key, out) => {
+  const { outside } = key;
+  const { bytes } = words;
+  const start = words.startOf(2);
+  const end = words.endOf(2);
+  if (!isPlain(key, 'hash')) return false;
+  if (!key.exists) out.null();
+  else if (outside === null) writePackedValue(key.bytes, key.valueStart, bytes, start, end, out);
+  else if (outside instanceof LargeValue) writePackedValue(outside.lend(null), 0, bytes, start, end, out);
+  else return outside.trees[0]?.writeValue(hashIn(bytes, start, end), bytes, start, end, out, DIRECT_BYTES_MAX) === true;
+  return true;
+});
+
+/**
+ * Runs the general version of a command that adds elements, without the objects and the checks around it. The command must have a short
+ * reply, never block, and add no more than its arguments.
+ */
+export function directAddition(type: ValueType, parse: Parse): DirectCommand {
+  return directWrite((words, key, out, writer) => {
+    if (!isPlain(key, type)) return false;
+    const action = parse(words.views(), [keyOf(words, key)], key.database);
+    const reply = action.type === 'write' ? action.run(writer) : null;
+    if (reply === null || reply.type === 'error') return false;
+    out.reply(reply);
+    return true;
+  });
+}
+
+/** Whether the key is missing, or has this type and no element that can expire. */
+function isPlain(key: KeyCursor, type: ValueType): boolean {
+  if (!key.exists) return true;
+  if (key.type !== type) return false;
+  if (type !== 'hash') return true;
+  const { outside } = key;
+  if (outside === null) return !hasPackedDeadlines(key.bytes[key.valueStart] ?? 0);
+  return outside instanceof LargeValue ? !hasPackedDeadlines(outside.byteAt(0)) : outside.header.length === 0;
+}
