@@ -11,6 +11,7 @@ import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 import { MemberNetwork } from './network.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { PeerHandler } from './peer-network.ts';
+import { PlainWriter } from '../../system/plain-writer.ts';
 
 interface TcpNetworkOptions extends TcpTransportOptions, Omit<MemberNetworkOptions, 'transport'> {}
 
@@ -30,10 +31,22 @@ export function dialMember(name: string, address: { readonly host: string; reado
   return tls?.dial(name, target) ?? connect(target);
 }
 
+/** The links with writes of this turn. */
+let unflushed: TcpLink[] = [];
+
+function flushAll(): void {
+  const links = unflushed;
+  unflushed = [];
+  for (const link of links) link.flush();
+}
+
 class TcpLink implements PeerLink {
   readonly #socket: Socket;
   readonly #tls: MemberTls | undefined;
-  #corked = false;
+  readonly #plain: PlainWriter;
+  /** What was written in this turn of the event loop. */
+  #turn: BytePart[] | null = null;
+  #turnBytes = 0;
   /** What has not been passed to the socket yet: long bytes, and everything after them. */
   readonly #queue: BytePart[] = [];
   #queuedBytes = 0;
@@ -43,6 +56,7 @@ class TcpLink implements PeerLink {
   constructor(socket: Socket, tls: MemberTls | undefined) {
     this.#socket = socket;
     this.#tls = tls;
+    this.#plain = new PlainWriter(socket);
     const tune = (): void => void socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_DELAY_MS);
     if (socket.connecting) socket.once('connect', tune);
     else tune();
@@ -57,7 +71,7 @@ class TcpLink implements PeerLink {
   }
 
   get waitingBytes(): number {
-    return this.#socket.writableLength + this.#queuedBytes;
+    return this.#socket.writableLength + this.#queuedBytes + this.#turnBytes;
   }
 
   get isWriting(): boolean {
@@ -65,7 +79,7 @@ class TcpLink implements PeerLink {
   }
 
   get sentBytes(): number {
-    return this.#socket.bytesWritten - this.#socket.writableLength;
+    return this.#plain.writtenBytes + this.#socket.bytesWritten - this.#socket.writableLength;
   }
 
   get remoteAddress(): string {
@@ -74,12 +88,38 @@ class TcpLink implements PeerLink {
 
   /** Everything sent in one turn of the event loop leaves in one system call. */
   write(bytes: Uint8Array, isShared = false): void {
-    const socket = this.#socket;
-    if (!this.#corked) {
-      this.#corked = true;
-      socket.cork();
-      process.nextTick(() => this.flush());
+    this.#turnBytes += bytes.length;
+    if (this.#turn) this.#turn.push({ bytes, isShared });
+    else {
+      this.#turn = [{ bytes, isShared }];
+      if (unflushed.push(this) === 1) process.nextTick(flushAll);
     }
+  }
+
+  flush(): void {
+    const parts = this.#turn;
+    if (!parts) return;
+    let written = this.#queue.length > 0 || this.#turnBytes > PIECE_BYTES_MAX ? 0 : this.#writePlainly(parts);
+    // Several writes of a corked socket leave together.
+    const isCorked = written < this.#turnBytes && parts.length > 1;
+    this.#turn = null;
+    this.#turnBytes = 0;
+    if (isCorked) this.#socket.cork();
+    for (const { bytes, isShared } of parts) {
+      const { length } = bytes;
+      if (written < length) this.#stream(written === 0 ? bytes : bytes.subarray(written), isShared);
+      else if (!isShared && length >= OWN_MEMORY_BYTES_MIN) freeMemory(bytes);
+      written = Math.max(0, written - length);
+    }
+    if (isCorked) this.#socket.uncork();
+  }
+
+  #writePlainly(parts: readonly BytePart[]): number {
+    const only = parts.length === 1 ? parts[0]?.bytes : undefined;
+    return only ? this.#plain.write(only, only.length) : this.#plain.writeAll(parts.map(({ bytes }) => bytes));
+  }
+
+  #stream(bytes: Uint8Array, isShared: boolean): void {
     if (this.#queue.length > 0 || bytes.length > PIECE_BYTES_MAX) {
       this.#queuedBytes += bytes.length;
       if (this.#queue.push({ bytes, isShared }) === 1) this.#passQueued();
@@ -120,12 +160,8 @@ class TcpLink implements PeerLink {
     });
   }
 
-  flush(): void {
-    this.#corked = false;
-    this.#socket.uncork();
-  }
-
   end(bytes: Uint8Array): void {
+    this.flush();
     this.#socket.end(bytes);
   }
 

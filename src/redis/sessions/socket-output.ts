@@ -11,8 +11,11 @@ import { freeMemory } from '../../base/free-memory.ts';
 import type { OutputSink } from '../resp/encoder.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import { LAZY_PIECE_BYTES } from '../../base/reply-size.ts';
+import { PlainWriter } from '../../system/plain-writer.ts';
 
 const PART_BYTES = STALLED_CLIENT_BYTES;
+/** The lowest high-water mark of a socket in any release of Node.js. */
+const DRAIN_BYTES_MIN = 16 * 1024;
 
 /** Ends a client that keeps old data in memory by not reading it. */
 export interface StallWatch {
@@ -22,6 +25,7 @@ export interface StallWatch {
 
 export class SocketOutput implements OutputSink {
   readonly #socket: Socket;
+  readonly #plain: PlainWriter;
   readonly #counters: { bytesSent: number };
   readonly #long: (BytePart | Iterable<BytePart>)[] = [];
   /** Bytes that have not been passed to the socket yet. A lazy reply counts as one piece. */
@@ -42,6 +46,7 @@ export class SocketOutput implements OutputSink {
     this.#watch = watch;
     this.#counters = counters;
     this.#socket = socket;
+    this.#plain = new PlainWriter(socket);
     this.#onSent = onSent;
   }
 
@@ -53,14 +58,28 @@ export class SocketOutput implements OutputSink {
   }
 
   send(bytes: Buffer): void {
-    this.#isEmpty = false;
-    if (this.#waitingBytes === 0 && bytes.length <= PART_BYTES) this.#socket.write(bytes);
-    else this.#enqueue({ bytes, isShared: false }, bytes.length);
+    const written = bytes.length <= PART_BYTES ? this.#writePlainly(bytes, bytes.length) : 0;
+    if (written < bytes.length) this.#stream(written === 0 ? bytes : bytes.subarray(written));
   }
 
   sendBorrowed(bytes: Buffer, length: number): void {
     this.#counters.bytesSent += length;
-    this.send(Buffer.from(bytes.subarray(0, length)));
+    const written = this.#writePlainly(bytes, length);
+    if (written < length) this.#stream(Buffer.from(bytes.subarray(written, length)));
+  }
+
+  #writePlainly(bytes: Buffer, length: number): number {
+    if (this.#waitingBytes > 0) return 0;
+    const written = this.#plain.write(bytes, length);
+    // The stream would emit `drain` after that much.
+    if (written > 0 && length >= DRAIN_BYTES_MIN) process.nextTick(this.#onSent);
+    return written;
+  }
+
+  #stream(bytes: Buffer): void {
+    this.#isEmpty = false;
+    if (this.#waitingBytes === 0 && bytes.length <= PART_BYTES) this.#socket.write(bytes);
+    else this.#enqueue({ bytes, isShared: false }, bytes.length);
   }
 
   /** Even a short part is queued: together they are long output, and the session waits for `onSent`. */
