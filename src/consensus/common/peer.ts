@@ -69,6 +69,8 @@ export interface Leadership<PeerType extends Peer = Peer> {
   uncommittedBytes: number;
   waitingReads: number[];
   readRound: ReadRound | null;
+  /** The other voters that confirmed the first round since the last tick; null if there was none. */
+  quickest: readonly MemberId[] | null;
   /** The rounds that are recent enough for a lease, oldest first, with the host's clock. Null if this leader uses no lease. */
   lease: readonly { readonly round: number; readonly startedAt: number }[] | null;
 }

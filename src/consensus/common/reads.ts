@@ -2,9 +2,12 @@
  * Linearizable reads without a log entry (Raft thesis §6.4, ReadIndex). The leader notes the commit index, a majority confirms its
  * leadership, and the host reads once it has applied the log up to that index. Reads that arrive during a round share the next one.
  * A leader that holds a lease (lease.ts) needs no round.
+ *
+ * The first round after each tick asks all voters. The later ones only ask those that confirmed it, which were the quickest. If one of
+ * them is late, the next tick asks the others.
  */
 import type { MemberId } from '../../base/ids.ts';
-import { isQuorum } from '../quorum.ts';
+import { isQuorum, voterIds } from '../quorum.ts';
 import { holdsLease } from './lease.ts';
 import type { Leadership } from './peer.ts';
 import type { MemberState } from './state.ts';
@@ -38,11 +41,22 @@ export function advanceReads(state: MemberState, leadership: Leadership): void {
   leadership.waitingReads = [];
   // The reads may come from any member.
   for (const peer of leadership.peers.values()) peer.urgentCommitIndex = state.applyThrough;
-  for (const { id } of state.otherVoters) {
+  for (const id of leadership.quickest ?? voterIds(state.configuration)) {
     const peer = leadership.peers.get(id);
     if (peer) state.sendHeartbeat(peer);
   }
   finishRound(state, leadership);
+}
+
+/** Runs once per tick. */
+export function tickReads(state: MemberState, leadership: Leadership): void {
+  const { quickest, readRound } = leadership;
+  leadership.quickest = null;
+  if (!quickest || !readRound) return;
+  for (const id of voterIds(state.configuration)) {
+    const peer = leadership.peers.get(id);
+    if (peer && !quickest.includes(id)) state.sendHeartbeat(peer);
+  }
 }
 
 /** Also answers the reads of an open round, so that answers keep the order of the requests. */
@@ -62,6 +76,9 @@ function finishRound(state: MemberState, leadership: Leadership): void {
     return id === state.options.id || (leadership.peers.get(id)?.ackedRound ?? 0) >= readRound.round;
   });
   if (!isConfirmed) return;
+  leadership.quickest ??= voterIds(state.configuration).filter(
+    (id) => (leadership.peers.get(id)?.ackedRound ?? 0) >= readRound.round,
+  );
   leadership.readRound = null;
   for (const request of readRound.requests) state.answer({ type: 'read-ready', request, index: readRound.index });
 }

@@ -296,6 +296,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       uncommittedBytes: totalBytes(this.log.slice(commitIndex + 1, lastIndex)),
       waitingReads: [],
       readRound: null,
+      quickest: null,
       lease: this.options.readsUnderLease === true ? [] : null,
     };
     settleTransfer(this, this.self);

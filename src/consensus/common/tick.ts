@@ -3,6 +3,7 @@ import type { MemberId } from '../../base/ids.ts';
 import { hasActiveQuorum, tickPeers } from './membership.ts';
 import type { MemberState } from './state.ts';
 import { tickStall, tickTransfer } from './transfer.ts';
+import { tickReads } from './reads.ts';
 
 type LeadershipOf<State extends MemberState> = NonNullable<State['leadership']>;
 
@@ -25,6 +26,7 @@ export function tickMember<State extends MemberState>(
     return;
   }
   tickPeers(state, leadership);
+  tickReads(state, leadership);
   if (gaveUp || !hasActiveQuorum(state, leadership) || tickStall(state, leadership)) state.becomeFollower(state.term, null);
   else lead(state, leadership);
 }

@@ -17,7 +17,7 @@ import { encodeCommand } from '../../../support/resp-client.ts';
 const STEP_MS = 200;
 const RULES = ['+@all ~*', '+@all -incr %R~s* %W~s1* ~n* ~c* ~step (+get ~{*)', '+@all -@hash ~s* ~step %W~c*'];
 
-afterEach(() => jest.restoreAllMocks());
+afterEach(() => void jest.restoreAllMocks());
 
 function pick<Item>(random: Random, items: readonly Item[]): Item {
   return items[random.below(items.length)]!;
