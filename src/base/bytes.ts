@@ -28,6 +28,22 @@ export function copyBytes(source: Buffer, from: number, target: Buffer, to: numb
   else source.copy(target, to, from, from + length);
 }
 
+/** Unlike the methods of Buffer, these don't check their arguments, which would take most of their time. */
+function setUint32(buffer: Buffer, at: number, value: number): void {
+  buffer[at] = value;
+  buffer[at + 1] = value >>> 8;
+  buffer[at + 2] = value >>> 16;
+  buffer[at + 3] = value >>> 24;
+}
+
+function uint32At(buffer: Buffer, at: number): number {
+  return ((buffer[at] ?? 0) | ((buffer[at + 1] ?? 0) << 8) | ((buffer[at + 2] ?? 0) << 16) | ((buffer[at + 3] ?? 0) << 24)) >>> 0;
+}
+
+function hexValue(digit: number): number {
+  return (digit & 0xf) + 9 * (digit >>> 6);
+}
+
 /** Appends little-endian numbers, length-prefixed bytes and text to a growing buffer. */
 export class ByteWriter {
   #buffer: Buffer;
@@ -46,18 +62,21 @@ export class ByteWriter {
   #reserve(count: number): number {
     const start = this.#length;
     const needed = start + count;
-    if (needed > this.#buffer.length) {
-      const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
-      this.#buffer.copy(grown, 0, 0, start);
-      this.#buffer = grown;
-    }
+    if (needed > this.#buffer.length) this.#grow(needed);
     this.#length = needed;
     return start;
   }
 
+  #grow(needed: number): void {
+    const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
+    this.#buffer.copy(grown, 0, 0, this.#length);
+    this.#buffer = grown;
+  }
+
   uint8(value: number): this {
+    assert(value === (value & 0xff), 'a uint8 is an integer from 0 to 255');
     const at = this.#reserve(1);
-    this.#buffer.writeUInt8(value, at);
+    this.#buffer[at] = value;
     return this;
   }
 
@@ -68,8 +87,9 @@ export class ByteWriter {
   }
 
   uint32(value: number): this {
+    assert(value === value >>> 0, 'a uint32 is an integer from 0 to 2^32-1');
     const at = this.#reserve(4);
-    this.#buffer.writeUInt32LE(value, at);
+    setUint32(this.#buffer, at, value);
     return this;
   }
 
@@ -77,8 +97,8 @@ export class ByteWriter {
   uint53(value: number): this {
     assert(Number.isSafeInteger(value) && value >= 0, 'a uint53 is a safe integer that is not negative');
     const at = this.#reserve(8);
-    this.#buffer.writeUInt32LE(value % 0x1_0000_0000, at);
-    this.#buffer.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);
+    setUint32(this.#buffer, at, value | 0);
+    setUint32(this.#buffer, at + 4, (value / 0x1_0000_0000) | 0);
     return this;
   }
 
@@ -107,7 +127,8 @@ export class ByteWriter {
   /** The bytes that pairs of hex digits stand for, without a length. */
   hex(digits: string): this {
     const at = this.#reserve(digits.length / 2);
-    this.#buffer.write(digits, at, 'hex');
+    for (let digit = 0; digit < digits.length; digit += 2)
+      this.#buffer[at + (digit >>> 1)] = (hexValue(digits.charCodeAt(digit)) << 4) | hexValue(digits.charCodeAt(digit + 1));
     return this;
   }
 
@@ -128,7 +149,7 @@ export class ByteWriter {
   /** Overwrites four bytes that were already written, for lengths and checksums that are only known at the end. */
   patchUint32(at: number, value: number): this {
     assert(at + 4 <= this.#length, 'only bytes that were written can be patched');
-    this.#buffer.writeUInt32LE(value, at);
+    setUint32(this.#buffer, at, value);
     return this;
   }
 
@@ -184,9 +205,15 @@ const PART_BYTES = 1024 * 1024;
  */
 export class PartsWriter extends ByteWriter {
   readonly #parts: BytePart[] = [];
+  readonly #sharedBytesMin: number;
+
+  constructor(initial?: number, sharedBytesMin = SHARED_BYTES_MIN) {
+    super(initial);
+    this.#sharedBytesMin = sharedBytesMin;
+  }
 
   override raw(value: Uint8Array): this {
-    const isShared = value.length >= SHARED_BYTES_MIN;
+    const isShared = value.length >= this.#sharedBytesMin;
     if (isShared || this.length + value.length > PART_BYTES) this.#endPart();
     if (!isShared) return super.raw(value);
     this.#parts.push({ bytes: value, isShared });
@@ -230,7 +257,7 @@ export class ByteReader {
   }
 
   uint8(): number {
-    return this.#buffer.readUInt8(this.#take(1));
+    return this.#buffer[this.#take(1)] ?? 0;
   }
 
   uint16(): number {
@@ -238,14 +265,14 @@ export class ByteReader {
   }
 
   uint32(): number {
-    return this.#buffer.readUInt32LE(this.#take(4));
+    return uint32At(this.#buffer, this.#take(4));
   }
 
   uint53(): number {
     const at = this.#take(8);
-    const high = this.#buffer.readUInt32LE(at + 4);
+    const high = uint32At(this.#buffer, at + 4);
     if (high > 0x1f_ffff) throw new MalformedBytesError('a number is larger than 2^53-1');
-    return high * 0x1_0000_0000 + this.#buffer.readUInt32LE(at);
+    return high * 0x1_0000_0000 + uint32At(this.#buffer, at);
   }
 
   float64(): number {
@@ -266,6 +293,11 @@ export class ByteReader {
   raw(length: number): Buffer {
     const at = this.#take(length);
     return this.#buffer.subarray(at, at + length);
+  }
+
+  /** Like `raw`, but fills a buffer with the bytes. */
+  copyTo(target: Buffer): void {
+    copyBytes(this.#buffer, this.#take(target.length), target, 0, target.length);
   }
 
   /** A view into the input, as `raw`. */

@@ -19,6 +19,7 @@ import type { ProtocolName } from '../base/protocol-name.ts';
 import type { Random } from '../base/random.ts';
 import type { Guarantees } from './guarantees.ts';
 import type { CoreOptions } from './options.ts';
+import type { ByteWriter } from '../base/bytes.ts';
 
 /** `noop`: empty, such as the first entry of a term. `command`: opaque to the core. `configuration`: an encoded Configuration. */
 export type EntryKind = 'noop' | 'command' | 'configuration';
@@ -320,8 +321,7 @@ export interface ReplicationCore<Message = unknown> {
 
 /** Encodes and decodes messages. Decoded messages are always well-formed. */
 export interface MessageCodec<Message = unknown> {
-  /** Returns a new buffer each time, because the network frees it. */
-  encode(message: Message): Buffer;
+  write(writer: ByteWriter, message: Message): void;
   /** The message has its own copy of the bytes, so `bytes` may be reused. @throws MalformedBytesError */
   decode(bytes: Uint8Array): Message;
   /** Heartbeats, votes and answers use the lane `control`, so that they never wait for entries (rule S18). */

@@ -23,7 +23,9 @@ export function voterIds(configuration: Configuration): readonly MemberId[] {
 export function isQuorum(configuration: Configuration, has: (id: MemberId) => boolean): boolean {
   const voters = voterIds(configuration);
   if (voters.length === 0) return false;
-  return voters.filter(has).length >= quorumSize(voters.length);
+  let count = 0;
+  for (const id of voters) if (has(id)) count += 1;
+  return count >= quorumSize(voters.length);
 }
 
 /** The highest value that a majority has reached, such as the commit index from match indexes (Raft paper §5.3). */

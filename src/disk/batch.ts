@@ -74,6 +74,9 @@ export function recordEntries(entries: readonly Entry[]): LogRecord[] {
   return runs.map((run) => ({ type: 'entries', entries: run }));
 }
 
+/** The batches of a segment have the same salt. */
+let lastSalt: { readonly bytes: Buffer | null; readonly checksum: number } = { bytes: null, checksum: 0 };
+
 export function encodeBatch(salt: Buffer, header: BatchHeader, records: readonly LogRecord[]): EncodedBatch {
   // The header is written last, into the start of the first chunk. So a small batch is a single buffer.
   const body = new BodyWriter();
@@ -83,7 +86,8 @@ export function encodeBatch(salt: Buffer, header: BatchHeader, records: readonly
   const padding = alignUp(bodyLength) - bodyLength;
   body.small.zeros(padding);
   const chunks = body.finish();
-  const saltChecksum = crc32(salt);
+  if (salt !== lastSalt.bytes) lastSalt = { bytes: salt, checksum: crc32(salt) };
+  const saltChecksum = lastSalt.checksum;
   let bodyChecksum = saltChecksum;
   chunks.forEach((chunk, at) => {
     const part = chunk.subarray(at === 0 ? BATCH_HEADER_BYTES : 0, chunk.length - (at === chunks.length - 1 ? padding : 0));

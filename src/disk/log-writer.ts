@@ -5,7 +5,7 @@ import type { Clock } from '../base/clock.ts';
 import { Durations } from '../base/durations.ts';
 import type { MemberId } from '../base/ids.ts';
 import { encodeBatch, recordEntries } from './batch.ts';
-import type { BatchHeader, LogRecord } from './batch.ts';
+import type { BatchHeader, EncodedBatch, LogRecord } from './batch.ts';
 import { DiskError } from './disk.ts';
 import type { Disk } from './disk.ts';
 import { rememberPeers } from './replay.ts';
@@ -21,6 +21,7 @@ export const IDLE_SYNC_MS = 100;
 export const NO_SPACE_RETRY_MS = 500;
 /** Approximate size of an appended item without its payloads. Used for `pendingBytes` only. */
 const OVERHEAD_BYTES = 64;
+const RESOLVED = Promise.resolve();
 
 export interface LogWriterParts {
   readonly disk: Disk;
@@ -133,7 +134,7 @@ export class LogWriter implements WriteAheadLog {
     const { min, max } = this.#parts.levels;
     assert(level >= min && level <= max, 'this build can write the active feature level');
     this.#activeLevel = level;
-    this.#wake();
+    if (this.#hasWork()) this.#wake();
   }
 
   compact(through: number): Promise<void> {
@@ -154,25 +155,28 @@ export class LogWriter implements WriteAheadLog {
   }
 
   #wake(): void {
-    if (!this.#failure) this.#running ??= this.#run(() => this.#writeWaiting());
+    if (!this.#failure) this.#running ??= this.#run();
   }
 
-  async #run(act: () => Promise<void>): Promise<void> {
-    await this.#guard(act);
+  /** Writes batches while there is work. The first one may be empty. */
+  async #run(): Promise<void> {
+    // Lets the caller append everything from its current turn, so that it becomes one batch.
+    await RESOLVED;
+    try {
+      while (!this.#failure) {
+        await this.#writeBatch(this.#takeBatch());
+        if (!this.#hasWork()) break;
+      }
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#fail(error);
+    }
     this.#running = null;
-    // `append` does not start a second run. So check whether something was appended after `act` last looked.
-    if (this.#hasWork()) this.#wake();
-    else this.#startIdleTimer();
+    this.#startIdleTimer();
   }
 
   #hasWork(): boolean {
     return this.#waiting.length > 0 || this.#activeLevel !== this.#featureLevel;
-  }
-
-  async #writeWaiting(): Promise<void> {
-    // Lets the caller append everything from its current turn, so that it becomes one batch.
-    await Promise.resolve();
-    while (this.#hasWork()) await this.#writeBatch(this.#takeBatch());
   }
 
   /** After a disk error, the log stops: it reports the error once and acknowledges nothing more (rule S10). */
@@ -202,7 +206,7 @@ export class LogWriter implements WriteAheadLog {
       this.#cancelIdle = null;
       if (this.#running) return;
       if (this.#msUntilIdle > 0) this.#startIdleTimer();
-      else if (this.#storedSyncedThrough < this.#lastContent) this.#running = this.#run(() => this.#writeBatch([]));
+      else if (this.#storedSyncedThrough < this.#lastContent) this.#wake();
     });
   }
 
@@ -228,23 +232,30 @@ export class LogWriter implements WriteAheadLog {
   }
 
   async #writeBatch(batch: readonly Waiting[]): Promise<void> {
-    const persists = batch.map(({ persist }) => persist);
-    const newest = persists.at(-1);
+    const newest = batch.at(-1)?.persist;
     const originIndex = this.#writtenIndex;
-    if (newest) this.#hardState = newest.hardState;
-    for (const { memory } of batch) rememberPeers(this.#memory, memory);
-    for (const persist of persists) this.#writtenIndex = endAfter(this.#writtenIndex, persist, this.#isGapless);
-    const header = { sequence: this.#lastBatch + 1, syncedThrough: this.#lastBatch, hardState: this.#hardState };
     const records: LogRecord[] = [];
-    for (const persist of persists) records.push(...recordsOf(persist));
-    if (newest?.commitIndex !== undefined) records.push({ type: 'committed', through: newest.commitIndex });
-    const startedMs = this.#parts.clock.monotonicMs();
-    const startsNewLog = newest !== undefined && persists[0]?.base !== null;
     const changed: PeerRecord[] = [];
-    for (const { memory } of batch) changed.push(...memory);
-    const inPlace =
-      !startsNewLog && this.#activeLevel === this.#featureLevel && (await this.#writeInPlace(header, records, changed));
-    if (!inPlace) await this.#writeToNewSegment(header, records, originIndex);
+    let bytes = 0;
+    let highestIndex = 0;
+    for (const each of batch) {
+      rememberPeers(this.#memory, each.memory);
+      for (const record of each.memory) changed.push(record);
+      this.#writtenIndex = endAfter(this.#writtenIndex, each.persist, this.#isGapless);
+      addRecords(records, each.persist);
+      highestIndex = Math.max(highestIndex, each.persist.entries.at(-1)?.index ?? 0);
+      bytes += each.bytes;
+    }
+    if (newest) this.#hardState = newest.hardState;
+    if (newest?.commitIndex !== undefined) records.push({ type: 'committed', through: newest.commitIndex });
+    const header = { sequence: this.#lastBatch + 1, syncedThrough: this.#lastBatch, hardState: this.#hardState };
+    const startedMs = this.#parts.clock.monotonicMs();
+    const startsNewLog = newest !== undefined && batch[0]?.persist.base !== null;
+    const inPlace = startsNewLog ? null : this.#encodeInPlace(header, records, changed);
+    if (inPlace) {
+      await this.#segment.file.writeDurably(this.#end, inPlace.chunks);
+      this.#end += inPlace.bytes;
+    } else await this.#writeToNewSegment(header, records, originIndex);
     this.#writtenAtMs = this.#parts.clock.monotonicMs();
     this.syncs.add(this.#writtenAtMs - startedMs);
     // A compaction may have failed in the meantime. After `failed`, nothing is acknowledged.
@@ -252,19 +263,17 @@ export class LogWriter implements WriteAheadLog {
     this.#lastBatch = header.sequence;
     this.#storedSyncedThrough = inPlace ? header.syncedThrough : header.sequence;
     if (newest) this.#lastContent = header.sequence;
-    this.#trackEntries(persists, startsNewLog);
-    this.#pendingBytes -= batch.reduce((total, { bytes }) => total + bytes, 0);
+    this.#trackEntries(highestIndex, startsNewLog);
+    this.#pendingBytes -= bytes;
     if (newest) this.#parts.persisted(newest.sequence);
   }
 
-  /** Returns false if the batch does not fit into the segment. */
-  async #writeInPlace(header: BatchHeader, records: LogRecord[], changed: readonly PeerRecord[]): Promise<boolean> {
-    const { file, salt, fileBytes } = this.#segment;
+  /** Null if the batch doesn't belong into the current segment, or doesn't fit. */
+  #encodeInPlace(header: BatchHeader, records: LogRecord[], changed: readonly PeerRecord[]): EncodedBatch | null {
+    if (this.#activeLevel !== this.#featureLevel) return null;
+    const { salt, fileBytes } = this.#segment;
     const batch = encodeBatch(salt, header, changed.length > 0 ? [...records, { type: 'memory', peers: changed }] : records);
-    if (this.#end + batch.bytes > fileBytes) return false;
-    await file.writeDurably(this.#end, batch.chunks);
-    this.#end += batch.bytes;
-    return true;
+    return this.#end + batch.bytes > fileBytes ? null : batch;
   }
 
   /** The first batch repeats everything we remember about all peers, so that older segments can be deleted. */
@@ -311,15 +320,13 @@ export class LogWriter implements WriteAheadLog {
     return this.#segments.length > 1 ? this.#parts.reserveBytes() : 0;
   }
 
-  #trackEntries(persists: readonly Persist[], startsNewLog: boolean): void {
+  #trackEntries(highestIndex: number, startsNewLog: boolean): void {
     // After a new base, the entries in older segments are obsolete.
     if (startsNewLog) this.#segments = this.#segments.map((segment) => ({ ...segment, highestIndex: 0 }));
     const last = present(this.#segments.at(-1), 'there is always a segment');
-    const highestIndex = persists.reduce(
-      (highest, { entries }) => Math.max(highest, entries.at(-1)?.index ?? 0),
-      last.highestIndex,
-    );
-    this.#segments[this.#segments.length - 1] = { ...last, highestIndex };
+    const { path, fileBytes, lastBatch } = last;
+    if (highestIndex > last.highestIndex)
+      this.#segments[this.#segments.length - 1] = { path, fileBytes, highestIndex, lastBatch };
   }
 
   async #compact(through: number): Promise<void> {
@@ -348,10 +355,9 @@ function endAfter(lastIndex: number, persist: Persist, isGapless: boolean): numb
   return end;
 }
 
-function recordsOf({ base, truncateFrom, entries }: Persist): LogRecord[] {
-  const records: LogRecord[] = [];
+function addRecords(records: LogRecord[], { base, truncateFrom, entries }: Persist): void {
   if (base !== null) records.push({ type: 'base', base });
   if (truncateFrom !== null) records.push({ type: 'truncate', from: truncateFrom });
-  records.push(...recordEntries(entries));
-  return records;
+  if (entries.length === 1) records.push({ type: 'entries', entries });
+  else for (const record of recordEntries(entries)) records.push(record);
 }

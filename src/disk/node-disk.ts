@@ -3,7 +3,7 @@
  * there than as a blocking call, but it doesn't block the event loop. System errors are converted to DiskErrors with the errno
  * name.
  */
-import { constants } from 'node:fs';
+import { constants, writev } from 'node:fs';
 import { lstat, mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -154,6 +154,11 @@ class NodeDiskFile implements DiskFile {
   readonly #handle: FileHandle;
   /** The same file, opened so that each write is durable; null if this is not possible. */
   #durable: Promise<FileHandle | null> | null = null;
+  /** The same, once it is open. */
+  #openDurable: FileHandle | null = null;
+  /** The last write. Unlike the handle's own methods, it doesn't keep the handle from being closed. */
+  #writing: Promise<void> | null = null;
+  #isClosing = false;
 
   constructor(path: string, file: OpenFile) {
     this.#path = path;
@@ -182,11 +187,26 @@ class NodeDiskFile implements DiskFile {
     return this.#write(this.#handle, offset, chunks);
   }
 
-  async writeDurably(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
-    // One call in the thread pool instead of two.
+  /** Each round waits for this, so the usual case needs only one promise, and one call in the thread pool. */
+  writeDurably(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    const handle = this.#openDurable;
+    if (!handle || chunks.length > BUFFERS_PER_WRITE_MAX) return this.#openAndWrite(offset, chunks);
+    return (this.#writing = new Promise((resolve, reject) => {
+      writev(handle.fd, chunks, offset, (error, bytesWritten) => {
+        let bytes = 0;
+        for (const { length } of chunks) bytes += length;
+        if (error) reject(diskErrorOf(`write ${this.#path}`, error));
+        else if (bytesWritten === bytes) resolve();
+        else resolve(this.#write(handle, offset + bytesWritten, withoutFirst(chunks, bytesWritten)));
+      });
+    }));
+  }
+
+  async #openAndWrite(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
     const durable = await (this.#durable ??= openSynced(this.#handle));
     await this.#write(durable ?? this.#handle, offset, chunks);
     if (!durable) await this.datasync();
+    else if (!this.#isClosing) this.#openDurable = durable;
   }
 
   /** The kernel may write less than requested, so continue until everything is written. */
@@ -209,6 +229,9 @@ class NodeDiskFile implements DiskFile {
   }
 
   async close(): Promise<void> {
+    this.#isClosing = true;
+    this.#openDurable = null;
+    await Promise.allSettled([this.#writing]);
     await diskCall(`close ${this.#path}`, async () => {
       await (await this.#durable)?.close();
       await openFiles.close(this.#file);

@@ -15,12 +15,13 @@ import type {
   Protocol,
   ReplicationCore,
 } from '../consensus/core.ts';
-import { assert } from '../base/assert.ts';
+import { assert, present } from '../base/assert.ts';
 import type { WriteAheadLog } from '../disk/types.ts';
 import type { PeerFrame } from '../net/peer/frame.ts';
 import { TICK_MS } from './limits.ts';
 import type { PeerRecords } from './membership/peer-memories.ts';
 import type { PeerAddress, PeerNetwork } from './ports.ts';
+import { PartsWriter } from '../base/bytes.ts';
 
 /** The protocol of the log, and the index of the entry since which it applies; 0 if the cluster was created with it. */
 export interface CoreInForce {
@@ -45,6 +46,12 @@ interface HeldMessages {
 
 /** Messages of the next protocol that are kept until this member has switched to it, too. */
 const EARLY_FRAMES_MAX = 64;
+
+/** A longer payload is not copied into its messages: the disk and all followers get the same bytes. */
+const SHARED_PAYLOAD_BYTES_MIN = 2048;
+/** The usual sizes of messages. */
+const CONTROL_MESSAGE_BYTES = 64;
+const BULK_MESSAGE_BYTES = 512;
 
 export class CoreHost {
   readonly #memories: PeerRecords;
@@ -220,6 +227,11 @@ export class CoreHost {
 
   #send(to: Member, message: unknown): void {
     const { codec } = this.protocol;
-    this.#network?.send(to, codec.lane(message), { type: 'protocol', since: this.since, bytes: codec.encode(message) });
+    const lane = codec.lane(message);
+    const writer = new PartsWriter(lane === 'bulk' ? BULK_MESSAGE_BYTES : CONTROL_MESSAGE_BYTES, SHARED_PAYLOAD_BYTES_MIN);
+    codec.write(writer, message);
+    const rest = writer.finish();
+    const { bytes } = present(rest.shift(), 'a message begins with its type');
+    this.#network?.send(to, lane, { type: 'protocol', since: this.since, bytes, rest });
   }
 }

@@ -19,10 +19,15 @@ export interface ReplicaEvents {
   rolledBack(): void;
 }
 
-/** Each component takes part in the phases of a turn that it implements. */
+/**
+ * Each component takes part in the phases of a turn that it implements. A turn skips them if it only records what is on the disks, so a
+ * component calls `Replica.wake` when it has work. Every tick runs them.
+ */
 export interface ReplicaComponent {
   /** Passes the requests since the last turn to the core. */
   propose?(status: CoreStatus): void;
+  /** Whether it waits for a disk, and so needs every turn. */
+  awaitsDisks?(): boolean;
   answered?(answer: Answer): void;
   /** Whether it may need the outcomes of the next entry. */
   awaits?(): boolean;
@@ -38,6 +43,7 @@ type Phases = { readonly [Phase in Exclude<keyof ReplicaComponent, 'installed'>]
 export function phasesOf(components: readonly ReplicaComponent[]): Phases {
   return {
     propose: components.flatMap((each) => each.propose?.bind(each) ?? []),
+    awaitsDisks: components.flatMap((each) => each.awaitsDisks?.bind(each) ?? []),
     answered: components.flatMap((each) => each.answered?.bind(each) ?? []),
     awaits: components.flatMap((each) => each.awaits?.bind(each) ?? []),
     applied: components.flatMap((each) => each.applied?.bind(each) ?? []),

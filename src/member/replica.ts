@@ -64,6 +64,8 @@ export class Replica {
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
   #turnScheduled = false;
+  /** The components take part in the next turn. */
+  #hasWork = false;
   #inTurn = false;
   #stopped = false;
 
@@ -206,7 +208,7 @@ export class Replica {
     if (this.#isBehind && this.protocol.codec.lane(message) === 'bulk') return;
     this.#frames.push({ from: this.#memberOf(from), message });
     this.#frameBytes += frame.bytes.length;
-    this.wake();
+    this.#scheduleTurn();
   }
 
   /**
@@ -227,7 +229,7 @@ export class Replica {
 
   onPersisted(sequence: number): void {
     this.#host.onPersisted(sequence);
-    this.wake();
+    this.#scheduleTurn();
   }
 
   /** Queues an event for the next turn. */
@@ -244,9 +246,14 @@ export class Replica {
   }
 
   wake(): void {
+    this.#hasWork = true;
+    this.#scheduleTurn();
+  }
+
+  #scheduleTurn(): void {
     if (this.#turnScheduled || this.#stopped) return;
     this.#turnScheduled = true;
-    this.#clock.schedule(0, () => this.#turn());
+    this.#clock.schedule(0, this.#turn);
   }
 
   /** Replaces the state with a received snapshot if the core accepts it. Returns whether it did. */
@@ -310,37 +317,60 @@ export class Replica {
   }
 
   #memberOf(address: PeerAddress): Member {
-    const known = this.#status.configuration.members.find((member) => member.id === address.id);
-    return known ?? { id: address.id, name: address.name, role: 'learner' };
+    return findMember(this.#status.configuration, address.id) ?? { id: address.id, name: address.name, role: 'learner' };
   }
 
-  #turn(): void {
+  readonly #turn = (): void => {
     this.#turnScheduled = false;
     if (this.#stopped || this.#log === null || this.#host.isReplacing) return;
     this.#inTurn = true;
     const before = this.#status;
-    const nowMs = this.#clock.monotonicMs();
-    this.#perform(this.#host.reportClock(nowMs));
-    this.#perform(this.#host.confirmPersisted());
-    const noted = this.#noted;
-    this.#noted = [];
-    for (const event of noted) this.#perform(this.#host.step(event));
-    const frames = this.#frames;
-    this.#frames = [];
-    this.#frameBytes = 0;
-    for (const { from, message } of frames) this.#perform(this.#host.step({ type: 'receive', from, message }));
+    this.#stepQueued();
     this.#status = this.#host.status();
-    for (const propose of this.#phases.propose) propose(this.#status);
-    this.#applyCommitted();
-    this.#status = this.#host.status();
-    for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);
+    if (this.#needsComponents(before)) {
+      this.#hasWork = false;
+      for (const propose of this.#phases.propose) propose(this.#status);
+      this.#applyCommitted();
+      this.#status = this.#host.status();
+      for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);
+    }
     this.#announce(before);
     this.#inTurn = false;
+  };
+
+  #stepQueued(): void {
+    const host = this.#host;
+    this.#perform(host.reportClock(this.#clock.monotonicMs()));
+    this.#perform(host.confirmPersisted());
+    const noted = this.#noted;
+    if (noted.length > 0) {
+      this.#noted = [];
+      for (const event of noted) this.#perform(host.step(event));
+    }
+    const frames = this.#frames;
+    if (frames.length > 0) {
+      this.#frames = [];
+      this.#frameBytes = 0;
+      for (const { from, message } of frames) this.#perform(host.step({ type: 'receive', from, message }));
+    }
+  }
+
+  /** Half of all turns only record that an entry has reached a disk. */
+  #needsComponents(before: CoreStatus): boolean {
+    const now = this.#status;
+    if (this.#hasWork || this.#backlog.entries.length > 0 || now.commitIndex !== before.commitIndex) return true;
+    if (now.role !== before.role || now.term !== before.term || now.leader?.id !== before.leader?.id) return true;
+    if (now.configuration !== before.configuration || now.transferTarget !== before.transferTarget) return true;
+    for (const awaitsDisks of this.#phases.awaitsDisks) if (awaitsDisks()) return true;
+    return false;
   }
 
   #perform(effects: Effects | null): void {
     if (effects === null) return;
-    for (const answer of effects.answers) for (const answered of this.#phases.answered) answered(answer);
+    for (const answer of effects.answers) {
+      for (const answered of this.#phases.answered) answered(answer);
+      if (answer.type !== 'proposed') this.#hasWork = true;
+    }
     for (const entry of effects.committed) this.#backlog.add(entry);
     for (const wanted of effects.snapshotsToSend) this.#events.snapshotWanted(wanted);
     if (effects.mustRestart) this.#rollBack();
@@ -361,8 +391,9 @@ export class Replica {
       return;
     }
     const startedMs = this.#clock.monotonicMs();
-    let [bytes, count, passedMs] = [0, 0, 0];
-
+    let bytes = 0;
+    let count = 0;
+    let passedMs = 0;
     for (const entry of this.#backlog.entries) {
       // What follows the last entry of a protocol has no effect.
       if (this.#protocolEnd !== null) break;

@@ -59,6 +59,7 @@ import type { Freeze } from './writes/freeze.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { EvictionSettings } from '../store/eviction/settings.ts';
 import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
+import type { FrameTargets } from './frame-routes.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -134,6 +135,7 @@ export class RunningMember implements PeerHandler {
   readonly #receiver: SnapshotReceiver;
   readonly #taker: SnapshotTaker;
   readonly #fullHandover: FullHandover;
+  readonly #frameTargets: FrameTargets;
   readonly protocolSwitch: ProtocolSwitch;
   #ticks = 0;
   #cancelTick: () => void = () => undefined;
@@ -160,11 +162,7 @@ export class RunningMember implements PeerHandler {
       rolledBack: () => parts.events.rolledBack(),
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
-      frame: (from: PeerAddress, frame: PeerFrame) => {
-        const { replica, commands, reads, replicas, membership, channels, watchdog } = this;
-        const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-        routeFrame({ replica, commands, reads, replicas, membership, channels, watchdog, ...internal }, from, frame);
-      },
+      frame: (from: PeerAddress, frame: PeerFrame) => routeFrame(this.#frameTargets, from, frame),
     };
 
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
@@ -253,6 +251,9 @@ export class RunningMember implements PeerHandler {
       },
     });
     this.replica.register(this.protocolSwitch);
+    const { reads, replicas, membership, channels, watchdog } = this;
+    const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
+    this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...internal };
     this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,

@@ -50,6 +50,9 @@ export class Deadlines {
   /** The keys whose deadline is at or before a time, the earliest first. */
   expiredAt(momentMs: number, countMax: number): Buffer[] {
     const due: Buffer[] = [];
+    // Every entry asks, and mostly nothing is due.
+    const first = this.#tree.placeAt(0);
+    if (!first || first.page.sortKeyAt(first.at) > momentMs) return due;
     for (const { page, at } of this.#tree.recordsFrom(0)) {
       if (page.sortKeyAt(at) > momentMs || due.length === countMax) break;
       due.push(page.keyAt(at));

@@ -185,12 +185,12 @@ export class Drafts {
 
   /** False unless the payload ends the oldest draft. */
   commit(index: number, payload: Uint8Array): boolean {
-    const [draft] = this.#sealed;
+    const draft = this.#sealed[0];
     if (draft?.lastPayload !== payload) return false;
     this.#sealed.shift();
     draft.undo.clear();
     this.#spareUndo = draft.undo;
-    this.#committed = { ...draft.facts, index };
+    this.#committed = factsOf(draft.facts, index, draft.facts.hash);
     if (this.#keyspace.index < index) this.#keyspace.index = index;
     this.#forgetIfNone();
     return true;
@@ -199,7 +199,10 @@ export class Drafts {
   /** A committed entry that is no draft announces nothing. */
   skip(): void {
     if (this.#committed) this.#committed = { ...this.#committed, announcements: [], changedKeys: null };
-    else [this.#keyspace.announcements, this.#keyspace.changedKeys] = [[], null];
+    else {
+      this.#keyspace.announcements = [];
+      this.#keyspace.changedKeys = null;
+    }
   }
 
   /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
@@ -231,8 +234,7 @@ export class Drafts {
   }
 }
 
-function factsOf(keyspace: Keyspace): EntryFacts {
-  const { index, nowMs, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys } = keyspace;
-  const hash = keyspace.hash.clone();
+function factsOf(source: EntryFacts, index = source.index, hash = source.hash.clone()): EntryFacts {
+  const { nowMs, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys } = source;
   return { index, nowMs, hash, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys };
 }

@@ -65,7 +65,7 @@ export interface Savepoint {
 export class Keyspace implements KeyspaceWriter {
   readonly catalog: Catalog;
   /** Further ones are added when they are needed. */
-  #databases = Array.from({ length: DATABASES_MIN }, (_, number) => new Database(number));
+  #databases = [new Database(0)];
   #waiters = new Waiters();
   #scripts = new Scripts();
   spaces = new Spaces();
@@ -147,7 +147,9 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Number of keys in all databases, including expired keys that weren't removed yet. */
   get size(): number {
-    return this.#databases.reduce((sum, { records }) => sum + records.size, 0);
+    let size = 0;
+    for (const { records } of this.#databases) size += records.size;
+    return size;
   }
 
   get keysWithDeadline(): number {
@@ -282,16 +284,21 @@ export class Keyspace implements KeyspaceWriter {
   /** Returns a function that gives a keyspace the single values that this one has now. */
   #settings(): (keyspace: Keyspace) => void {
     const { index, link, nowMs, revision, featureLevel, notifiedEvents, eviction, shard, primarySite } = this;
-    const [hash, mayContainExpired] = [this.hash.clone(), this.#mayContainExpired];
+    const hash = this.hash.clone();
+    const mayContainExpired = this.#mayContainExpired;
     return (keyspace) => {
-      [keyspace.index, keyspace.link, keyspace.hash, keyspace.#timeMs] = [index, link, hash.clone(), nowMs];
-      [keyspace.#revision, keyspace.#featureLevel, keyspace.#shard] = [revision, featureLevel, shard];
-      [keyspace.#notifiedEvents, keyspace.#mayContainExpired, keyspace.#nextDeadlineMs] = [
-        notifiedEvents,
-        mayContainExpired,
-        null,
-      ];
-      [keyspace.#eviction, keyspace.#primarySite] = [eviction, primarySite];
+      keyspace.index = index;
+      keyspace.link = link;
+      keyspace.hash = hash.clone();
+      keyspace.#timeMs = nowMs;
+      keyspace.#revision = revision;
+      keyspace.#featureLevel = featureLevel;
+      keyspace.#shard = shard;
+      keyspace.#notifiedEvents = notifiedEvents;
+      keyspace.#mayContainExpired = mayContainExpired;
+      keyspace.#nextDeadlineMs = null;
+      keyspace.#eviction = eviction;
+      keyspace.#primarySite = primarySite;
       keyspace.#waiters.forgetChanges();
     };
   }
@@ -328,7 +335,8 @@ export class Keyspace implements KeyspaceWriter {
 
   savepoint(): Savepoint {
     const undo = present(this.#undo, 'only the leader goes back');
-    const [changes, announcements] = [this.#changes?.out.length ?? 0, this.announcements.length];
+    const changes = this.#changes?.out.length ?? 0;
+    const announcements = this.announcements.length;
     const changedKeys = this.changedKeys?.names?.length ?? 0;
     const savepoint = { undo: undo.length, changes, announcements, changedKeys, needsRevision: this.#needsRevision };
     undo.add(this.#settings());

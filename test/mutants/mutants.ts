@@ -193,8 +193,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M39',
     logWriter,
-    'await file.writeDurably(this.#end, batch.chunks);',
-    'await file.writeDurably(this.#end, batch.chunks).catch(() => file.datasync());',
+    'await this.#segment.file.writeDurably(this.#end, inPlace.chunks);',
+    'await this.#segment.file.writeDurably(this.#end, inPlace.chunks).catch(() => this.#segment.file.datasync());',
   ),
   one('M40', 'src/consensus/configuration.ts', "if (findRemoval(configuration, change.id)) return refuse('id-was-removed');", ''),
   {

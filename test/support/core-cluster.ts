@@ -22,6 +22,7 @@ import {
   writeToDisk,
 } from './core-machine.ts';
 import type { ClusterNode, Snapshot } from './core-machine.ts';
+import { encodeMessage } from './encoded-message.ts';
 
 /** Faults, mostly as probabilities per message or tick. Each seed draws its own, so that different seeds test different conditions. */
 export interface Faults {
@@ -190,7 +191,7 @@ export class CoreCluster {
     const copies = this.#chance(this.#faults.repeat) ? 2 : 1;
     for (let copy = 0; copy < copies; copy += 1) {
       const at = this.#now + 1 + this.#random.below(this.#faults.delayTicksMax);
-      this.#deliveries.push({ at, from, to: to.id, bytes: this.#protocol.codec.encode(message), snapshot: null });
+      this.#deliveries.push({ at, from, to: to.id, bytes: encodeMessage(this.#protocol.codec, message), snapshot: null });
     }
   }
 

@@ -276,13 +276,13 @@ export class NodeGroup {
   #send(from: GroupMember, address: PeerAddress, _lane: Lane, frame: OutgoingFrame): boolean {
     const to = this.#meet(from, address);
     if (!to || !from.handler) return false;
-    if (!this.passes({ from: from.name, to: to.name, frame })) return true;
     const sender = { id: from.handler.identity().id, name: from.name };
     const { rest = [] } = frame;
     const whole =
       'bytes' in frame && rest.length > 0
         ? { ...frame, bytes: Buffer.concat([frame, ...rest].map((part) => part.bytes)) }
         : frame;
+    if (!this.passes({ from: from.name, to: to.name, frame: whole })) return true;
     const bytes = Buffer.from(encodeFrame(whole, from.handler.identity().featureLevel, this.#clockOf(from).wallMs()));
     const handler = to.handler;
     this.time.schedule(LATENCY_MS, () => {

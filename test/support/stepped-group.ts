@@ -7,6 +7,7 @@ import { SeededRandom } from '../../src/base/random.ts';
 import { writeToDisk } from './core-machine.ts';
 import type { ClusterNode } from './core-machine.ts';
 import { configurationOf } from './raft-member.ts';
+import { encodeMessage } from './encoded-message.ts';
 
 export interface SteppedMember extends Pick<ClusterNode, 'disk'> {
   readonly member: Member;
@@ -110,7 +111,7 @@ export class SteppedGroup {
         this.members.find(({ member }) => member.id === envelope.to.id),
         'messages go to members',
       );
-      const message = codec.decode(codec.encode(envelope.message));
+      const message = codec.decode(encodeMessage(codec, envelope.message));
       if (this.holds({ from, to, message })) this.held.push({ from, to, message });
       else this.#queue.push(() => this.#perform(to, { type: 'receive', from: from.member, message }));
     }

@@ -24,6 +24,7 @@ import type { ClusterNode, Snapshot } from '../support/core-machine.ts';
 import { member as memberOf, OPTIONS } from '../support/raft-member.ts';
 import type { Happening, Parcel, Recorded } from './happenings.ts';
 import { ordinalOf } from './words.ts';
+import { encodeMessage } from '../support/encoded-message.ts';
 
 export type GroupOptions = Partial<Omit<CoreOptions, 'id' | 'name'>>;
 
@@ -203,7 +204,7 @@ export class Group {
 
   #send(node: ClusterNode, to: number, message: AnyMessage, content: Snapshot | null): void {
     this.checker.messageLeaves(durableView(node.disk), memberOf(to).id, message);
-    const sent = this.#protocol.codec.decode(this.#protocol.codec.encode(message));
+    const sent = this.#protocol.codec.decode(encodeMessage(this.#protocol.codec, message));
     this.#ship({ from: ordinalOf(node.member.id), to, parcel: { type: 'message', message: sent }, content });
   }
 

@@ -3,15 +3,11 @@ import { MalformedBytesError } from '../../base/bytes.ts';
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { decodeConfiguration } from '../configuration.ts';
 import type { Entry, EntryKind, LogPosition } from '../core.ts';
+import { allocatePayload } from '../../base/entry-memory.ts';
 
 const entryKinds: readonly EntryKind[] = ['noop', 'command', 'configuration'];
 /** The smallest entry: term, kind and payload length. */
 const ENTRY_BYTES_MIN = 8 + 1 + 4;
-
-/** For the size of a buffer. */
-export function encodedBytes(entries: readonly Entry[]): number {
-  return entries.reduce((bytes, { payload }) => bytes + ENTRY_BYTES_MIN + payload.length, 0);
-}
 
 /** The index is not written, because it follows from the other fields of the message. */
 export function writeEntry(writer: ByteWriter, { term, kind, payload }: Entry): void {
@@ -24,10 +20,10 @@ export function readEntry(reader: ByteReader, index: number): Entry {
   const kindCode = reader.uint8();
   const kind = entryKinds[kindCode];
   if (!kind) throw new MalformedBytesError(`unsupported entry kind ${kindCode}`);
-  // Copy the bytes: a view, or a buffer from the shared pool, would keep its surroundings in memory as long as the entry.
-  const bytes = reader.bytes();
-  const payload = Buffer.allocUnsafeSlow(bytes.length);
-  payload.set(bytes);
+  const length = reader.uint32();
+  if (length > reader.remaining) throw new MalformedBytesError(`an entry of ${length} bytes does not fit into the message`);
+  const payload = allocatePayload(length);
+  reader.copyTo(payload);
   if (kind === 'configuration' && decodeConfiguration(payload).index !== index)
     throw new MalformedBytesError('a configuration entry contains the wrong index');
   return { index, term, kind, payload };

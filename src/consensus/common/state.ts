@@ -37,6 +37,13 @@ import { settleTransfer } from './transfer.ts';
 
 const NO_PAYLOAD = new Uint8Array(0);
 
+/** Most lists of most steps are empty. They share this one, and the state keeps its own. */
+const NONE: readonly never[] = [];
+
+function orNone<Item>(list: readonly Item[]): readonly Item[] {
+  return list.length === 0 ? NONE : list;
+}
+
 export abstract class MemberState<Message = unknown, PeerType extends Peer = Peer> {
   readonly options: CoreOptions;
   readonly random: Random;
@@ -407,19 +414,19 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     const termIsDurable = this.disk.durableHardState.term === this.term;
     const effects: Effects<Message> = {
       persist,
-      messages: termIsDurable ? immediate : [],
-      messagesAfterPersist: termIsDurable ? afterPersist : [...immediate, ...afterPersist],
-      committed: this.#committed,
-      answers: this.#answers,
-      snapshotsToSend: this.#snapshotsToSend,
+      messages: termIsDurable ? orNone(immediate) : NONE,
+      messagesAfterPersist: termIsDurable ? orNone(afterPersist) : [...immediate, ...afterPersist],
+      committed: orNone(this.#committed),
+      answers: orNone(this.#answers),
+      snapshotsToSend: orNone(this.#snapshotsToSend),
       install: this.#install,
       mustRestart: this.#mustRestart,
     };
-    this.#committed = [];
-    this.#messages = [];
-    this.#messagesAfterPersist = [];
-    this.#answers = [];
-    this.#snapshotsToSend = [];
+    if (this.#committed.length > 0) this.#committed = [];
+    if (immediate.length > 0) this.#messages = [];
+    if (afterPersist.length > 0) this.#messagesAfterPersist = [];
+    if (this.#answers.length > 0) this.#answers = [];
+    if (this.#snapshotsToSend.length > 0) this.#snapshotsToSend = [];
     this.#install = null;
     return effects;
   }

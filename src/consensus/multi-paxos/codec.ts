@@ -1,6 +1,7 @@
 /** Multi-Paxos messages as bytes: a format version, a type, the round, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
-import { encodedBytes, readEntry, readMany, writeEntry } from '../common/entry-codec.ts';
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import type { ByteWriter } from '../../base/bytes.ts';
+import { readEntry, readMany, writeEntry } from '../common/entry-codec.ts';
 import type { Entry, MessageCodec } from '../core.ts';
 import type { PaxosMessage } from './messages.ts';
 
@@ -22,11 +23,9 @@ const typeCodes = {
 } as const satisfies Record<PaxosMessage['type'], number>;
 
 export const paxosCodec: MessageCodec<PaxosMessage> = {
-  encode(message) {
-    const writer = new ByteWriter(byteEstimate(message));
+  write(writer, message) {
     writer.uint8(PAXOS_FORMAT_VERSION).uint8(typeCodes[message.type]).uint53(message.term);
     writeFields(writer, message);
-    return writer.view();
   },
 
   decode(bytes) {
@@ -45,11 +44,6 @@ export const paxosCodec: MessageCodec<PaxosMessage> = {
 
   lane: (message) => (message.type === 'accept' || message.type === 'promise' ? 'bulk' : 'control'),
 };
-
-function byteEstimate(message: PaxosMessage): number {
-  const entries = message.type === 'accept' ? message.entries : message.type === 'promise' ? message.values : [];
-  return 64 + 16 * entries.length + encodedBytes(entries);
-}
 
 function writeFields(writer: ByteWriter, message: PaxosMessage): void {
   switch (message.type) {

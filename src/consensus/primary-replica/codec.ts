@@ -1,6 +1,7 @@
 /** The messages as bytes: a format version, a type, the epoch, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
-import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import type { ByteWriter } from '../../base/bytes.ts';
+import { readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { LogPosition, MessageCodec } from '../core.ts';
 import { EPOCHS_MAX } from './epochs.ts';
 import type { ReplicationMessage } from './messages.ts';
@@ -23,11 +24,9 @@ const typeCodes = {
 } as const satisfies Record<ReplicationMessage['type'], number>;
 
 export const replicationCodec: MessageCodec<ReplicationMessage> = {
-  encode(message) {
-    const writer = new ByteWriter(64 + (message.type === 'stream' ? encodedBytes(message.entries) : 0));
+  write(writer, message) {
     writer.uint8(REPLICATION_FORMAT_VERSION).uint8(typeCodes[message.type]).uint53(message.term);
     writeFields(writer, message);
-    return writer.view();
   },
 
   decode(bytes) {

@@ -2,8 +2,9 @@
  * Encodes Raft messages: format version, type, term, then the fields of the type. The error for an unknown version names it (rule
  * S16). Decoded messages are well-formed: entries have no gaps, and terms never decrease.
  */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
-import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import type { ByteWriter } from '../../base/bytes.ts';
+import { readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { AppendRequest, AppendResponse, RaftMessage } from './messages.ts';
 
 export const RAFT_FORMAT_VERSION = 1;
@@ -25,15 +26,9 @@ export function raftMessageLane(message: RaftMessage): 'control' | 'bulk' {
   return message.type === 'append-request' && message.entries.length > 0 ? 'bulk' : 'control';
 }
 
-export function encodeRaftMessage(message: RaftMessage): Buffer {
-  const writer = new ByteWriter(byteEstimate(message));
+export function writeRaftMessage(writer: ByteWriter, message: RaftMessage): void {
   writer.uint8(RAFT_FORMAT_VERSION).uint8(typeCodes[message.type]).uint53(message.term);
   writeFields(writer, message);
-  return writer.view();
-}
-
-function byteEstimate(message: RaftMessage): number {
-  return 64 + (message.type === 'append-request' ? encodedBytes(message.entries) : 0);
 }
 
 function writeFields(writer: ByteWriter, message: RaftMessage): void {

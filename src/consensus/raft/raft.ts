@@ -15,7 +15,7 @@ import { onRequest } from '../common/requests.ts';
 import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
 import type { Event, Member, Protocol } from '../core.ts';
-import { decodeRaftMessage, encodeRaftMessage, raftMessageLane } from './codec.ts';
+import { decodeRaftMessage, raftMessageLane, writeRaftMessage } from './codec.ts';
 import {
   countOwnVoteIfDurable,
   forgetLeader,
@@ -50,7 +50,7 @@ export const RAFT: Protocol<RaftMessage> = {
     canLose: [],
   },
   isGapless: true,
-  codec: { encode: encodeRaftMessage, decode: decodeRaftMessage, lane: raftMessageLane },
+  codec: { write: writeRaftMessage, decode: decodeRaftMessage, lane: raftMessageLane },
   createCore: (options, durable, random) => new MemberCore(new RaftState(options, durable, random), step),
 };
 

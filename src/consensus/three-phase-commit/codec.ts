@@ -1,7 +1,8 @@
 /** ZAB messages as bytes: a format version, a type, the epoch, then the fields of the type (rule S16). */
-import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import type { ByteWriter } from '../../base/bytes.ts';
 import { parseMemberId } from '../../base/ids.ts';
-import { encodedBytes, readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
+import { readEntriesAfter, readPosition, writeEntries, writePosition } from '../common/entry-codec.ts';
 import type { MessageCodec } from '../core.ts';
 import { endOf } from './history.ts';
 import type { History, Notification, Proposal, Synchronize, ZabMessage } from './messages.ts';
@@ -27,11 +28,9 @@ const typeCodes = {
 const POSITION_BYTES = 16;
 
 export const zabCodec: MessageCodec<ZabMessage> = {
-  encode(message) {
-    const writer = new ByteWriter('entries' in message ? 128 + encodedBytes(message.entries) : 64);
+  write(writer, message) {
     writer.uint8(ZAB_FORMAT_VERSION).uint8(typeCodes[message.type]).uint53(message.term);
     writeFields(writer, message);
-    return writer.view();
   },
 
   decode(bytes) {

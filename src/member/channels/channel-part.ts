@@ -173,8 +173,9 @@ export class ChannelPart implements ReplicaComponent {
     // Followers must know of the entry before their clients get its replies, which use the same lane.
     if (this.#hasPublished) this.#send(status, 0, []);
     this.#hasPublished = false;
-    const nowMs = this.#clock.monotonicMs();
     const waiting = this.#waiting;
+    if (waiting.length === 0 && this.#held.isIdle) return;
+    const nowMs = this.#clock.monotonicMs();
     if (waiting.length > 0) {
       this.#waiting = [];
       for (const calls of splitIntoRounds(waiting)) this.#held.add(0, nowMs, () => this.#beginRound(calls));
@@ -268,6 +269,11 @@ export class HeldCalls {
   #bytes = 0;
   /** While this member is far behind: an entry that shows whether it still is, by how long it takes to be applied. */
   #behind: { readonly index: number; readonly sinceMs: number } | null = null;
+
+  /** Whether `release` has nothing to do. */
+  get isIdle(): boolean {
+    return this.#held.length === 0 && this.#behind === null;
+  }
 
   /** `run` is called by `release`, once the entry at `publishedIndex` is applied. */
   add(bytes: number, nowMs: number, run: () => void): void {

@@ -80,6 +80,7 @@ export class AdminHandler implements ReplicaComponent {
 
   propose(): void {
     const waiting = this.#waiting;
+    if (waiting.length === 0) return;
     this.#waiting = [];
     for (const event of waiting) this.#replica.step(event);
   }
@@ -109,6 +110,7 @@ export class AdminHandler implements ReplicaComponent {
   }
 
   applied(entry: Entry): void {
+    if (this.#appended.length === 0) return;
     const due = this.#appended.filter(({ index }) => index === entry.index);
     if (due.length === 0) return;
     this.#appended = this.#appended.filter(({ index }) => index !== entry.index);
@@ -122,7 +124,7 @@ export class AdminHandler implements ReplicaComponent {
   }
 
   settle(status: CoreStatus): void {
-    if (status.role === 'leader') return;
+    if (status.role === 'leader' || this.#confirmations.size === 0) return;
     for (const confirm of this.#confirmations.values()) confirm(null);
     this.#confirmations.clear();
   }

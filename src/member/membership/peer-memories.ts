@@ -16,7 +16,7 @@ const LOG_START: LogPosition = { term: 0, index: 0 };
 
 export class PeerRecords {
   readonly #known = new Map<MemberId, PeerRecord>();
-  readonly #changed = new Set<MemberId>();
+  #changed: MemberId[] = [];
 
   constructor(recovered: readonly PeerRecord[]) {
     for (const memory of recovered.slice(-MEMORIES_MAX)) this.#known.set(memory.id, memory);
@@ -53,18 +53,24 @@ export class PeerRecords {
   #remember(memory: PeerRecord): void {
     const known = this.#known.get(memory.id);
     if (known && known.term >= memory.term && comparePositions(known.position, memory.position) >= 0) return;
-    this.#known.delete(memory.id);
+    // The order only decides who is dropped, and changing it for each acknowledgement would rebuild the map again and again.
+    if (this.#known.size >= MEMORIES_MAX / 2) this.#known.delete(memory.id);
     this.#known.set(memory.id, memory);
-    this.#changed.add(memory.id);
+    if (!this.#changed.includes(memory.id)) this.#changed.push(memory.id);
+    if (this.#known.size <= MEMORIES_MAX) return;
     const oldest = this.#known.keys().next().value;
-    if (this.#known.size > MEMORIES_MAX && oldest !== undefined) this.#known.delete(oldest);
+    if (oldest !== undefined) this.#known.delete(oldest);
   }
 
   /** Returns the changes since the last call, to be written to disk. */
   takeChanges(): PeerRecord[] {
-    if (this.#changed.size === 0) return [];
-    const changes = [...this.#changed].flatMap((id) => this.#known.get(id) ?? []);
-    this.#changed.clear();
+    const changes: PeerRecord[] = [];
+    if (this.#changed.length === 0) return changes;
+    for (const id of this.#changed) {
+      const record = this.#known.get(id);
+      if (record) changes.push(record);
+    }
+    this.#changed = [];
     return changes;
   }
 }

@@ -61,6 +61,10 @@ export class WaitHandler implements ReplicaComponent {
     return Math.max(this.#replica.status.commitIndex, this.#replica.appliedIndex);
   }
 
+  awaitsDisks(): boolean {
+    return this.#waits.size > 0;
+  }
+
   propose(status: CoreStatus): void {
     if (status.term !== this.#term && this.#replica.protocol.isAsynchronous === true) this.#giveUp();
     this.#term = status.term;

@@ -10,6 +10,7 @@ import { asBuffer } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
+import type { StateHash } from '../../store/state-hash.ts';
 
 /** A page ends with the entry that exceeds this size. */
 const PAGE_BYTES = 1024 * 1024;
@@ -21,7 +22,7 @@ type TailReader = 'archiver' | 'link';
 
 interface AppliedEntry {
   readonly timeMs: number;
-  readonly stateHash: string;
+  readonly hash: StateHash;
   readonly payload: Uint8Array;
   readonly isCopying: boolean | undefined;
 }
@@ -32,7 +33,7 @@ export class LogTail implements ReplicaComponent {
   readonly #entries = new Map<number, AppliedEntry>();
   /** The entries follow this index. */
   #baseIndex = 0;
-  #baseHash = '';
+  #baseHash: StateHash | null = null;
   #bytes = 0;
   readonly #clock: Clock;
   /** The last request of each reader. */
@@ -62,13 +63,13 @@ export class LogTail implements ReplicaComponent {
     this.#entries.clear();
     this.#bytes = this.#partsBytes = this.#extraBytes = 0;
     this.#baseIndex = this.#replica.appliedIndex;
-    this.#baseHash = this.#replica.state.stateHash;
+    this.#baseHash = this.#replica.state.drafts.committed.hash.clone();
   }
 
   applied(entry: Entry): void {
-    const { timeMs, stateHash, primarySite } = this.#replica.state;
+    const { nowMs: timeMs, hash, primarySite } = this.#replica.state.drafts.committed;
     const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
-    this.#entries.set(entry.index, { timeMs, stateHash, payload, isCopying: primarySite?.isCopying });
+    this.#entries.set(entry.index, { timeMs, hash: hash.clone(), payload, isCopying: primarySite?.isCopying });
     this.#bytes += payload.length + ENTRY_MEMORY_BYTES;
     if (isPart(payload)) {
       this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;
@@ -83,7 +84,7 @@ export class LogTail implements ReplicaComponent {
       const oldest = this.#entries.get(this.#baseIndex + 1);
       if (!oldest || (this.#bytes <= this.#bytesMax + this.#extraBytes && this.#isOldestAwaited)) return;
       this.#baseIndex += 1;
-      this.#baseHash = oldest.stateHash;
+      this.#baseHash = oldest.hash;
       this.#entries.delete(this.#baseIndex);
       this.#bytes -= oldest.payload.length + ENTRY_MEMORY_BYTES;
     }
@@ -97,7 +98,7 @@ export class LogTail implements ReplicaComponent {
   }
 
   stateHashAt(index: number): string | null {
-    return index === this.#baseIndex ? this.#baseHash : (this.#entries.get(index)?.stateHash ?? null);
+    return (index === this.#baseIndex ? this.#baseHash : this.#entries.get(index)?.hash)?.toString() ?? null;
   }
 
   entriesAfter(after: number, reader: TailReader = 'archiver'): LogPage['entries'] {
@@ -108,7 +109,8 @@ export class LogTail implements ReplicaComponent {
     for (let index = after + 1, bytes = 0; index <= this.lastIndex && bytes < PAGE_BYTES; index += 1) {
       const entry = this.#entries.get(index);
       if (!entry) break;
-      page.push({ ...entry, payload: asBuffer(entry.payload).toString('base64') });
+      const { timeMs, hash, payload, isCopying } = entry;
+      page.push({ timeMs, stateHash: hash.toString(), payload: asBuffer(payload).toString('base64'), isCopying });
       bytes += entry.payload.length + ENTRY_MEMORY_BYTES;
     }
     return page;

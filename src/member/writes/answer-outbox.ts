@@ -42,6 +42,10 @@ export class AnswerOutbox {
     else keep(box, { request, outcome });
   }
 
+  get isEmpty(): boolean {
+    return this.#boxes.size === 0;
+  }
+
   flush(nowMs: number): void {
     for (const [id, box] of this.#boxes) {
       if (!box.isDue) continue;

@@ -30,6 +30,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Command } from '../../store/command.ts';
 import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
 import type { Leader, LeaderParts } from './leader.ts';
+import type { TimeAhead } from './log-time.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -208,17 +209,28 @@ export class CommandHandler implements ReplicaComponent {
     const leader = this.#leader;
     if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster(status);
     if (!leader.isReady) return;
-    const writes = [...this.#writes, ...this.#arrived];
-    [this.#writes, this.#arrived] = [[], []];
-    const [ahead, { rejectsWrites }] = [this.#replica.timeAhead(), this.#freeze];
+    const ahead = this.#replica.timeAhead();
+    const { rejectsWrites } = this.#freeze;
+    const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, rejectsWrites);
+    this.#mayOvertake = isComplete && !ahead && !rejectsWrites && !this.#diskFull && this.#arrived.length === 0;
+  }
+
+  /** False if some writes have to wait for a later turn. */
+  #runAll(ahead: TimeAhead | null, rejectsWrites: boolean): boolean {
+    const leader = this.#leader;
+    const writes = this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived];
+    this.#writes = [];
+    this.#arrived = [];
     const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
-    for (const [position, write] of writes.entries()) {
+    let position = -1;
+    for (const write of writes) {
+      position += 1;
       const { operation, done } = write;
       const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
       if (isLate || !this.#leader.isReady) {
         this.#writes = [...writes.slice(position), ...this.#writes];
         if (isLate) this.#replica.wake();
-        return;
+        return false;
       }
       // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
       const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
@@ -227,7 +239,7 @@ export class CommandHandler implements ReplicaComponent {
         done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
       else leader.execute(write);
     }
-    this.#mayOvertake = !ahead && !rejectsWrites && !this.#diskFull && this.#arrived.length === 0;
+    return true;
   }
 
   /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
@@ -256,7 +268,7 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   settle(): void {
-    this.#answers.flush(this.#clock.monotonicMs());
+    if (!this.#answers.isEmpty) this.#answers.flush(this.#clock.monotonicMs());
   }
 
   #forward(leader: Member, { term, configuration }: CoreStatus): void {

@@ -48,7 +48,7 @@ export class FailedWaiters implements ReplicaComponent {
   }
 
   propose({ role, term }: CoreStatus): void {
-    if (role !== 'leader') return;
+    if (role !== 'leader' || this.#failed.size === 0) return;
     for (const [member, removedIn] of this.#failed) {
       if (removedIn === term) continue;
       // Entries that aren't applied yet may contain blocked commands, so the next write can't rely on the state.

@@ -31,6 +31,7 @@ import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
 import type { ReplySink } from '../../base/words.ts';
 import type { DirectCall } from '../../store/direct.ts';
+import { present } from '../../base/assert.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -243,7 +244,8 @@ export class Leader implements ReplicaComponent {
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
     const { dataBytes } = state;
     const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
-    const [timeMs, { eviction }] = [this.#replica.stampMs(), this.#parts];
+    const timeMs = this.#replica.stampMs();
+    const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
     state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick, eviction });
@@ -344,6 +346,13 @@ export class Leader implements ReplicaComponent {
     return rounds;
   }
 
+  /** Commands gather while the disk writes, and the core refuses entries while too many wait for it. */
+  awaitsDisks(): boolean {
+    if (this.#current !== null) return true;
+    for (const { entry, index, request } of this.#closed) if ((entry ? index : request) === 0) return true;
+    return false;
+  }
+
   propose(): void {
     if (this.#current && !this.#cancelScript) {
       if (!this.#replica.state.drafts.isOpen) {
@@ -352,9 +361,12 @@ export class Leader implements ReplicaComponent {
       } else if (!this.#isGathering()) this.#seal();
     }
     let bytes = 0;
-    for (const [position, round] of this.#closed.entries()) {
+    let position = -1;
+    for (const round of this.#closed) {
+      position += 1;
       if (!round.entry && round.request === 0) this.#confirm(round);
-      for (const payload of round.entry && round.index === 0 ? round.entry.payloads.slice(round.proposed) : []) {
+      while (round.entry && round.index === 0) {
+        const payload = present(round.entry.payloads[round.proposed], 'an entry has an index once all its payloads are proposed');
         if (bytes >= PROPOSED_BYTES_PER_TURN) this.#replica.wake();
         if (bytes >= PROPOSED_BYTES_PER_TURN || !this.#proposePayload(round, payload, position)) return;
         bytes += payload.length;

@@ -25,24 +25,32 @@ export interface TimeAhead {
 }
 
 interface Sample {
-  readonly offsetMs: number;
-  readonly takenAtMs: number;
+  readonly peer: MemberId;
+  offsetMs: number;
+  takenAtMs: number;
 }
 
 export class LogTime {
-  readonly #samples = new Map<MemberId, Sample>();
+  #samples: Sample[] = [];
+  readonly #sorted: number[] = [];
   /** The latest time that was stamped or applied, and our monotonic clock at that moment. */
   #latestMs = 0;
   #latestAtMs = 0;
 
   /** A frame from `peer`, sent at `wallMs` on its wall clock, arrived at `monotonicMs` on our monotonic clock. */
   observe(peer: MemberId, wallMs: number, monotonicMs: number): void {
-    this.#samples.set(peer, { offsetMs: wallMs - monotonicMs, takenAtMs: monotonicMs });
+    for (const sample of this.#samples) {
+      if (sample.peer !== peer) continue;
+      sample.offsetMs = wallMs - monotonicMs;
+      sample.takenAtMs = monotonicMs;
+      return;
+    }
+    this.#samples.push({ peer, offsetMs: wallMs - monotonicMs, takenAtMs: monotonicMs });
   }
 
   /** Sets the current members. Only their clocks count. */
   keep(members: readonly MemberId[]): void {
-    for (const peer of this.#samples.keys()) if (!members.includes(peer)) this.#samples.delete(peer);
+    this.#samples = this.#samples.filter(({ peer }) => members.includes(peer));
   }
 
   /** The time of an applied or received entry is the minimum for all later times. */
@@ -75,28 +83,33 @@ export class LogTime {
   /** Null unless log time is well ahead of most clocks. One of two clocks is not enough, because it may be the wrong one. */
   ahead(ownWallMs: number, monotonicMs: number): TimeAhead | null {
     const logMs = this.#earliestMs(monotonicMs);
-    const clockMs = monotonicMs + this.#medianOffsetMs(ownWallMs, monotonicMs, Math.ceil);
+    const clockMs = monotonicMs + this.#medianOffsetMs(ownWallMs, monotonicMs, true);
     const aheadMs = logMs - clockMs;
     return aheadMs > AHEAD_MS_TOLERATED ? { clockMs, aheadMs, caughtUpMs: clockMs + aheadMs / (1 - SPEED_AHEAD) } : null;
   }
 
   /** How far this member's wall clock is from the median; null if no peer has sent a frame recently. */
   ownOffsetMs(ownWallMs: number, monotonicMs: number): number | null {
-    const heard = [...this.#samples.values()].some((sample) => monotonicMs - sample.takenAtMs <= CLOCK_SAMPLE_AGE_MS_MAX);
+    const heard = this.#samples.some((sample) => monotonicMs - sample.takenAtMs <= CLOCK_SAMPLE_AGE_MS_MAX);
     if (!heard) return null;
     return Math.round(ownWallMs - monotonicMs - this.#medianOffsetMs(ownWallMs, monotonicMs));
   }
 
   /**
    * The lower median of our own offset and all recent ones: with an even number of clocks, the earlier one counts, so that
-   * nothing expires early. `Math.ceil` gives the upper one.
+   * nothing expires early. Every command asks for it, so it sorts in place.
    */
-  #medianOffsetMs(ownWallMs: number, monotonicMs: number, round = Math.floor): number {
-    const offsets = [ownWallMs - monotonicMs];
-    for (const sample of this.#samples.values()) {
-      if (monotonicMs - sample.takenAtMs <= CLOCK_SAMPLE_AGE_MS_MAX) offsets.push(sample.offsetMs);
+  #medianOffsetMs(ownWallMs: number, monotonicMs: number, isUpper = false): number {
+    const sorted = this.#sorted;
+    sorted[0] = ownWallMs - monotonicMs;
+    let count = 1;
+    for (const { offsetMs, takenAtMs } of this.#samples) {
+      if (monotonicMs - takenAtMs > CLOCK_SAMPLE_AGE_MS_MAX) continue;
+      let at = count;
+      for (; at > 0 && (sorted[at - 1] ?? 0) > offsetMs; at -= 1) sorted[at] = sorted[at - 1] ?? 0;
+      sorted[at] = offsetMs;
+      count += 1;
     }
-    offsets.sort((left, right) => left - right);
-    return offsets[round((offsets.length - 1) / 2)] ?? ownWallMs - monotonicMs;
+    return sorted[(isUpper ? count : count - 1) >>> 1] ?? 0;
   }
 }

@@ -36,6 +36,8 @@ const LINGER_MS = 1000;
 const OPEN_TRANSACTION_MS_MAX = 1000;
 /** Maximum number of rejected connections that are still being sent the error; further ones are closed without it. */
 const REJECTED_CONNECTIONS_MAX = 128;
+/** Its callbacks cost less than `queueMicrotask`. */
+const RESOLVED = Promise.resolve();
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 
 /** Events for logs and metrics; they never contain secrets or values (rule S19). */
@@ -181,13 +183,14 @@ export class ClientServer {
 
   /** One task flushes all connections, because creating a task costs about as much as encoding a reply. */
   #flushSoon(connection: Connection): void {
-    if (this.#unflushed.push(connection) > 1) return;
-    queueMicrotask(() => {
-      const unflushed = this.#unflushed;
-      this.#unflushed = [];
-      for (const each of unflushed) each.flush();
-    });
+    if (this.#unflushed.push(connection) === 1) void RESOLVED.then(this.#flushAll);
   }
+
+  readonly #flushAll = (): void => {
+    const unflushed = this.#unflushed;
+    this.#unflushed = [];
+    for (const each of unflushed) each.flush();
+  };
 
   #checkEmpty(): void {
     if (this.#connections.size === 0) this.#whenEmpty?.();

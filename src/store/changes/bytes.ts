@@ -67,8 +67,20 @@ export class ChangeWriter {
 
   /** Adds all that another writer has. That one must not be used afterwards. */
   append(other: ChangeWriter): this {
-    for (const piece of other.pieces()) this.#raw(piece);
+    for (const piece of other.#pieces) this.#raw(piece);
+    const length = other.#end - other.#start;
+    this.#reserve(length);
+    copyBytes(other.#buffer, other.#start, this.#buffer, this.#end, length);
+    this.#end += length;
     return this;
+  }
+
+  /** Copies all that was written, and returns where it ends. */
+  copyTo(target: Buffer, start: number): number {
+    let at = start;
+    for (const piece of this.#pieces) at += piece.copy(target, at);
+    copyBytes(this.#buffer, this.#start, target, at, this.#end - this.#start);
+    return at + this.#end - this.#start;
   }
 
   /** Drops what was written after `length` had this value. */
@@ -88,7 +100,7 @@ export class ChangeWriter {
   }
 
   clear(): void {
-    this.#pieces = [];
+    if (this.#pieces.length > 0) this.#pieces = [];
     this.#piecesBytes = this.#start = this.#end = 0;
   }
 
@@ -111,7 +123,7 @@ export class ChangeWriter {
 
   #grow(count: number): void {
     this.#endPiece();
-    this.#buffer = Buffer.allocUnsafe(Math.min(BUFFER_BYTES_MAX, 2 * (this.#buffer.length + count) + 64));
+    this.#buffer = Buffer.allocUnsafe(Math.max(count, Math.min(BUFFER_BYTES_MAX, 2 * (this.#buffer.length + count) + 64)));
     this.#start = this.#end = 0;
   }
 
@@ -129,14 +141,13 @@ export class ChangeWriter {
 /** Every method throws MalformedBytesError if the bytes end too early. */
 export class ChangeReader {
   readonly #buffer: Buffer;
-  readonly #memory: ArrayBufferLike;
-  readonly #memoryAt: number;
+  /** Null until a view needs it, because finding it is a call into the runtime. */
+  #memory: ArrayBufferLike | null = null;
+  #memoryAt = 0;
   #at = 0;
 
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
-    this.#memory = buffer.buffer;
-    this.#memoryAt = buffer.byteOffset;
   }
 
   get isAtEnd(): boolean {
@@ -182,6 +193,10 @@ export class ChangeReader {
   }
 
   view(start: number, end: number): Buffer {
+    if (this.#memory === null) {
+      this.#memory = this.#buffer.buffer;
+      this.#memoryAt = this.#buffer.byteOffset;
+    }
     return new BufferView(this.#memory, this.#memoryAt + start, end - start);
   }
 

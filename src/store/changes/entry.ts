@@ -10,6 +10,7 @@ import { INTEGER_BYTES, readInteger, writeInteger } from '../record.ts';
 import { applyChanges } from './apply.ts';
 import { ChangeReader, ChangeWriter } from './bytes.ts';
 import { BYTES_PER_ELEMENT } from '../pace.ts';
+import { allocatePayload } from '../../base/entry-memory.ts';
 
 /** The first byte of a payload. Lower ones are batches of commands (batch-codec.ts). */
 const WHOLE = 5;
@@ -41,20 +42,34 @@ export function isPart(payload: Uint8Array): boolean {
 /** Ends the entry whose changes the keyspace already has. Returns its payloads for the log. */
 export function sealEntry(keyspace: Keyspace, term: number, changes: ChangeWriter, payloadBytesMax: number): Buffer[] {
   const { nowMs, link } = keyspace;
-  const header = new ChangeWriter().byte(WHOLE).number(nowMs).number(term).number(link.term).number(link.count);
-  const [pieces, totalBytes] = [[...header.pieces(), ...changes.pieces()], header.length + changes.length];
+  header.clear();
+  header.byte(WHOLE).number(nowMs).number(term).number(link.term).number(link.count);
+  const totalBytes = header.length + changes.length;
   keyspace.pace.count(Math.floor(totalBytes / BYTES_PER_ELEMENT));
+  if (totalBytes <= payloadBytesMax) {
+    const whole = allocatePayload(totalBytes);
+    changes.copyTo(whole, header.copyTo(whole, 0));
+    endEntry(keyspace, term, crc32(whole));
+    return [whole];
+  }
+  const pieces = [...header.pieces(), ...changes.pieces()];
   const checksum = pieces.reduce((sum, piece) => crc32(piece, sum), 0);
   endEntry(keyspace, term, checksum);
-  const headerBytes = totalBytes > payloadBytesMax ? PART_HEADER_BYTES : 0;
+  return partsOf(pieces, checksum, totalBytes, payloadBytesMax);
+}
+
+const header = new ChangeWriter();
+
+function partsOf(pieces: readonly Buffer[], checksum: number, totalBytes: number, payloadBytesMax: number): Buffer[] {
   const payloads: Buffer[] = [];
-  let [payload, filled, offset] = [Buffer.alloc(0), 0, 0];
+  let payload: Buffer = Buffer.alloc(0);
+  let filled = 0;
+  let offset = 0;
   for (const piece of pieces) {
     for (let at = 0; at < piece.length;) {
       if (filled === payload.length) {
-        // Not from the shared pool: entries stay in memory for long, and would keep all the replies and messages around them.
-        payloads.push((payload = Buffer.allocUnsafeSlow(headerBytes + Math.min(payloadBytesMax, totalBytes - offset))));
-        filled = headerBytes === 0 ? 0 : writePartHeader(payload, checksum, totalBytes, offset);
+        payloads.push((payload = allocatePayload(PART_HEADER_BYTES + Math.min(payloadBytesMax, totalBytes - offset))));
+        filled = writePartHeader(payload, checksum, totalBytes, offset);
       }
       const copied = piece.copy(payload, filled, at);
       at += copied;
@@ -78,7 +93,10 @@ function writePartHeader(payload: Buffer, checksum: number, totalBytes: number, 
 export function applyEntry(keyspace: Keyspace, index: number, entry: Buffer, outcomes: ForwardedOutcome[] | null): void {
   const reader = new ChangeReader(entry);
   if (reader.byte() !== WHOLE) throw new MalformedBytesError('the parts of an entry contain no changes');
-  const [timeMs, term, afterTerm, afterCount] = [reader.number(), reader.number(), reader.number(), reader.number()];
+  const timeMs = reader.number();
+  const term = reader.number();
+  const afterTerm = reader.number();
+  const afterCount = reader.number();
   const { link } = keyspace;
   if (afterTerm !== link.term || afterCount !== link.count) return;
   keyspace.pace.count(Math.floor(entry.length / BYTES_PER_ELEMENT));

@@ -134,8 +134,10 @@ export class UndoLog {
 
   /** For the next entry. The lists are new, because old ones would move all that they refer to into the old generation of the heap. */
   clear(): void {
-    [this.#steps, this.#starts, this.#values, this.#recordsEnd] = [[], [], [], 0];
-    this.#objects = this.#keptBytes = 0;
+    this.#steps = [];
+    this.#starts = [];
+    this.#values = [];
+    this.#recordsEnd = this.#objects = this.#keptBytes = 0;
     if (this.#records.length > KEPT_BYTES_MAX) this.#records = Buffer.alloc(0);
   }
 

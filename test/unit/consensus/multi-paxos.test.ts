@@ -11,6 +11,7 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import { MalformedBytesError } from '../../../src/base/bytes.ts';
 import { Replay } from '../../../src/disk/replay.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
+import { encodeMessage } from '../../support/encoded-message.ts';
 
 function value(index: number, term: number, ballot = term): Entry {
   const entry = { index, term, kind: 'command' as const, payload: Buffer.from(`${index}@${term}`) };
@@ -73,11 +74,11 @@ describe('messages', () => {
   ];
 
   test.each(messages)('$type is decoded as it was encoded', (message) => {
-    expect(paxosCodec.decode(paxosCodec.encode(message))).toEqual(message);
+    expect(paxosCodec.decode(encodeMessage(paxosCodec, message))).toEqual(message);
   });
 
   test.each(messages)('$type is malformed if it is truncated or has another version', (message) => {
-    const bytes = paxosCodec.encode(message);
+    const bytes = encodeMessage(paxosCodec, message);
     expect(() => paxosCodec.decode(bytes.subarray(0, -1))).toThrow(MalformedBytesError);
     expect(() => paxosCodec.decode(Buffer.concat([Buffer.from([99]), bytes.subarray(1)]))).toThrow('message version 99');
   });

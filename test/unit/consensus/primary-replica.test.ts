@@ -10,6 +10,7 @@ import { PRIMARY_REPLICA } from '../../../src/consensus/primary-replica/primary-
 import { MalformedBytesError } from '../../../src/base/bytes.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS } from '../../support/raft-member.ts';
+import { encodeMessage } from '../../support/encoded-message.ts';
 
 const PING: Omit<Ping, 'term'> = { type: 'primary-ping', commit: 0, acknowledged: 0, round: 0, sentAt: 1, echo: 0, epochs: [] };
 
@@ -412,17 +413,17 @@ describe('messages', () => {
   ];
 
   test.each(messages)('$type is decoded as it was encoded', (message) => {
-    expect(replicationCodec.decode(replicationCodec.encode(message))).toEqual(message);
+    expect(replicationCodec.decode(encodeMessage(replicationCodec, message))).toEqual(message);
   });
 
   test.each(messages)('$type is malformed if it is truncated or has another version', (message) => {
-    const bytes = replicationCodec.encode(message);
+    const bytes = encodeMessage(replicationCodec, message);
     expect(() => replicationCodec.decode(bytes.subarray(0, -1))).toThrow(MalformedBytesError);
     expect(() => replicationCodec.decode(Buffer.concat([Buffer.from([99]), bytes.subarray(1)]))).toThrow('message version 99');
   });
 
   test('a ping is malformed if its epochs are out of order', () => {
     const ping = { ...PING, term: 4, epochs: [{ term: 4, index: 9 }, position] };
-    expect(() => replicationCodec.decode(replicationCodec.encode(ping))).toThrow('the epochs of a ping are out of order');
+    expect(() => replicationCodec.decode(encodeMessage(replicationCodec, ping))).toThrow('the epochs of a ping are out of order');
   });
 });

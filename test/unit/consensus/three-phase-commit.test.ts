@@ -11,6 +11,7 @@ import { THREE_PHASE_COMMIT } from '../../../src/consensus/three-phase-commit/th
 import { MalformedBytesError } from '../../../src/base/bytes.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { configurationOf, entriesOf, entry, idOf, member, OPTIONS } from '../../support/raft-member.ts';
+import { encodeMessage } from '../../support/encoded-message.ts';
 
 type Sent<Type extends ZabMessage['type']> = Extract<ZabMessage, { type: Type }> & { readonly to: string };
 
@@ -118,11 +119,11 @@ describe('messages', () => {
   ];
 
   test.each(messages)('$type is decoded as it was encoded', (message) => {
-    expect(zabCodec.decode(zabCodec.encode(message))).toEqual(message);
+    expect(zabCodec.decode(encodeMessage(zabCodec, message))).toEqual(message);
   });
 
   test.each(messages)('$type is malformed if it is truncated or has another version', (message) => {
-    const bytes = zabCodec.encode(message);
+    const bytes = encodeMessage(zabCodec, message);
     expect(() => zabCodec.decode(bytes.subarray(0, -1))).toThrow(MalformedBytesError);
     expect(() => zabCodec.decode(Buffer.concat([Buffer.from([1]), bytes.subarray(1)]))).toThrow('message version 1;');
   });
@@ -135,7 +136,7 @@ describe('messages', () => {
     ['keeps entries that do not exist', { type: 'synchronize', term: 3, end: at(1, 5), keep: at(1, 7), commit: 0, entries }],
     ['an entry has a later term than its message', { type: 'proposal', term: 2, commit: 7, entries }],
   ])('%s: rejected', (reason, message) => {
-    expect(() => zabCodec.decode(zabCodec.encode(message))).toThrow(reason);
+    expect(() => zabCodec.decode(encodeMessage(zabCodec, message))).toThrow(reason);
   });
 
   test('S18: only messages with entries use the lane for large messages', () => {

@@ -5,7 +5,7 @@ import { decodeConfiguration, encodeConfiguration } from '../../../src/consensus
 import { paxosCodec } from '../../../src/consensus/multi-paxos/codec.ts';
 import { zabCodec } from '../../../src/consensus/three-phase-commit/codec.ts';
 import { replicationCodec } from '../../../src/consensus/primary-replica/codec.ts';
-import { decodeRaftMessage, encodeRaftMessage } from '../../../src/consensus/raft/codec.ts';
+import { decodeRaftMessage, writeRaftMessage } from '../../../src/consensus/raft/codec.ts';
 import { decodeBatch, encodeBatch } from '../../../src/store/batch-codec.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import {
@@ -47,6 +47,10 @@ import { configurationOf, idOf } from '../../support/raft-member.ts';
 import { Driver, restore, snapshotOf } from '../store/driver.ts';
 import { CLUSTER } from '../disk/member.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { encodeMessage } from '../../support/encoded-message.ts';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+
+const encodeRaftMessage = (message: RaftMessage): Buffer => encodeMessage({ write: writeRaftMessage }, message);
 
 const number = fc.maxSafeNat();
 const bytes = fc.uint8Array({ maxLength: 30 }).map((each) => Buffer.from(each));
@@ -192,21 +196,21 @@ const CODECS: readonly Codec[] = [
   codec('a raft message', raftMessages.map(encodeRaftMessage), decodeRaftMessage, encodeRaftMessage),
   codec(
     'a multi-paxos message',
-    paxosMessages.map((message) => paxosCodec.encode(message)),
+    paxosMessages.map((message) => encodeMessage(paxosCodec, message)),
     (hostile) => paxosCodec.decode(hostile),
-    (message) => paxosCodec.encode(message),
+    (message) => encodeMessage(paxosCodec, message),
   ),
   codec(
     'a three-phase commit message',
-    zabMessages.map((message) => zabCodec.encode(message)),
+    zabMessages.map((message) => encodeMessage(zabCodec, message)),
     (hostile) => zabCodec.decode(hostile),
-    (message) => zabCodec.encode(message),
+    (message) => encodeMessage(zabCodec, message),
   ),
   codec(
     'a primary-replica message',
-    replicationMessages.map((message) => replicationCodec.encode(message)),
+    replicationMessages.map((message) => encodeMessage(replicationCodec, message)),
     (hostile) => replicationCodec.decode(hostile),
-    (message) => replicationCodec.encode(message),
+    (message) => encodeMessage(replicationCodec, message),
   ),
   codec('a configuration', configurations.map(encodeConfiguration), decodeConfiguration, encodeConfiguration),
   codec('a batch of commands', batches.map(encodeBatch), (bytes) => decodeBatch(bytes, CATALOG), encodeBatch),

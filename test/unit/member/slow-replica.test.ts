@@ -13,6 +13,7 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import type { WriteAheadLog } from '../../../src/disk/types.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { encodeMessage } from '../../support/encoded-message.ts';
 
 const ENTRY_BYTES = 1000;
 const ignore = (): void => undefined;
@@ -45,7 +46,7 @@ function slowFollower(entriesOnDisk = 0) {
   const turn = (terms: readonly number[]): void => {
     const { lastIndex } = replica.status;
     const entries = terms.map((term, at): Entry => ({ index: lastIndex + at + 1, term, ballot: 2, kind: 'noop', payload }));
-    const bytes = MULTI_PAXOS.codec.encode({ type: 'accept', term: 2, commit: lastIndex + terms.length, entries });
+    const bytes = encodeMessage(MULTI_PAXOS.codec, { type: 'accept', term: 2, commit: lastIndex + terms.length, entries });
     if (terms.length > 0) replica.onFrame(member(2), { type: 'protocol', since: 0, bytes }, 0);
     turns.shift()?.();
   };
@@ -86,7 +87,7 @@ test('it still takes promises, so that it can finish an election that it has beg
   const { replica, turn } = slowFollower();
   turn(Array<number>(1000).fill(1));
   const receive = (message: PaxosMessage): void => {
-    replica.onFrame(member(3), { type: 'protocol', since: 0, bytes: MULTI_PAXOS.codec.encode(message) }, 0);
+    replica.onFrame(member(3), { type: 'protocol', since: 0, bytes: encodeMessage(MULTI_PAXOS.codec, message) }, 0);
     turn([]);
     turn([]);
   };

@@ -2,11 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { decodeConfiguration, encodeConfiguration } from '../../../../src/consensus/configuration.ts';
 import type { Entry } from '../../../../src/consensus/core.ts';
-import { decodeRaftMessage, encodeRaftMessage, raftMessageLane } from '../../../../src/consensus/raft/codec.ts';
+import { decodeRaftMessage, writeRaftMessage, raftMessageLane } from '../../../../src/consensus/raft/codec.ts';
 import type { RaftMessage } from '../../../../src/consensus/raft/messages.ts';
 import { MalformedBytesError } from '../../../../src/base/bytes.ts';
 import { raftMessages } from '../../../support/arbitrary.ts';
 import { configurationOf, entry } from '../../../support/raft-member.ts';
+import { encodeMessage } from '../../../support/encoded-message.ts';
+
+const encodeRaftMessage = (message: RaftMessage): Buffer => encodeMessage({ write: writeRaftMessage }, message);
 
 function appendOf(...entries: Entry[]): RaftMessage {
   return { type: 'append-request', term: 2, previous: { index: 4, term: 1 }, commit: 3, entries };
