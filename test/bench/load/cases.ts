@@ -90,6 +90,8 @@ export const CASES: readonly Case[] = [
     ];
   }),
   { name: 'GET from followers, 50 connections', operation: 'get', connections: 50, from: 'followers' },
+  { name: 'GET from followers, 50 × 16 pipelined', operation: 'get', connections: 50, depth: 16, from: 'followers' },
+  { name: 'SET through followers, 50 × 16 pipelined', operation: 'set', connections: 50, depth: 16, from: 'followers' },
   { name: '80% GET and 20% SET, 50 connections', operation: 'mixed', connections: 50 },
   { name: 'SET and GET in turn, 50 × 16 pipelined', operation: 'alternate', connections: 50, depth: 16 },
   ...sizes.flatMap(([size, valueBytes, connections]): Case[] => [

@@ -13,6 +13,8 @@ export interface Measurement {
   readonly cpuSeconds: number;
   /** Disk syncs of each member's log, the leader first; empty if the system doesn't count them. */
   readonly syncs: readonly number[];
+  /** On the heaps of all members, for each command; undefined if the system doesn't count them. */
+  readonly allocatedBytes?: number | undefined;
   /** Another member led at the end, so the clients were no longer connected to the leader. */
   readonly hasNewLeader?: boolean;
   /** Bucket i counts operations that took between 1.02^i and 1.02^(i+1) µs. */
@@ -105,7 +107,7 @@ function throughputRow({ case: { name, command }, outcomes }: CaseResult): strin
 
 export function latencyTable(results: readonly CaseResult[]): string {
   return table(
-    ['Case', 'System', 'p50', 'p99', 'p99.9', 'Longest pause', 'CPU per operation', 'Disk syncs'],
+    ['Case', 'System', 'p50', 'p99', 'p99.9', 'Longest pause', 'CPU per operation', 'Allocated per operation', 'Disk syncs'],
     results.flatMap(({ case: { name }, outcomes }) =>
       outcomes
         .filter(({ rounds }) => rounds.length > 0)
@@ -116,10 +118,16 @@ export function latencyTable(results: readonly CaseResult[]): string {
           ...[0.5, 0.99, 0.999].map((fraction) => `${digits(percentile(rounds, fraction))} ms`),
           `${digits(Math.max(...rounds.map(({ pauseSeconds }) => pauseSeconds)) * 1_000)} ms`,
           `${digits((sum(rounds.map(({ cpuSeconds }) => cpuSeconds)) / sum(rounds.map(({ operations }) => operations))) * 1e6)} µs`,
+          allocatedCell(rounds),
           (rounds[0]?.syncs ?? []).map((_, member) => digits(sum(rounds.map(({ syncs }) => syncs[member] ?? 0)))).join(' / '),
         ]),
     ),
   );
+}
+
+function allocatedCell(rounds: readonly Measurement[]): string {
+  const bytes = rounds.flatMap(({ allocatedBytes }) => allocatedBytes ?? []).toSorted((a, b) => a - b);
+  return bytes.length === 0 ? '–' : `${digits(bytes[bytes.length >>> 1] ?? NaN)} B`;
 }
 
 export function describeMethod(rounds: number, seconds: number): string {
@@ -133,7 +141,8 @@ export function describeMethod(rounds: number, seconds: number): string {
 - ${rounds === 1 ? 'One round' : `The median of ${rounds} rounds`} of ${seconds} s; ± is the largest deviation from it. The systems take turns. Values have 256 random bytes unless the case
   says otherwise. A ratio that is closer to 1 than the deviations shows no difference.
 - The longest pause is the longest time without any reply. CPU time is that of all members together. Disk syncs are those of each of
-  Quorate's members during all rounds and their warm-up, the leader first.
+  Quorate's members during all rounds and their warm-up, the leader first. Allocated bytes are those on the JavaScript heaps of all its
+  members, in the median round.
 - At a fixed rate, the latency includes the time that a command waits because earlier replies are late. In the other cases, each
   connection sends as soon as it has its reply.
 - One Go program (\`test/bench/load\`) creates the load for all systems. It uses the Redis protocol for Quorate and Redis,

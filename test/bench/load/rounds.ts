@@ -125,15 +125,23 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
   try {
     // A stopped member can't answer.
     const syncsBefore = await system.syncs(members);
+    const before = await system.allocations?.();
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
     const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
     await caughtUp(system, members);
+    const after = await system.allocations?.();
+    const allocatedBytes = before && after && (after.heapBytes - before.heapBytes) / (after.commands - before.commands);
     // The rest of a backup or of catching up must not disturb the next system.
     if (each.event) await sleep(AFTERMATH_MS);
     await idle(members);
     const syncs = (await system.syncs(members)).map((count, member) => count - (syncsBefore[member] ?? 0));
     const hasNewLeader = (await system.members())[0]?.address !== members[0]?.address;
-    const measurement: Measurement = { ...(JSON.parse(output) as Omit<Measurement, 'syncs'>), syncs, hasNewLeader };
+    const measurement: Measurement = {
+      ...(JSON.parse(output) as Omit<Measurement, 'syncs'>),
+      syncs,
+      hasNewLeader,
+      allocatedBytes,
+    };
     if (measurement.rejected > 0)
       console.log(`${system.name} rejected ${measurement.rejected} commands: ${measurement.rejection}`);
     return measurement;

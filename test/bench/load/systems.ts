@@ -16,6 +16,8 @@ import type { LocalMember } from '../../support/local-cluster.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
 import type { Guarantee } from './report.ts';
+import { allocationsOf, withProbe } from './allocations.ts';
+import type { Allocations } from './allocations.ts';
 
 const run = promisify(execFile);
 const CONSENSUS: Guarantee = { keepsWritesInFailover: true, hasLinearizableReads: true };
@@ -48,6 +50,7 @@ export interface System {
   progress(members: readonly Member[]): Promise<readonly number[]>;
   /** How often each of these members has synced its log to disk; empty if the system doesn't say. */
   syncs(members: readonly Member[]): Promise<readonly number[]>;
+  allocations?(): Promise<Allocations>;
 }
 
 /** What all systems share: they run programs as child processes, and `stop` kills them. */
@@ -118,7 +121,7 @@ export class Quorate extends LocalSystem implements System {
   async start(linkMs: number): Promise<void> {
     const { protocol = 'Raft', hasTls = true, readsUnderLease } = this.#settings;
     this.#cluster = await LocalCluster.prepare({
-      program: this.programs.quorate,
+      program: withProbe(this.programs.quorate),
       protocol,
       readsUnderLease,
       tls: hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
@@ -154,6 +157,11 @@ export class Quorate extends LocalSystem implements System {
   override async syncs(members: readonly Member[]): Promise<readonly number[]> {
     const cluster = present(this.#cluster, 'started');
     return Promise.all(members.map((member) => cluster.metric(this.#local(member), 'quorate_wal_batches')));
+  }
+
+  allocations(): Promise<Allocations> {
+    const cluster = present(this.#cluster, 'started');
+    return allocationsOf(cluster.members.map((member) => ({ ...member, processId: cluster.processId(member) })));
   }
 
   #local({ processId }: Member): LocalMember {
