@@ -58,6 +58,23 @@ describe('linearizable reads (thesis §6.4)', () => {
     expect(one.sent('heartbeat-request')).toMatchObject([{ context }, { context }]);
   });
 
+  test('later rounds ask only the quickest majority, and the next tick asks the others if it is late', () => {
+    const one = new RaftMember(1).lead(2, 3);
+    const asked = () => one.sent('heartbeat-request').map(({ to }) => to);
+    one.read();
+    expect(asked()).toEqual([idOf(2), idOf(3)]);
+    const context = one.sent('heartbeat-request')[0]?.context ?? 0;
+    one.beat(3, context);
+    one.take();
+    one.read();
+    expect(asked()).toEqual([idOf(3)]);
+    one.take();
+    one.tick(1);
+    expect(asked()).toContain(idOf(2));
+    one.beat(2, context + 1);
+    expect(one.answers()).toMatchObject([{ type: 'read-ready', request: 2 }]);
+  });
+
   test('a single voter confirms its own reads', () => {
     const one = new RaftMember(1, { configuration: configurationOf([1]) }).lead();
     one.persist();
