@@ -109,7 +109,7 @@ function randomPipeline(random: Random, onlyReads: boolean): string[][] {
 function sendInPieces(random: Random, { session }: MemberClient, commands: readonly string[][]): void {
   const bytes = Buffer.concat(commands.map((words) => encodeCommand(words.map((word) => Buffer.from(word, 'latin1')))));
   const lengthMax = pick(random, [30, 1000, 100_000]);
-  for (let at = 0, end = 0; at < bytes.length; at = end) {
+  for (let at = 0, end: number; at < bytes.length; at = end) {
     end = at + 1 + random.below(lengthMax);
     session.receive(bytes.subarray(at, end));
   }
