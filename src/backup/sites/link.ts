@@ -37,6 +37,8 @@ export interface LinkParts {
 
 type Activity = Pick<LinkReport, 'state' | 'message'>;
 
+const REPLACING: Activity = { state: 'Copying', message: 'replacing the data of this site' };
+
 export class Link {
   readonly #parts: LinkParts;
   readonly #confirmation: Confirmation;
@@ -190,11 +192,14 @@ export class Link {
       this.#copy = null;
       return IDLE_POLL_MS;
     }
-    this.#show({ state: 'Copying', message: 'replacing the data of this site' });
+    // An attempt that is refused at once, as with a full disk, must not hide the failure of the previous one.
+    if (this.#troubleSinceMs === null) this.#show(REPLACING);
     let { state } = own;
     const start = { link: state.link, attempt: clock.wallMs(), timeMs: own.confirmed.timeMs + 1 };
-    for (const payloads of callsOf(copyEntries(source.frozenKeys(), start)))
+    for (const payloads of callsOf(copyEntries(source.frozenKeys(), start))) {
       this.#state = state = (await this.#parts.own.change({ type: 'follow', stateHash: state.stateHash, payloads })).state;
+      this.#show(REPLACING);
+    }
     if (state.stateHash !== described.stateHash) throw new Error('the copy was interrupted');
     [this.#copy, this.#misses] = [null, 0];
     // A promotion may have been waiting for this copy, and has to stay valid.

@@ -1,12 +1,14 @@
 /** What test/simulation/sites doesn't reach. */
 import { expect, test } from '@jest/globals';
-import type { SiteState } from '../../../../src/api/site-calls.ts';
+import type { SiteRequest, SiteState } from '../../../../src/api/site-calls.ts';
 import { Link } from '../../../../src/backup/sites/link.ts';
 import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
 import type { Peer } from '../../../../src/backup/sites/peer.ts';
+import type { Clock } from '../../../../src/base/clock.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { eventually } from '../../../support/system.ts';
+import { stateAt as emptyStateAt } from '../../store/driver.ts';
 
 const EAST = { id: 'east', generation: '1-0' };
 const stateAt = (count: number): SiteState => ({
@@ -35,6 +37,47 @@ test('a standby that has lost entries in a recovery no longer claims to have the
     [state, isConnected] = [stateAt(5), false];
     await eventually('it reports what it has', async () => link.report(null).throughMs !== 9500);
     expect(link.report(null).throughMs).toBe(4999);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+});
+
+test('a standby that cannot store a copy says why, and copies once it can', async () => {
+  const SPEED = 20;
+  const clock: Clock = {
+    wallMs: () => systemClock.wallMs(),
+    monotonicMs: () => SPEED * systemClock.monotonicMs(),
+    schedule: (delayMs, callback) => systemClock.schedule(delayMs / SPEED, callback),
+  };
+  const source = { ...stateAt(9), cluster: EAST };
+  let [state, isFull] = [{ ...stateAt(1), isEmpty: true }, true];
+  const post = async (_path: string, request: unknown) => {
+    if ((request as SiteRequest).type === 'follow') {
+      if (isFull) throw new Error('the disk is full');
+      state = stateAt(9);
+    }
+    return { state, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } };
+  };
+  const page = { payloads: [], end: { stateHash: source.stateHash }, throughMs: 9500, behindMs: 0, behindBytes: 0 };
+  const peer: Peer = {
+    ...{ isDirect: true, pollMs: 10, copy: async () => ({ state: emptyStateAt(2), described: source }) },
+    read: async ({ after }) => ({
+      greeting: { site: 'east', state: source, wants: 'nothing', lagMs: null },
+      page: after?.stateHash === source.stateHash ? page : null,
+    }),
+  };
+  const [say, aborter] = [(): void => undefined, new AbortController()];
+  const link = new Link({
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: () => Promise.reject(new Error('unused')) }], clock), peer, clock },
+    ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
+  });
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it reports the failure', async () => link.report(null).state === 'Failing');
+    expect(link.report(null).message).toBe('the disk is full');
+    isFull = false;
+    await eventually('it follows', async () => link.report(null).state === 'Connected');
   } finally {
     aborter.abort();
     await running;
