@@ -67,8 +67,9 @@ export class Reader {
     this.budget.onPausableRun = (run) => started.push(run);
     const early = this.read(script, nowMs);
     this.budget.onPausableRun = null;
+    const resume = () => started[0]?.resume();
     return () => {
-      const result = started[0]?.resume();
+      const result = this.#keyspace.isStandby ? this.#keyspace.readAt(this.view.nowMs, resume) : resume();
       return result === undefined ? early : result && this.budget.endScript(result);
     };
   }

@@ -4,10 +4,12 @@ import type { PrimarySite } from '../../../src/base/primary-site.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { encode } from '../../../src/etcd/messages/protobuf.ts';
 import { Operation as EtcdOperation } from '../../../src/etcd/store/machine.ts';
+import { Watchdog } from '../../../src/member/watchdog.ts';
 import { copyEntries } from '../../../src/store/changes/copy.ts';
 import type { Operation } from '../../../src/store/operation.ts';
 import { sha1 } from '../../../src/store/scripts.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';
+import { systemClock } from '../../../src/system/clock.ts';
 import { commandOf } from '../../support/commands.ts';
 import { contentsOf } from '../../support/state-contents.ts';
 import { Driver, restore, show, snapshotOf, stateAt } from './driver.ts';
@@ -134,4 +136,17 @@ test('a standby runs scripts until they write, and keeps them outside its replic
   const commands = [commandOf('EVAL', get, '1', 'order')];
   expect(show(state.standbyReply({ type: 'transaction', watches: [], commands }, east.timeMs))).toEqual(['paid']);
   expect(snapshotOf(state)).toEqual(before);
+});
+
+test('a slow script on a standby does not see expired keys', async () => {
+  const east = primary();
+  east.line('SET session 1 PX 100');
+  const state = stateAt(2);
+  applyAll(state, copyEntries(east.state.frozenKeys(), { link: state.drafts.committed.link, attempt: 7, timeMs: east.timeMs }));
+  const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000);
+  state.superviseBy(watchdog, DATA_BYTES_MAX);
+  const script = commandOf('EVAL', "return redis.call('EXISTS', 'session')", '0');
+  const slowlyAt = (nowMs: number) =>
+    new Promise((resolve) => watchdog.runSlowly(state.startRead(script, nowMs), (reply) => resolve(show(reply))));
+  expect([await slowlyAt(east.timeMs), await slowlyAt(east.timeMs + 60_000)]).toEqual([':1', ':0']);
 });
