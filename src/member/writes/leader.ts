@@ -198,7 +198,10 @@ export class Leader implements ReplicaComponent {
   #write(operation: Operation, origin?: Origin): Reply {
     const { state } = this.#replica;
     const { type } = operation;
-    if (state.isStandby && type !== 'primary-site') return state.standbyReply(operation, this.#replica.timeMs());
+    if (state.isStandby && type !== 'primary-site') {
+      if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
+      return state.standbyReply(operation, this.#replica.timeMs());
+    }
     const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
     if (isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level') this.#seal();
     this.#openFor(type === 'tick', isLong ? operation : null);
