@@ -36,6 +36,8 @@ export interface Situation {
   readonly silentMs?: number | undefined;
   /** How long ago a person confirmed a promotion. */
   readonly promotingMs: number;
+  /** Its own members keep refusing entries, as with a full disk. */
+  readonly cannotStore?: boolean;
   /** How long the link has been failing; 0 if its last step worked. */
   readonly troubleMs: number;
   /** This site has every write that was acknowledged by then. */
@@ -190,11 +192,11 @@ function noPrimaryText(own: SiteState, other: SiteState): string {
 }
 
 /** A promotion first takes all that the other site can still give. */
-function getsCloser({ isDirect, promotingMs, troubleMs }: Situation, next: Decision): boolean {
+function getsCloser({ isDirect, promotingMs, troubleMs, cannotStore }: Situation, next: Decision): boolean {
   const mayReconnect = next.type === 'wait' && next.state === 'Disconnected' && troubleMs < FAILING_AFTER_MS;
   if (next.type !== 'follow') return (next.type === 'copy' || mayReconnect) && promotingMs < PROMOTION_WAIT_MS;
   const { payloads, behindMs } = next.page;
-  if (!isDirect) return payloads.length > 0;
+  if (!isDirect) return payloads.length > 0 && (!cannotStore || promotingMs < PROMOTION_WAIT_MS);
   return promotingMs < PROMOTION_WAIT_MS && (payloads.length > 0 || behindMs <= SWITCHOVER_LAG_MS_MAX);
 }
 

@@ -11,7 +11,17 @@ import type { StructuredLog } from '../../base/structured-log.ts';
 import { pause } from '../../base/timing.ts';
 import { copyEntries } from '../../store/changes/copy.ts';
 import { Confirmation } from './confirmation.ts';
-import { decide, FAILING_AFTER_MS, isHandedOver, isPrimary, mayReplace, misfitOf, roleOf, wishOf } from './decide.ts';
+import {
+  decide,
+  FAILING_AFTER_MS,
+  isHandedOver,
+  isPrimary,
+  mayReplace,
+  misfitOf,
+  PROMOTION_WAIT_MS,
+  roleOf,
+  wishOf,
+} from './decide.ts';
 import type { Orders, Situation } from './decide.ts';
 import type { OwnSite } from './own-site.ts';
 import type { Peer, SiteCopy } from './peer.ts';
@@ -24,6 +34,8 @@ const GREETING_MS_MAX = 2000;
 const COPY_CALL_BYTES = 1024 * 1024;
 /** If entries have no effect this many times in a row, their beginning is missing. */
 const MISSES_MAX = 3;
+/** If the members refuse entries this many times in a row, as with a full disk, a promotion stops waiting for them. */
+const REFUSALS_MAX = 5;
 const TROUBLES: readonly LinkReport['state'][] = ['Failing', 'Disconnected', 'Diverged', 'TwoPrimaries'];
 
 export interface LinkParts {
@@ -49,6 +61,8 @@ export class Link {
   #heard: { readonly greeting: Greeting; readonly atMs: number } | null = null;
   #position: Position | null = null;
   #misses = 0;
+  #refusals = 0;
+  #hasDownloadFailed = false;
   /** The standby has all writes up to `throughMs`, which was at `atMs` on our monotonic clock. Null unless it follows. */
   #progress: { readonly throughMs: number; readonly atMs: number; readonly behindBytes: number } | null = null;
   /** It is read completely before the standby gives up its data, so that losing the primary meanwhile leaves one of the two. */
@@ -104,17 +118,23 @@ export class Link {
     const isSetBack = state.link.count < (this.#state?.link.count ?? 0);
     this.#state = state;
     if (isPrimary(state) || state.record?.site === null || isSetBack) this.#progress = this.#position = null;
-    if (this.#copy) return this.#load(own, this.#copy);
     const isPromoting = wishOf(site, this.#ordersFor(state)) === 'promotion';
     this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? askedAtMs) : null;
+    const promotingMs = askedAtMs - (this.#promotingSinceMs ?? askedAtMs);
+    const cannotStore = this.#refusals >= REFUSALS_MAX;
+    // The old data is still complete: no confirmation is valid once a copy has begun to replace it.
+    if (cannotStore && promotingMs >= PROMOTION_WAIT_MS) this.#copy = null;
+    if (this.#copy) return this.#load(own, this.#copy);
     const decision = decide({
       ...{ site, own, orders: this.#ordersFor(state), isDirect: peer.isDirect, ...(await this.#ask(state)) },
-      promotingMs: askedAtMs - (this.#promotingSinceMs ?? askedAtMs),
+      promotingMs,
+      cannotStore,
       troubleMs: askedAtMs - (this.#troubleSinceMs ?? askedAtMs),
       throughMs: this.#throughMs(state),
       nowMs: clock.wallMs(),
       newHistory: random.hex(8),
     });
+    if (decision.type !== 'copy') this.#hasDownloadFailed = false;
     switch (decision.type) {
       case 'wait': {
         const pauseMs = this.#wait(decision);
@@ -122,12 +142,16 @@ export class Link {
       }
       case 'record':
         this.#state = (await this.#parts.own.change({ type: 'record', expected: state.record, record: decision.record })).state;
+        this.#refusals = 0;
         log.info({ event: 'site-role-changed', role: roleOf(this.#state), because: decision.because }, 'the role has changed');
         this.#show({ state: isHandedOver(this.#state) ? 'SwitchingOver' : 'Starting' });
         return 0;
       case 'copy':
-        this.#show({ state: 'Copying', message: 'reading all data of the other site' });
+        // Another attempt must not hide the failure of the previous one.
+        if (!this.#hasDownloadFailed) this.#show({ state: 'Copying', message: 'reading all data of the other site' });
+        this.#hasDownloadFailed = true;
         this.#copy = await peer.copy();
+        this.#hasDownloadFailed = false;
         return 0;
       case 'follow':
         return this.#follow(state, decision.page, askedAtMs);
@@ -159,11 +183,10 @@ export class Link {
   }
 
   async #follow(before: SiteState, page: Page, askedAtMs: number): Promise<number> {
-    const { site, own, peer } = this.#parts;
+    const { site, peer } = this.#parts;
     const { payloads, end, throughMs, behindMs, behindBytes } = page;
     this.#position = null;
-    const { state } =
-      payloads.length === 0 ? { state: before } : await own.change({ type: 'follow', stateHash: before.stateHash, payloads });
+    const state = payloads.length === 0 ? before : await this.#store(before, payloads);
     this.#state = state;
     if (state.stateHash !== end.stateHash) {
       this.#misses = state.stateHash === before.stateHash ? this.#misses + 1 : 0;
@@ -175,6 +198,13 @@ export class Link {
     const isWaiting = isHandedOver(state) || this.#orders?.primary === site;
     this.#show(isWaiting ? { state: 'SwitchingOver', message: switchoverText(site, state) } : { state: 'Connected' });
     return payloads.length > 0 && (behindBytes > 0 || isHandedOver(state)) ? 0 : peer.pollMs;
+  }
+
+  async #store({ stateHash }: SiteState, payloads: readonly string[]): Promise<SiteState> {
+    this.#refusals += 1;
+    const { state } = await this.#parts.own.change({ type: 'follow', stateHash, payloads });
+    this.#refusals = 0;
+    return state;
   }
 
   /** The standby follows, so the incident that it has reported is over. A promotion that was ordered during it still happens. */
@@ -197,7 +227,7 @@ export class Link {
     let { state } = own;
     const start = { link: state.link, attempt: clock.wallMs(), timeMs: own.confirmed.timeMs + 1 };
     for (const payloads of callsOf(copyEntries(source.frozenKeys(), start))) {
-      this.#state = state = (await this.#parts.own.change({ type: 'follow', stateHash: state.stateHash, payloads })).state;
+      this.#state = state = await this.#store(state, payloads);
       this.#show(REPLACING);
     }
     if (state.stateHash !== described.stateHash) throw new Error('the copy was interrupted');

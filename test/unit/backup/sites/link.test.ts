@@ -43,13 +43,14 @@ test('a standby that has lost entries in a recovery no longer claims to have the
   }
 });
 
+const SPEED = 20;
+const clock: Clock = {
+  wallMs: () => systemClock.wallMs(),
+  monotonicMs: () => SPEED * systemClock.monotonicMs(),
+  schedule: (delayMs, callback) => systemClock.schedule(delayMs / SPEED, callback),
+};
+
 test('a standby that cannot store a copy says why, and copies once it can', async () => {
-  const SPEED = 20;
-  const clock: Clock = {
-    wallMs: () => systemClock.wallMs(),
-    monotonicMs: () => SPEED * systemClock.monotonicMs(),
-    schedule: (delayMs, callback) => systemClock.schedule(delayMs / SPEED, callback),
-  };
   const source = { ...stateAt(9), cluster: EAST };
   let [state, isFull] = [{ ...stateAt(1), isEmpty: true }, true];
   const post = async (_path: string, request: unknown) => {
@@ -82,4 +83,60 @@ test('a standby that cannot store a copy says why, and copies once it can', asyn
     aborter.abort();
     await running;
   }
+});
+
+const SOURCE = { ...stateAt(9), cluster: EAST };
+const GREETING = { site: 'east', state: SOURCE, wants: 'nothing', lagMs: null } as const;
+
+/** Runs the link of a standby whose disk is full, until it reports `Failing`, and then `check`. */
+async function whenFailing(own: SiteState, peer: Peer, check: (link: Link) => Promise<void>): Promise<void> {
+  let state = own;
+  const post = async (_path: string, body: unknown) => {
+    const request = body as SiteRequest;
+    if (request.type === 'follow') throw new Error('the disk is full');
+    if (request.type === 'record') state = { ...state, record: request.record };
+    return { state, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } };
+  };
+  const [say, aborter] = [(): void => undefined, new AbortController()];
+  const link = new Link({
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: () => Promise.reject(new Error('unused')) }], clock), peer, clock },
+    ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
+  });
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it reports the failure', async () => link.report(null).state === 'Failing');
+    await check(link);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+}
+
+test('a standby that cannot download a copy says why', async () => {
+  const peer: Peer = {
+    ...{ isDirect: true, pollMs: 10, copy: () => Promise.reject(new Error('the download broke off')) },
+    read: async () => ({ greeting: GREETING, page: null }),
+  };
+  await whenFailing({ ...stateAt(1), isEmpty: true }, peer, async (link) => {
+    expect(link.report(null).message).toBe('the download broke off');
+  });
+});
+
+test.each([
+  ['holds a copy', true, null],
+  [
+    'has unread entries in an archive',
+    false,
+    { payloads: ['AA=='], end: { stateHash: 'hash-9' }, throughMs: 9500, behindMs: 0, behindBytes: 0 },
+  ],
+])('a standby with a full disk can be promoted while its link %s', async (_, isDirect, page) => {
+  const peer: Peer = {
+    ...{ isDirect, pollMs: 10, copy: async () => ({ state: emptyStateAt(2), described: SOURCE }) },
+    read: async () => ({ greeting: GREETING, page }),
+  };
+  await whenFailing({ ...stateAt(1), isEmpty: isDirect }, peer, async (link) => {
+    link.report({ primary: 'west', promote: link.report(null).confirmation });
+    await eventually('it is the primary', async () => link.report(null).role === 'Primary');
+    expect(link.report(null).lostAfterMs).toBe(999);
+  });
 });
