@@ -77,15 +77,22 @@ Example:
 }
 
 /** The first thing in the cluster that shows that it is in use; null if there is none. */
-async function dataIn(connection: RespConnection, libraries: readonly Library[]): Promise<string | null> {
+export async function dataIn(
+  connection: Pick<RespConnection, 'ask' | 'askAll'>,
+  libraries: readonly Library[],
+): Promise<string | null> {
   // Unlike INFO, DBSIZE covers all shards, and is up to date on every member.
   for (let database = 0; database < DATABASES_MAX; database += 1) {
     const [selected, size] = await connection.askAll([['SELECT', String(database)], ['DBSIZE']]);
-    if (database >= DATABASES_MIN && selected?.type === 'error' && selected.message.startsWith('ERR ')) break;
+    const refusal = selected?.type === 'error' ? selected.message : '';
+    // Release 0.1.0 has only database 0.
+    if (database > 0 && refusal.startsWith('ERR DB index is out of range')) break;
+    if (database >= DATABASES_MIN && refusal.startsWith('ERR ')) break;
     if (selected?.type === 'error' || size?.type !== 'integer')
       return `did not return its number of keys in database ${database}`;
     if (size.value > 0n) return `has ${size.value} keys in database ${database}`;
   }
+  if (libraries.length === 0) return null;
   const dump = await connection.ask(['FUNCTION', 'DUMP']);
   const sources = dump.type === 'bulk' ? librariesOfDump(dump.bytes, Infinity, Infinity) : null;
   if (sources === null) return 'did not return its functions';
