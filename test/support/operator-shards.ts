@@ -21,6 +21,8 @@ export class FakeShards {
   bytesPerSlot = 0;
   /** While set, moves make no progress, and report it. */
   problem: string | null = null;
+  /** False for release 0.3.0. */
+  reportsEpoch = true;
   #epoch = 0;
 
   of(clusterId: string, member: string): FakeShard {
@@ -41,7 +43,7 @@ export class FakeShards {
       number,
       directory: directory?.id ?? null,
       owned,
-      highestEpoch: this.#epoch,
+      ...(this.reportsEpoch && { highestEpoch: this.#epoch }),
       load,
       outgoing: outgoing && { ...outgoing, problem: this.problem },
     };

@@ -11,6 +11,8 @@ import { reportOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import type { ShardCall } from './slot-moves.ts';
 
+const RESTORE = 'Restore the volumes of the shard that owned them, or a backup.';
+
 export interface OwnerlessPlan {
   readonly calls: readonly ShardCall[];
   readonly unblock: string;
@@ -22,10 +24,14 @@ export function planOwnerlessSlots(
   shards: readonly Facts[],
   slots: readonly SlotRange[],
 ): OwnerlessPlan {
+  // Members that don't report the highest epoch don't have the call either.
+  const reports = shards.flatMap((facts) => reportOf(facts) ?? []);
+  if (reports.some(({ number, highestEpoch }) => number === 0 && highestEpoch === undefined))
+    return { calls: [], unblock: `${RESTORE} To continue without their keys, first set spec.version to 0.4.0 or later.` };
   // The source of the lost move still knows its epoch.
-  const known = shards
-    .flatMap((facts) => reportOf(facts) ?? [])
-    .map(({ owned, highestEpoch = 0 }) => owned.reduce((highest, claim) => Math.max(highest, claim.epoch), highestEpoch));
+  const known = reports.map(({ owned, highestEpoch = 0 }) =>
+    owned.reduce((highest, claim) => Math.max(highest, claim.epoch), highestEpoch),
+  );
   const epoch = Math.max(...known) + LOST_EPOCHS;
   // The assignment raises the highest epoch, so this name never returns, and a confirmation applies once.
   const incident = hashOf([shards.map(({ identity }) => identity), slots, epoch]);
@@ -37,6 +43,6 @@ export function planOwnerlessSlots(
   const command = `kubectl -n ${metadata.namespace} annotate --overwrite stc ${metadata.name} ${ANNOTATIONS.assignSlots}=${incident}`;
   return {
     calls: [],
-    unblock: `Restore the volumes of the shard that owned them, or a backup. To continue without their keys: ${command}`,
+    unblock: `${RESTORE} To continue without their keys: ${command}`,
   };
 }
