@@ -20,6 +20,7 @@ import { LocalTime, MachineClock } from './machine-clock.ts';
 import { peerTransport } from './network.ts';
 import type { Endpoint, Network } from './network.ts';
 import { RestartBackOff } from './restart-back-off.ts';
+import { wholeFrame } from '../support/encoded-message.ts';
 
 /** `power-lost-tearing`: every other sector of unsynced writes survives. */
 export type Death = 'killed' | 'power-lost' | 'power-lost-tearing';
@@ -302,7 +303,7 @@ export class Machine {
     );
     return {
       send: (to, lane, frame) => {
-        const copies = world.frameLeaves(this, to, frame);
+        const copies = world.frameLeaves(this, to, wholeFrame(frame));
         // The frame is lost, which the sender cannot know.
         if (copies === 0) return true;
         const taken = network.send(to, lane, frame);

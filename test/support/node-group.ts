@@ -31,6 +31,7 @@ import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/base/bui
 import type { Replica } from '../../src/member/replica.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
+import { wholeFrame } from './encoded-message.ts';
 
 const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
@@ -277,11 +278,7 @@ export class NodeGroup {
     const to = this.#meet(from, address);
     if (!to || !from.handler) return false;
     const sender = { id: from.handler.identity().id, name: from.name };
-    const { rest = [] } = frame;
-    const whole =
-      'bytes' in frame && rest.length > 0
-        ? { ...frame, bytes: Buffer.concat([frame, ...rest].map((part) => part.bytes)) }
-        : frame;
+    const whole = wholeFrame(frame);
     if (!this.passes({ from: from.name, to: to.name, frame: whole })) return true;
     const bytes = Buffer.from(encodeFrame(whole, from.handler.identity().featureLevel, this.#clockOf(from).wallMs()));
     const handler = to.handler;
