@@ -52,7 +52,7 @@ export class PlainWriter {
   /** A closed socket has no handle, and its descriptor may already belong to a file. */
   #idleDescriptor(): number {
     const socket = this.#socket;
-    if (this.#descriptor === -1 || !socket._handle || socket.destroyed || socket.connecting || socket.writableLength > 0)
+    if (this.#descriptor === -1 || !socket._handle || !socket.writable || socket.connecting || socket.writableLength > 0)
       return -1;
     return (this.#descriptor ??= Math.max(-1, socket._handle.fd ?? -1));
   }

@@ -117,6 +117,12 @@ export class DirectCalls {
     this.#bytes += bytes;
   }
 
+  /** The connection is closed. Nothing would count its replies while their rounds last (rule S17). */
+  discardReplies(): void {
+    for (const { output } of this.#batches) output.discard();
+    this.#olderReplyBytes = 0;
+  }
+
   #onRoundEnded(batch: Batch, failure: Failure): void {
     batch.failure = failure;
     while (this.#batches[0]?.failure === null) this.#finish(null);

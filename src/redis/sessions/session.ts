@@ -108,6 +108,8 @@ export class ClientSession {
   #isSilent = false;
   /** Ends the wait for the end of CLIENT PAUSE. */
   #cancelPause: (() => void) | null = null;
+  /** Set while the commands start that have waited for a read that then failed. The reads among them have waited long enough. */
+  #sharedRefusal: Reply | null = null;
 
   constructor(client: ClientState, environment: SessionEnvironment, carrier: SessionTransport) {
     this.client = client;
@@ -232,6 +234,7 @@ export class ClientSession {
     this.client.tracker?.stop();
     this.#parser.close();
     this.#replies.discard();
+    this.#direct.discardReplies();
     this.#transactions.leave();
     this.#channels.close();
     this.#waits.cancel();
@@ -414,6 +417,7 @@ export class ClientSession {
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
+    else if (this.#sharedRefusal && prepared.action.type === 'read') this.#reject(this.#sharedRefusal);
     else this.#submitInOrder(prepared, bytes);
   }
 
@@ -499,7 +503,9 @@ export class ClientSession {
     });
     return (outcome) => {
       done(outcome);
+      if (outcome.type === 'refused' && outcome.code === 'LOADING') this.#sharedRefusal = outcomeReply(outcome);
       proceed();
+      this.#sharedRefusal = null;
     };
   }
 

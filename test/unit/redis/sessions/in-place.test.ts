@@ -13,6 +13,7 @@ import { digestOf } from '../../../simulation/replay-checker.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { encodeCommand } from '../../../support/resp-client.ts';
+import { HOLD_MS } from '../../../../src/member/limits.ts';
 
 const STEP_MS = 200;
 const RULES = ['+@all ~*', '+@all -incr %R~s* %W~s1* ~n* ~c* ~step (+get ~{*)', '+@all -@hash ~s* ~step %W~c*'];
@@ -196,6 +197,16 @@ describe('reads that share a confirmation on a follower', () => {
     expect(questions).toBe(1);
   });
 
+  test('S14: get their error with the first one if there is no leader', async () => {
+    const group = await NodeGroup.create(3);
+    const { onFollower } = clientsOf(group);
+    group.passes = () => false;
+    await group.time.advance(5000);
+    onFollower.write('GET a', 'GET b', 'STRLEN c');
+    await group.time.advance(HOLD_MS + 200);
+    expect(onFollower.take()).toEqual(Array.from({ length: 3 }, () => expect.stringMatching(/^-LOADING /)));
+  });
+
   test('S14: do not include one that arrived after the question', async () => {
     const group = await NodeGroup.create(3);
     const { follower, onLeader, onFollower } = clientsOf(group);
@@ -229,6 +240,7 @@ test('the slow log has each direct command, and a closed connection gives its bl
   onLeader.write('GET a');
   expect(onLeader.registry.blocks.lent).toBe(1);
   onLeader.session.disconnect();
+  expect(onLeader.registry.blocks.lent).toBe(0);
   await group.time.advance(10);
   expect(onLeader.registry.blocks.lent).toBe(0);
 });
