@@ -3,8 +3,8 @@
  * there than as a blocking call, but it doesn't block the event loop. System errors are converted to DiskErrors with the errno
  * name.
  */
-import { constants, writev } from 'node:fs';
-import { lstat, mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
+import { access, constants, writev } from 'node:fs';
+import { lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '../base/error-message.ts';
@@ -53,12 +53,13 @@ class NodeDisk implements Disk {
   }
 
   async exists(path: string): Promise<boolean> {
-    return diskCall(`stat ${path}`, () =>
-      defaultIfMissing(false, async () => {
-        await stat(this.#at(path));
-        return true;
-      }),
-    );
+    // Without promises, a missing file costs no stack trace.
+    return new Promise((resolve, reject) => {
+      access(this.#at(path), (error) => {
+        if (error && error.code !== 'ENOENT') reject(diskErrorOf(`stat ${path}`, error));
+        else resolve(!error);
+      });
+    });
   }
 
   async open(path: string, options: { readonly create?: boolean } = {}): Promise<DiskFile> {

@@ -67,7 +67,7 @@ export class ChunkClient {
   }
 
   /** Resolves once the peer has synced the chunk. @throws ChunkError, or the error of `blocks` */
-  async send(peer: Peer, chunk: Chunk, blocks: AsyncIterable<Block>, signal: AbortSignal): Promise<void> {
+  async send(peer: Peer, chunk: Chunk, blocks: AsyncIterable<Block> | readonly Block[], signal: AbortSignal): Promise<void> {
     const { request, response } = this.#call('PUT', peer, chunk, allBlocks(chunk));
     const abort = (): void => void request.destroy(new Error('timed out'));
     const cancelTimeout = this.#parts.clock.schedule(SEND_MS_MAX, abort);
@@ -172,8 +172,10 @@ export class ChunkClient {
       const fail = (reason: string, code: ChunkError['code'] = 'unreachable'): void =>
         resolve(new ChunkError(code, `${peer.name}: ${reason}`));
       request.on('error', (error) => fail(error.message));
-      request.on('close', () => fail('the connection was closed'));
+      const onClosed = (): void => fail('the connection was closed');
+      request.on('close', onClosed);
       request.on('response', (answer) => {
+        request.off('close', onClosed);
         answer.on('error', () => request.destroy());
         if (!isProof(answer.headers[PROOF_HEADER], proofOf(secret, nonce, 'response')))
           fail('authentication failed; check the peer secret and the clocks');

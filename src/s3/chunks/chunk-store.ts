@@ -53,6 +53,7 @@ export class ChunkStore {
   #inherited: readonly string[];
   #writingBytes = 0;
   #writes = 0;
+  #nextSpace: ReturnType<Disk['space']> | null = null;
 
   private constructor(options: ChunkStoreOptions, folder: string, inherited: readonly string[]) {
     this.memberId = options.memberId;
@@ -92,8 +93,17 @@ export class ChunkStore {
   }
 
   async hasRoom(bytes: number): Promise<boolean> {
-    const { freeBytes } = await this.#calls.run(() => this.#disk.space());
+    // Uploads that wait for the disk at the same time share one measurement.
+    const { freeBytes } = await (this.#nextSpace ??= this.#measureSpace());
     return freeBytes - this.#writingBytes - bytes >= this.#options.reserveBytes;
+  }
+
+  async #measureSpace(): ReturnType<Disk['space']> {
+    await Promise.resolve();
+    return this.#calls.run(() => {
+      this.#nextSpace = null;
+      return this.#disk.space();
+    });
   }
 
   /** The chunk is durable when this resolves. After a failure, an existing file is unchanged. @throws ChunkError, DiskError */
@@ -190,7 +200,7 @@ export class ChunkStore {
 
   /** True if this member already has an intact file. The file is then durable in the folder of its current ID. @throws DiskError */
   async adopt(chunk: Chunk): Promise<boolean> {
-    if ((await this.damageOf(chunk)) !== null) return false;
+    if (!(await this.hasFile(chunk)) || (await this.damageOf(chunk)) !== null) return false;
     await this.#install(await this.#locate(chunk), chunk);
     return true;
   }

@@ -2,7 +2,7 @@
  * Stores the body of a request as a blob (rule S26): logs an intent, writes the chunks to the disk of this member, sends them from there
  * to the other voters, and commits the blob once a majority has synced all of them.
  */
-import { allBlocks, ChunkError, chunksOf, sealBlocks } from '../chunks/blocks.ts';
+import { allBlocks, BLOCK_BYTES, ChunkError, chunksOf, sealBlocks } from '../chunks/blocks.ts';
 import type { Block, Chunk } from '../chunks/blocks.ts';
 import type { Peer } from '../chunks/chunk-client.ts';
 import type { ChunkStore } from '../chunks/chunk-store.ts';
@@ -141,6 +141,8 @@ class BlobWriter {
   readonly #blob: Blob;
   /** The chunks that this member has synced. */
   readonly #chunks: Chunk[] = [];
+  /** The content of a blob that fits into one block, which is sent without reading it from the disk. */
+  #onlyBlock: Block | null = null;
   readonly #receivers = new Map<string, Receiver>();
   readonly #stopping = new AbortController();
   #wake: () => void = () => undefined;
@@ -166,14 +168,17 @@ class BlobWriter {
 
   async #write(chunk: Chunk, source: ByteSource): Promise<void> {
     let size = 0;
+    let last: Block | null = null;
     async function* blocks(): AsyncGenerator<Block, void, undefined> {
       for await (const block of sealBlocks(chunk, source)) {
         size += lengthOf(block.content);
+        last = block;
         yield block;
       }
     }
     await this.#store.write(chunk, blocks());
     this.#chunks.push({ ...chunk, size });
+    if (this.#blob.size <= BLOCK_BYTES) this.#onlyBlock = last;
   }
 
   async commit(operationOf: BlobRequest['commit']): Promise<OperationReply> {
@@ -190,7 +195,7 @@ class BlobWriter {
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
+    this.#stopping.abort('the upload has ended');
     for (const { sending } of this.#receivers.values()) await sending;
   }
 
@@ -260,7 +265,7 @@ class BlobWriter {
       this.#wake();
     };
     receiver.sending = client
-      .send(receiver.peer, chunk, this.#store.read(chunk, allBlocks(chunk)), signal)
+      .send(receiver.peer, chunk, this.#onlyBlock ? [this.#onlyBlock] : this.#store.read(chunk, allBlocks(chunk)), signal)
       .then(() => settle(null), settle);
   }
 }

@@ -2,7 +2,8 @@
  * Verifies AWS Signature Version 4, in the header `Authorization` or in a presigned URL. Any region is accepted.
  * https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-authenticating-requests.html
  */
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, createSecretKey, timingSafeEqual } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { S3Error } from './errors.ts';
 import type { S3ErrorCode } from './errors.ts';
 import { splitAt, uriDecode, uriEncode, uriEncodePath } from './request.ts';
@@ -144,12 +145,12 @@ function canonicalRequest({ method, parameters, headers }: S3Request, claim: Cla
 /** Verifies the signatures in an `aws-chunked` body. Each is computed from its piece of the body and the previous signature. */
 export class SignatureChain {
   readonly #claim: Claim;
-  readonly #key: Buffer;
+  readonly #key: KeyObject;
   #previous: string;
 
   constructor(claim: Claim, secretKey: string) {
     this.#claim = claim;
-    this.#key = claim.scope.reduce<Buffer>(hmac, Buffer.from(`AWS4${secretKey}`));
+    this.#key = signingKeyOf(secretKey, claim.scope);
     this.#previous = claim.signature;
   }
 
@@ -181,7 +182,24 @@ function isSignature(given: string, expected: Buffer): boolean {
   return /^[0-9a-f]{64}$/.test(given) && timingSafeEqual(Buffer.from(given, 'hex'), expected);
 }
 
-function hmac(key: Buffer, text: string): Buffer {
+/** A client uses one key for a whole day, and deriving it takes longer than the rest of a short request. */
+const signingKeys = new Map<string, KeyObject>();
+const SIGNING_KEYS_MAX = 256;
+
+function signingKeyOf(secretKey: string, scope: readonly string[]): KeyObject {
+  const name = createHash('sha256')
+    .update([secretKey, ...scope].join('/'))
+    .digest('hex');
+  let key = signingKeys.get(name);
+  if (key) return key;
+  key = createSecretKey(`AWS4${secretKey}`, 'utf8');
+  for (const part of scope) key = createSecretKey(hmac(key, part));
+  if (signingKeys.size === SIGNING_KEYS_MAX) signingKeys.clear();
+  signingKeys.set(name, key);
+  return key;
+}
+
+function hmac(key: KeyObject, text: string): Buffer {
   return createHmac('sha256', key).update(text).digest();
 }
 

@@ -51,8 +51,8 @@ export class Spaces {
   clone(): Spaces {
     const copy = new Spaces();
     copy.bytes = this.bytes;
-    for (const { space, name, tree } of this.stored())
-      copy.#tablesOf(space).set(name, new SpaceTable(copy, space, name, tree.clone()));
+    for (const [space, tables] of this.#tables)
+      for (const [name, table] of tables) if (table.size > 0) copy.#tablesOf(space).set(name, table.cloneFor(copy));
     return copy;
   }
 
@@ -71,13 +71,7 @@ export class Spaces {
 
   /** The view reflects later changes to this state. */
   view(space: SpaceName): SpaceView {
-    const tables = this.#tablesOf(space);
-    return {
-      get bytes() {
-        return bytesOf(tables);
-      },
-      table: (name) => this.table(space, name),
-    };
+    return new View(this, space, this.#tablesOf(space));
   }
 
   /** The non-empty tables, in an order that doesn't depend on when they were created. */
@@ -91,17 +85,7 @@ export class Spaces {
   }
 
   apply({ space, payload }: SpaceOperation, state: ApplyContext, isAnswered: boolean): Reply {
-    const tables = this.#tablesOf(space);
-    const writer: SpaceWriter = {
-      get bytes() {
-        return bytesOf(tables);
-      },
-      table: (name) => this.table(space, name),
-      timeMs: state.nowMs,
-      hasRoom: (bytes) => state.budget.hasRoom(bytes),
-      isShardOpen: (shard) => state.shard?.openShards.includes(shard) === true,
-      isAnswered,
-    };
+    const writer = new Writer(this, space, this.#tablesOf(space), state, isAnswered);
     this.#hash = state.hashesChanges ? state.hash : null;
     const changesBefore = this.#changes;
     const reply = bulkReply(state.catalog.spaces[space].apply(writer, payload));
@@ -125,10 +109,54 @@ function checksumOf(bytes: Buffer, seed: number): number {
   return bytes.length === 0 ? seed : crc32(bytes, seed);
 }
 
-function bytesOf(tables: ReadonlyMap<string, SpaceTable>): number {
-  let bytes = 0;
-  for (const { tree } of tables.values()) bytes += tree.bytes;
-  return bytes;
+/** A class, because V8 is slow to create an object literal that has a getter. */
+class View implements SpaceView {
+  readonly #spaces: Spaces;
+  readonly #space: SpaceName;
+  readonly #tables: ReadonlyMap<string, SpaceTable>;
+
+  constructor(spaces: Spaces, space: SpaceName, tables: ReadonlyMap<string, SpaceTable>) {
+    this.#spaces = spaces;
+    this.#space = space;
+    this.#tables = tables;
+  }
+
+  get bytes(): number {
+    let bytes = 0;
+    for (const { tree } of this.#tables.values()) bytes += tree.bytes;
+    return bytes;
+  }
+
+  table(name: string): Table {
+    return this.#tables.get(name) ?? this.#spaces.table(this.#space, name);
+  }
+}
+
+class Writer extends View implements SpaceWriter {
+  readonly timeMs: number;
+  readonly isAnswered: boolean;
+  readonly #state: ApplyContext;
+
+  constructor(
+    spaces: Spaces,
+    space: SpaceName,
+    tables: ReadonlyMap<string, SpaceTable>,
+    state: ApplyContext,
+    isAnswered: boolean,
+  ) {
+    super(spaces, space, tables);
+    this.timeMs = state.nowMs;
+    this.isAnswered = isAnswered;
+    this.#state = state;
+  }
+
+  hasRoom(bytes: number): boolean {
+    return this.#state.budget.hasRoom(bytes);
+  }
+
+  isShardOpen(shard: number): boolean {
+    return this.#state.shard?.openShards.includes(shard) === true;
+  }
 }
 
 class SpaceTable implements Table {
@@ -138,12 +166,16 @@ class SpaceTable implements Table {
   readonly #name: string;
   readonly #checksum: number;
 
-  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree) {
+  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree, checksum = crc32(name)) {
     this.#space = space;
     this.#name = name;
     this.#spaces = spaces;
-    this.#checksum = crc32(name);
+    this.#checksum = checksum;
     this.tree = tree;
+  }
+
+  cloneFor(spaces: Spaces): SpaceTable {
+    return new SpaceTable(spaces, this.#space, this.#name, this.tree.clone(), this.#checksum);
   }
 
   get size(): number {
