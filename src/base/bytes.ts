@@ -119,6 +119,13 @@ export class ByteWriter {
     return this;
   }
 
+  /** Like `raw`, for the first bytes of a short buffer that will be reused. */
+  copy(source: Buffer, length: number): this {
+    const at = this.#reserve(length);
+    copyBytes(source, 0, this.#buffer, at, length);
+    return this;
+  }
+
   zeros(count: number): this {
     for (let at = this.#reserve(count); at < this.#length; at += 1) this.#buffer[at] = 0;
     return this;
@@ -218,6 +225,11 @@ export class PartsWriter extends ByteWriter {
     if (!isShared) return super.raw(value);
     this.#parts.push({ bytes: value, isShared });
     return this;
+  }
+
+  override copy(source: Buffer, length: number): this {
+    if (this.length + length > PART_BYTES) this.#endPart();
+    return super.copy(source, length);
   }
 
   finish(): BytePart[] {

@@ -51,6 +51,7 @@ const WATCH_BYTES = 1 + INTEGER_BYTES + INTEGER_BYTES + 4;
 /** The order defines their codes. */
 const STOP_REPLIES = ['none', 'timeout', 'error'] as const;
 const NO_BYTES = Buffer.alloc(0);
+const HAS_LENGTH = 'the encoded batch has the computed length';
 
 export interface LoggedOrigin extends Origin {
   /** Index of the operation in the batch. */
@@ -61,7 +62,7 @@ export function encodeBatch(batch: Batch, origins: readonly LoggedOrigin[] = [])
   const originsBytes = origins.length === 0 ? 0 : 4 + origins.length * ORIGIN_BYTES;
   // Not from the shared pool: entries stay in memory for long, and would keep all the replies and messages around them.
   const buffer = Buffer.allocUnsafeSlow(encodedBatchBytes(batch) + originsBytes);
-  writeBatch(buffer, batch, origins, null);
+  assert(writeBatch(buffer, batch, origins, null) === buffer.length, HAS_LENGTH);
   return buffer;
 }
 
@@ -71,13 +72,19 @@ interface Gap {
   readonly bytes: Buffer;
 }
 
+const scratch = Buffer.allocUnsafeSlow(4096);
+
 /** Like `writer.bytes(encodeBatch(…))` for a batch with only this operation, but passes long arguments to the writer as they are. */
 export function writeSingleBatch(writer: ByteWriter, operation: Operation): void {
   const batch = { timeMs: 0, operations: [operation] };
   const length = encodedBatchBytes(batch);
+  if (length <= scratch.length) {
+    writer.uint32(length).copy(scratch, writeBatch(scratch, batch, [], null));
+    return;
+  }
   const buffer = Buffer.allocUnsafe(length < SHARED_BYTES_MIN ? length : length - gapBytes(operation));
   const gaps: Gap[] = [];
-  writeBatch(buffer, batch, [], gaps);
+  assert(writeBatch(buffer, batch, [], gaps) === buffer.length, HAS_LENGTH);
   writer.uint32(length);
   let from = 0;
   for (const { at, bytes } of gaps) {
@@ -106,7 +113,7 @@ function gapBytes(operation: Operation): number {
   }
 }
 
-function writeBatch(buffer: Buffer, batch: Batch, origins: readonly LoggedOrigin[], gaps: Gap[] | null): void {
+function writeBatch(buffer: Buffer, batch: Batch, origins: readonly LoggedOrigin[], gaps: Gap[] | null): number {
   buffer[0] = origins.length === 0 ? BATCH_FORMAT_VERSION : FORMAT_WITH_ORIGINS;
   let offset = writeInteger(buffer, 1, batch.timeMs);
   offset = writeInteger(buffer, offset, Math.min(batch.dataBytesMax ?? Infinity, Number.MAX_SAFE_INTEGER));
@@ -117,7 +124,7 @@ function writeBatch(buffer: Buffer, batch: Batch, origins: readonly LoggedOrigin
     offset += buffer.write(member, offset, 'hex');
   }
   for (const operation of batch.operations) offset = writeOperation(buffer, operation, offset, gaps);
-  assert(offset === buffer.length, 'the encoded batch has the computed length');
+  return offset;
 }
 
 /** The length of what `encodeBatch` returns. */
@@ -272,7 +279,16 @@ export function originsIn(batch: Uint8Array): LoggedOrigin[] {
 
 /** @throws MalformedBytesError if the bytes are not a batch, or have an unknown format version */
 export function decodeBatch(bytes: Uint8Array, catalog: Catalog): Required<Batch> {
+  return readBatch(new Cursor(asBuffer(bytes)), catalog);
+}
+
+/** Returns a function like `decodeBatch` for any number of batches within these bytes. */
+export function batchDecoder(bytes: Uint8Array, catalog: Catalog): (start: number, end: number) => Required<Batch> {
   const cursor = new Cursor(asBuffer(bytes));
+  return (start, end) => readBatch(cursor.select(start, end), catalog);
+}
+
+function readBatch(cursor: Cursor, catalog: Catalog): Required<Batch> {
   const version = cursor.uint8();
   if (version !== BATCH_FORMAT_VERSION && version !== FORMAT_WITH_ORIGINS)
     throw new MalformedBytesError(`unsupported batch format ${version}`);
@@ -369,16 +385,24 @@ class Cursor {
   readonly #memory: ArrayBufferLike;
   readonly #memoryAt: number;
   #offset = 0;
+  #end: number;
 
   constructor(buffer: Buffer) {
+    this.#end = buffer.length;
     this.#buffer = buffer;
     this.#memory = buffer.buffer;
     this.#memoryAt = buffer.byteOffset;
   }
 
+  select(start: number, end: number): this {
+    this.#offset = start;
+    this.#end = end;
+    return this;
+  }
+
   #take(count: number): number {
     const start = this.#offset;
-    if (count > this.#buffer.length - start) throw new MalformedBytesError(`a batch ends early, at byte ${this.#buffer.length}`);
+    if (count > this.#end - start) throw new MalformedBytesError(`a batch ends early, at byte ${this.#end}`);
     this.#offset = start + count;
     return start;
   }
@@ -427,8 +451,7 @@ class Cursor {
   /** Reads a number of items. Throws before memory is allocated for them if the remaining bytes can't hold that many. */
   count(itemBytesMin: number): number {
     const count = this.uint32();
-    if (count * itemBytesMin > this.#buffer.length - this.#offset)
-      throw new MalformedBytesError(`a batch is too short for ${count} items`);
+    if (count * itemBytesMin > this.#end - this.#offset) throw new MalformedBytesError(`a batch is too short for ${count} items`);
     return count;
   }
 
@@ -439,7 +462,7 @@ class Cursor {
   }
 
   end(): void {
-    const left = this.#buffer.length - this.#offset;
+    const left = this.#end - this.#offset;
     if (left !== 0) throw new MalformedBytesError(`${left} bytes follow a batch`);
   }
 }

@@ -22,11 +22,19 @@ interface Forwarded {
   readonly done: OutcomeCallback;
 }
 
+const NOT_REPLICATED: Outcome = {
+  type: 'refused',
+  code: 'LOADING',
+  message: 'the leader failed before it replicated the command',
+};
+
 export class ForwardTable {
   readonly #open = new RequestMap<number, Forwarded>();
   readonly #numbers: RequestNumbers;
   readonly #scriptMsMax: number;
   #bytes = 0;
+  /** No open operation has an earlier term. */
+  #termMin = Infinity;
 
   constructor(numbers: RequestNumbers, scriptMsMax = 0) {
     this.#scriptMsMax = scriptMsMax;
@@ -45,6 +53,7 @@ export class ForwardTable {
     const deadlineMs = nowMs + FORWARD_TIMEOUT_MS + (isScript ? this.#scriptMsMax : 0);
     const bytes = operationBytes(operation);
     this.#bytes += bytes;
+    this.#termMin = Math.min(this.#termMin, term);
     this.#open.set(request, { leader, term, deadlineMs, isCovered: false, bytes, done });
     return { request, operation };
   }
@@ -69,9 +78,11 @@ export class ForwardTable {
 
   /** An entry of this term was applied. In a log without gaps, no entry of an earlier term can follow. */
   passed(term: number): void {
+    if (term <= this.#termMin) return;
+    this.#termMin = Infinity;
     for (const [request, forwarded] of this.#open.entries()) {
-      if (forwarded.term >= term || forwarded.isCovered) continue;
-      this.#finish(request, { type: 'refused', code: 'LOADING', message: 'the leader failed before it replicated the command' });
+      if (forwarded.term >= term || forwarded.isCovered) this.#termMin = Math.min(this.#termMin, forwarded.term);
+      else this.#finish(request, NOT_REPLICATED);
     }
   }
 

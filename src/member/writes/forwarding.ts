@@ -3,7 +3,7 @@
  * meant for, and a leader of another term rejects them. So a frame that was delayed in a buffer during an election can't take
  * effect after later writes.
  */
-import { decodeBatch, writeSingleBatch } from '../../store/batch-codec.ts';
+import { batchDecoder, writeSingleBatch } from '../../store/batch-codec.ts';
 import { present } from '../../base/assert.ts';
 import { ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../base/bytes.ts';
 import type { BytePart, ByteWriter } from '../../base/bytes.ts';
@@ -41,8 +41,13 @@ export function forwardRequestFrame(term: number, requests: readonly ForwardedRe
   return { type: 'forward-request', bytes: present(first, 'requests begin with their term').bytes, rest };
 }
 
+const USUAL_REQUEST_BYTES = 512;
+const FIRST_PART_BYTES_MAX = 128 * 1024;
+
 function requestParts(term: number, requests: readonly ForwardedRequest[]): BytePart[] {
-  const writer = new PartsWriter(1024).uint53(term).uint32(requests.length);
+  const writer = new PartsWriter(Math.min(FIRST_PART_BYTES_MAX, USUAL_REQUEST_BYTES * requests.length))
+    .uint53(term)
+    .uint32(requests.length);
   for (const { request, operation } of requests) {
     const isRead = operation.type === 'read-after-write';
     const carried = isRead ? operation.command : operation;
@@ -66,13 +71,16 @@ export function decodeForwardRequests(
   readonly requests: readonly ForwardedRequest[];
 } {
   const reader = new ByteReader(bytes);
+  const decodeBatch = batchDecoder(bytes, catalog);
   const term = reader.uint53();
   const count = reader.uint32();
   const requests: ForwardedRequest[] = [];
   for (let position = 0; position < count; position += 1) {
     const request = reader.uint53();
     const isRead = reader.uint8() === 1;
-    const [operation] = decodeBatch(reader.bytes(), catalog).operations;
+    const length = reader.uint32();
+    reader.skip(length);
+    const operation = decodeBatch(reader.offset - length, reader.offset).operations[0];
     if (operation && !isRead) requests.push({ request, operation });
     else if (operation?.type === 'command') {
       requests.push({ request, operation: { type: 'read-after-write', command: operation } });

@@ -40,15 +40,23 @@ export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes:
       const key = readKey(reader);
       const deadlineMs = reader.byte() === 0 ? null : reader.number();
       keyspace.store(key, readValue(kind, keyspace, key, reader), deadlineMs);
-    } else if (kind === CHANGE.outcome && !outcomes) {
-      reader.skip();
-      reader.number();
-      reader.skip();
-    } else if (kind === CHANGE.outcome) {
-      const [member, request, reply] = [reader.bytes(), reader.number(), reader.bytes()];
-      outcomes?.push({ member: member.toString(), request, reply: () => readReply(new ByteReader(reply)) });
-    } else applyOther(kind, keyspace, reader);
+    } else if (kind === CHANGE.outcome) readOutcome(reader, outcomes);
+    else applyOther(kind, keyspace, reader);
   }
+}
+
+function readOutcome(reader: ChangeReader, outcomes: ForwardedOutcome[] | null): void {
+  if (!outcomes) {
+    reader.skip();
+    reader.number();
+    reader.skip();
+    return;
+  }
+  const member = reader.textLike(outcomes.at(-1)?.member ?? '');
+  const request = reader.number();
+  const start = reader.skip();
+  const end = reader.offset;
+  outcomes.push({ member, request, reply: () => readReply(new ByteReader(reader.view(start, end))) });
 }
 
 /** Most changes store a short string, which goes from the entry to its page without any object. */

@@ -65,6 +65,13 @@ export class ChangeWriter {
     return this.bytes(Buffer.from(text));
   }
 
+  /** The same as `text`, and quicker for a short one that is all ASCII. */
+  ascii(text: string): this {
+    this.number(text.length).#reserve(text.length);
+    for (let at = 0; at < text.length; at += 1) this.#buffer[this.#end++] = text.charCodeAt(at);
+    return this;
+  }
+
   /** Adds all that another writer has. That one must not be used afterwards. */
   append(other: ChangeWriter): this {
     for (const piece of other.#pieces) this.#raw(piece);
@@ -202,6 +209,14 @@ export class ChangeReader {
 
   text(): string {
     return this.bytes().toString();
+  }
+
+  /** The same as `text`, and quicker if that is `expected`, which is all ASCII. */
+  textLike(expected: string): string {
+    const start = this.skip();
+    let isSame = this.#at - start === expected.length;
+    for (let at = 0; isSame && at < expected.length; at += 1) isSame = this.#buffer[start + at] === expected.charCodeAt(at);
+    return isSame ? expected : this.#buffer.toString('utf8', start, this.#at);
   }
 
   #take(count: number): number {

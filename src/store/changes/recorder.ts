@@ -1,6 +1,7 @@
 /** Encodes what the leader's commands do to the keyspace (kinds.ts). The keyspace calls it, so no command can forget a change. */
 import { assertNever } from '../../base/assert.ts';
 import { ByteWriter } from '../../base/bytes.ts';
+import { OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { writeReply } from '../../base/reply-codec.ts';
 import { SPACE_NAMES } from '../../base/space.ts';
@@ -143,7 +144,7 @@ export class ChangeRecorder {
   }
 
   outcome({ member, request }: Origin, encodedReply: Buffer): void {
-    this.out.byte(CHANGE.outcome).text(member).number(request).bytes(encodedReply);
+    this.out.byte(CHANGE.outcome).ascii(member).number(request).bytes(encodedReply);
   }
 
   announce(announcement: Announcement): void {
@@ -190,7 +191,13 @@ export class ChangeRecorder {
   }
 }
 
+const ENCODED_OK = Buffer.from(encode(OK));
+
 export function encodedReply(reply: Reply): Buffer {
+  return reply === OK ? ENCODED_OK : encode(reply);
+}
+
+function encode(reply: Reply): Buffer {
   const writer = new ByteWriter(32);
   writeReply(writer, reply);
   return writer.view();
