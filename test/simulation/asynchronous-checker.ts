@@ -50,6 +50,11 @@ interface Effect {
 class ObservedKeyspace extends Keyspace {
   effects: Effect[] = [];
 
+  /** Every value has to pass `store`. */
+  override get storesInPlace(): boolean {
+    return false;
+  }
+
   override store(key: Key, value: Value, deadlineMs: number | null): boolean {
     if (!(value instanceof Collection)) this.#note(key, valueBytes(value).toString('latin1'));
     return super.store(key, value, deadlineMs);
