@@ -165,6 +165,9 @@ export function choiceAt<Choice extends string>(
   at: number,
   choices: readonly Choice[],
 ): Choice | null {
+  const first = argumentAt(command, at)[0] ?? 0;
+  // Most other words are numbers, which need no text.
+  if (first >= 0x30 && first <= 0x39) return null;
   const option = optionAt(command, at);
   return choices.find((choice) => choice === option) ?? null;
 }
@@ -188,7 +191,9 @@ export function parseFloat64(bytes: Buffer): number | null {
   // Most scores are integers, which need none of the regular expressions.
   const integer = parseInteger(bytes);
   if (typeof integer === 'number') return integer;
-  const text = bytes.length > 1024 ? '' : textOf(bytes).toLowerCase();
+  const given = bytes.length > 1024 ? '' : textOf(bytes);
+  if (/^-?[0-9]{1,20}(\.[0-9]{1,20})?$/.test(given)) return Number(given);
+  const text = given.toLowerCase();
   const infinite = /^([+-]?)inf(inity)?$/.exec(text);
   if (infinite) return infinite[1] === '-' ? -Infinity : Infinity;
   if (/^[+-]?0x[0-9a-f]+$/.test(text)) return text.startsWith('-') ? -Number(text.slice(1)) : Number(text.replace('+', ''));

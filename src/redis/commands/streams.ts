@@ -63,7 +63,7 @@ function parseTrimOptions(command: CommandArguments, isAdd: boolean, hasNewOptio
   let createsKey = true;
   let policy: Policy | null = null;
   let at = 2;
-  for (; at < command.length; at += 1) {
+  for (; at < command.length && !(isAdd && isAsterisk(argumentAt(command, at))); at += 1) {
     const option = optionAt(command, at);
     const hasMore = at + 1 < command.length;
     if ((option === 'MAXLEN' || option === 'MINID') && hasMore) {
@@ -127,10 +127,16 @@ function trimReferenced(writer: KeyspaceWriter, stream: StreamValue, { trimming,
 /** Returns the id of a new entry; null if it would not be greater than the last one. */
 type NewId = (lastId: StreamId, nowMs: number) => StreamId | null;
 
+const automaticId: NewId = (lastId, nowMs) => (BigInt(nowMs) > millisecondsOf(lastId) ? idOf(BigInt(nowMs), 0n) : nextId(lastId));
+
+function isAsterisk(bytes: Buffer): boolean {
+  return bytes.length === 1 && bytes[0] === 0x2a;
+}
+
 /** `*`, `<milliseconds>-*` or an id. */
 function parseNewId(bytes: Buffer): NewId | Reply {
+  if (isAsterisk(bytes)) return automaticId;
   const text = textOf(bytes.subarray(0, 64));
-  if (text === '*') return (lastId, nowMs) => (BigInt(nowMs) > millisecondsOf(lastId) ? idOf(BigInt(nowMs), 0n) : nextId(lastId));
   const isPartial = text.indexOf('-') === text.length - 2 && text.endsWith('-*');
   const given = parseId(isPartial ? bytes.subarray(0, -2) : bytes);
   if (!given) return INVALID_ID;
