@@ -49,6 +49,8 @@ export interface LeaderParts {
 const TICK: Operation = { type: 'tick' };
 /** How much earlier than its arrival the log time of an operation may be. */
 const TIME_AGE_MS_MAX = 10;
+/** With fewer connections, the members have time for more entries, and a short wait matters more. */
+const CROWDED_ROUND_WAITERS_MIN = 6;
 
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
@@ -378,11 +380,12 @@ export class Leader implements ReplicaComponent {
   }
 
   /**
-   * While the disk writes, commands gather in the open entry. With many clients, this saves all members much of their work. A slow disk
-   * doesn't hold them up for long, because the other members can commit without it.
+   * While the disk writes, commands gather in the open entry. With many clients, this saves all members much of their work, so they
+   * also wait for the commit of a crowded entry. A slow disk or a distant member doesn't hold them up for long.
    */
   #isGathering(): boolean {
-    if (!this.#replica.isWriting) return false;
+    const isCrowded = this.#closed.length === 1 && (this.#closed[0]?.waiters.length ?? 0) >= CROWDED_ROUND_WAITERS_MIN;
+    if (!this.#replica.isWriting && !isCrowded) return false;
     const leftMs = this.#proposedAtMs + GATHER_MS_MAX - this.#clock.monotonicMs();
     if (leftMs <= 0) return false;
     if (!this.#willWake) {
@@ -445,7 +448,7 @@ export class Leader implements ReplicaComponent {
     // The reads before an entry arrived before it was appended, so it confirms them (rule S14).
     const count = this.#closed.findIndex(({ index }) => index === entry.index) + 1;
     for (const round of this.#closed.splice(0, count)) round.end(null);
-    if (count > 0 && !this.isReady) this.#replica.wake();
+    if (count > 0 && (!this.isReady || state.drafts.isOpen)) this.#replica.wake();
   }
 
   settle(status: CoreStatus): void {

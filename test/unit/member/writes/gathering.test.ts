@@ -32,3 +32,23 @@ test("writes that arrive while the leader's disk hangs share one entry, which th
   expect(outcomes.map((outcome) => outcome()?.type)).toEqual(outcomes.map(() => 'replied'));
   for (const resume of release) resume();
 });
+
+test.each([
+  [1, 3],
+  [10, 2],
+])('after an entry with %i writes, two later ones make it %i entries before its commit', async (first, entries) => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'a leader');
+  await group.time.advance(1000);
+  const { replica } = group.servingOf(leader);
+  const { lastIndex } = replica.status;
+  const outcomes = Array.from({ length: first }, () => group.begin(leader, 'INCR', 'count'));
+  for (let later = 0; later < 2; later += 1) {
+    await group.time.advance(0.6);
+    outcomes.push(group.begin(leader, 'INCR', 'count'));
+  }
+  // Two round trips, which is less than GATHER_MS_MAX.
+  await group.time.advance(3.5);
+  expect(replica.status.lastIndex).toBe(lastIndex + entries);
+  expect(outcomes.map((outcome) => outcome()?.type)).toEqual(outcomes.map(() => 'replied'));
+});
