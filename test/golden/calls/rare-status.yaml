@@ -8,6 +8,9 @@
     status:
       members: [{ name: orders-shard-0-0, role: Follower, discardedWrites: 2 }]
       backup: { state: Archiving, gaps: [{ from: '2026-01-01T00:00:00Z', to: '2026-01-01T00:01:00Z' }] }
+      confirmations: [{ annotation: quorate.io/promote-site, value: a, shard: 0, state: Armed, since: '2026-01-01T00:00:00Z' }]
+      sentinelWarning: published
+      sharding: { shards: 2, slotsMin: 0, slotsMax: 16384, slotsLeft: 0, lost: [1] }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
   body:
@@ -15,6 +18,8 @@
       restore: null
       users: null
       rolledBack: null
+      confirmations: null
+      sentinelWarning: null
       replaceRequests: [{ request: orders-shard-0-0, memberId: 00000000000000aa }]
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
