@@ -91,6 +91,9 @@ describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
     const { last } = await prepare(`${release}/${sample}`);
     await start(...cluster.members);
     const members = cluster.members.filter(({ shard }) => shard === 0);
+    // The log of 0.2.0 holds scripts, which members run again. On a busy machine, that takes longer than a read may wait.
+    for (const member of members)
+      await eventually(`${member.name} has applied its log`, () => readRedis(member).then(Boolean, () => false));
     for (const member of members) expect(await readEverything(member)).toEqual(last);
     await expectEqualStates(cluster);
   });
