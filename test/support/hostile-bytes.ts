@@ -11,8 +11,11 @@ const RUNS_DEFAULT = 1000;
 export const FUZZ_SEED = Number(process.env['QUORATE_FUZZ_SEED'] ?? SEED_DEFAULT);
 export const FUZZ_RUNS = Number(process.env['QUORATE_FUZZ_RUNS'] ?? RUNS_DEFAULT);
 
-/** For all runs of one property together. This is many times more than they need, even on a busy machine. */
-const MILLISECONDS_MAX = 60_000 + 60 * FUZZ_RUNS;
+/**
+ * For all runs of one property together. This is many times more than they need, even on a busy machine. `make long TEST_MS_MAX=…`
+ * raises it for runs with the lowest priority, which can wait for a core for minutes.
+ */
+const MILLISECONDS_MAX = Math.max(60_000 + 60 * FUZZ_RUNS, Number(process.env['TEST_MS_MAX'] ?? 0));
 
 /** The most memory that a decoder may allocate: a multiple of its input, plus the first buffers. */
 const ALLOCATED_PER_BYTE_MAX = 8;
@@ -162,7 +165,8 @@ function within(run: () => void, reading: () => string): void {
   try {
     new vm.Script('run()').runInContext(vm.createContext({ run }), { timeout: MILLISECONDS_MAX });
   } catch (error) {
-    const isTimeout = error instanceof Object && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+    const isTimeout =
+      typeof error === 'object' && error !== null && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
     throw again(error, isTimeout ? `timed out after ${MILLISECONDS_MAX} ms, while reading ${reading()}` : String(error));
   }
 }
