@@ -81,7 +81,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
     'without this member, chunks of objects would lack copies (S26); try again when the others have copied them',
   'too-many-members': 'the configuration already has the maximum number of members',
   'snapshot-failed': 'the member failed to write a snapshot to its disk; see its log and its free disk space',
-  'standby-copying': 'this standby is copying the data of the primary site; try again when it has finished',
+  'standby-copying': 'this standby has not finished copying the data of the primary site; try again when it has',
   'transfer-failed': 'the other member did not become the leader in time',
   'feature-level-unsupported': 'a member does not support this feature level or is not connected (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',

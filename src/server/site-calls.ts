@@ -43,8 +43,8 @@ export async function answerSiteCall(
  *
  * @param told by its link, which also knows when the primary had no writes
  */
-export function completeThroughMs({ primarySite, stateHash, timeMs }: StateMachine, told: Completeness | null): number {
-  return primarySite?.isCopying ? 0 : Math.max(0, timeMs - 1, told?.stateHash === stateHash ? told.throughMs : 0);
+export function completeThroughMs({ awaitsCopy, stateHash, timeMs }: StateMachine, told: Completeness | null): number {
+  return awaitsCopy ? 0 : Math.max(0, timeMs - 1, told?.stateHash === stateHash ? told.throughMs : 0);
 }
 
 function logAfter({ tail }: RunningMember, wanted: number): SiteAnswer['log'] {

@@ -207,6 +207,12 @@ export class StateMachine {
     return this.#keyspace.isStandby;
   }
 
+  /** Whether this is a standby whose copy of the primary is incomplete, or hasn't begun. */
+  get awaitsCopy(): boolean {
+    const record = this.primarySite;
+    return record?.isCopying === true || (record?.site === null && this.dataBytes + this.scriptBytes === 0);
+  }
+
   /** Committed log time in milliseconds since the Unix epoch; 0 before the first entry. */
   get timeMs(): number {
     return this.drafts.committed.nowMs;

@@ -49,6 +49,7 @@ export interface RunChoices {
   readonly nodes?: NodeClient;
   /** Answers for the archivers. Without it, backups are not managed. */
   readonly archivers?: OperatorParts['archivers'];
+  readonly links?: OperatorParts['links'];
   /** The namespaces that the operator manages. The default is all. */
   readonly namespaces?: readonly string[] | null;
   readonly rendering?: Partial<RenderSettings>;
@@ -106,6 +107,7 @@ export class OperatorModel extends ModelFixture {
       registry = new Registry(),
       nodes = this.nodes.client(),
       archivers,
+      links,
       namespaces = null,
       rendering = {},
       around = (reconciler) => reconciler,
@@ -134,6 +136,7 @@ export class OperatorModel extends ModelFixture {
       transport,
       nodes,
       archivers,
+      links,
       registry,
       createReconciler: (parts) => around(createReconciler(parts)),
     });

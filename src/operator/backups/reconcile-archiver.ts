@@ -54,6 +54,7 @@ async function reconcileOne(world: BackupsWorld, cluster: StorageCluster, signal
   if (members === null && !isRemoved) return true;
   if (cached === null && (isRemoved || members === null || archiverDeployment(cluster, members.spec.template, null) === null))
     return true;
+  if (cached === null && awaitsRole(cluster)) return true;
 
   const converge = converging(api, cluster, key, signal);
   try {
@@ -72,4 +73,11 @@ async function reconcileOne(world: BackupsWorld, cluster: StorageCluster, signal
     events.event(eventSubject(cluster), { type: 'Warning', reason: 'ReconcileFailed', action: 'Reconcile', note });
     return false;
   }
+}
+
+/** Until its link has made it a standby, a new cluster is an empty primary, and a backup of that would hide the other site's data. */
+function awaitsRole({ spec: { sites }, status }: StorageCluster): boolean {
+  if (sites === undefined || sites.primary === sites.self) return false;
+  const { role, state } = status?.sites ?? {};
+  return role === undefined || (role === 'Primary' && state === 'Starting');
 }

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
+import type { LinkReport } from '../../../src/api/site-calls.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
 import type { Result } from '../../../src/base/result.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
@@ -18,15 +19,23 @@ let model: GitOpsModel;
 let restoring: Result<ArchiverReport, string>;
 const container = (path: string): unknown => field(model.get(ARCHIVER), `spec.template.spec.containers.0.${path}`);
 
-beforeEach(() => {
-  model = new GitOpsModel();
+function newModel(links?: { linkReport: () => Promise<Result<LinkReport, string>> }): GitOpsModel {
+  const created = new GitOpsModel();
   for (const plural of ['backups', 'scheduledbackups']) {
     const definition = load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8'));
-    model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+    created.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
   }
-  restoring = EMPTY;
   const archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
-  model.run('operator', undefined, { archivers: { report: async ({ status }) => (status?.clusterId ? archiving : restoring) } });
+  created.run('operator', undefined, {
+    archivers: { report: async ({ status }) => (status?.clusterId ? archiving : restoring) },
+    links,
+  });
+  return created;
+}
+
+beforeEach(() => {
+  restoring = EMPTY;
+  model = newModel();
 });
 
 afterEach(() => model.stop());
@@ -72,4 +81,18 @@ test('the archiver gets a template only after the members work with it, even if 
   expect(model.get(ARCHIVER).spec['template']).toEqual(template);
   await model.deploy({ backup, version: '0.1.1' });
   await model.until('the archiver follows', () => container('image') === 'registry.example/quorate:0.1.1', 2000);
+});
+
+test('a new standby gets its archiver only after it has stopped being an empty primary', async () => {
+  let report: LinkReport = { state: 'Starting', role: 'Primary' };
+  model.stop();
+  model = newModel({ linkReport: async () => succeed(report) });
+  const sites = { self: 'west', primary: 'east', peer: { address: 'orders-link.east.svc:7948' }, keySecret: 'site-key' };
+  model.sync({ replicas: 1, backup, sites });
+  await model.until('the link has answered', () => model.status.sites?.role === 'Primary');
+  await model.clock.advance(15_000);
+  expect(model.exists(ARCHIVER)).toBe(false);
+  report = { state: 'Copying', role: 'Standby' };
+  await model.until('the archiver exists', () => model.exists(ARCHIVER));
+  expect(container('args.1')).toBe('run');
 });

@@ -10,6 +10,7 @@ import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import { commandOf } from '../../../support/commands.ts';
+import { completeThroughMs } from '../../../../src/server/site-calls.ts';
 
 async function withLeader(): Promise<{ readonly group: NodeGroup; readonly leader: GroupMember }> {
   const group = await NodeGroup.create(3);
@@ -134,4 +135,18 @@ test('a standby gives no backup of an incomplete copy', async () => {
   commands.proposeOperation({ type: 'primary-site', text, payload: Buffer.alloc(0) }, () => undefined);
   await group.until('the copy has begun', () => replica.state.primarySite !== null);
   expect(await saveAt(group, leader)).toBe('standby-copying');
+});
+
+test.each([
+  ['before its first copy', [], 'standby-copying'],
+  ['only if it has no data of its own', ['SET', 'k', '1'], expect.objectContaining({ index: expect.any(Number) })],
+])('a standby gives no backup %s', async (_name, write, expected) => {
+  const { group, leader } = await withLeader();
+  const { commands, replica } = group.servingOf(leader);
+  if (write.length > 0) await group.run(leader, ...write);
+  const text = JSON.stringify({ history: 'a', epoch: 0, site: null, cluster: null });
+  commands.proposeOperation({ type: 'primary-site', text, payload: Buffer.alloc(0) }, () => undefined);
+  await group.until('it has stopped writing', () => replica.state.primarySite !== null);
+  expect(completeThroughMs(replica.state, null) > 0).toBe(write.length > 0);
+  expect(await saveAt(group, leader)).toEqual(expected);
 });
