@@ -1,4 +1,3 @@
-import { ByteWriter } from '../base/bytes.ts';
 import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
 import { copyBytes } from './record.ts';
 
@@ -30,8 +29,18 @@ export class Chunks {
     this.#end += length;
   }
 
+  addUint32(value: number): void {
+    if (this.#end + LENGTH_BYTES > this.#chunk.length) this.#finishChunk();
+    this.#end = this.#chunk.writeUInt32LE(value, this.#end);
+  }
+
+  addUint53(value: number): void {
+    this.addUint32(value >>> 0);
+    this.addUint32(Math.floor(value / 2 ** 32));
+  }
+
   addWithLength(bytes: Buffer): void {
-    this.add(new ByteWriter(LENGTH_BYTES).uint32(bytes.length).view());
+    this.addUint32(bytes.length);
     this.add(bytes);
   }
 

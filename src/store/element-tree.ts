@@ -171,9 +171,9 @@ export class ElementTree {
       for (let at = 0; at < page.count; at += 1) yield elementAt({ page, at });
   }
 
-  /** The records in order, for snapshots. */
-  places(): Generator<RecordLocation, void, undefined> {
-    return this.#tree.placesAt(0);
+  /** The pages in order, for snapshots. */
+  pages(): Generator<RecordLocation, void, undefined> {
+    return this.#tree.pagesFrom(0);
   }
 }
 

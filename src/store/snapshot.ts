@@ -89,7 +89,8 @@ function* databaseChunks(database: Database, chunks: Chunks, slots?: readonly Sl
   chunks.add(writer.uint32(tombstones.youngCount).uint32(tombstones.oldCount).uint53(keys).view());
   for (const generation of [tombstones.young(), tombstones.old()]) {
     for (const { position, revision } of generation) {
-      chunks.add(new ByteWriter(TOMBSTONE_BYTES).uint53(position).uint53(revision).view());
+      chunks.addUint53(position);
+      chunks.addUint53(revision);
       if (chunks.hasFull) yield* chunks.takeFull();
     }
   }
@@ -132,17 +133,28 @@ function addFirstRecords(page: Page | null, chunks: Chunks, slots: readonly Slot
 /** The collection's header, its number of trees, and each tree: its size and its elements. */
 function* collectionChunks({ header, trees }: Collection, chunks: Chunks): Generator<Buffer, void, undefined> {
   chunks.addWithLength(header);
-  chunks.add(new ByteWriter(LENGTH_BYTES).uint32(trees.length).view());
+  chunks.addUint32(trees.length);
   for (const tree of trees) {
-    chunks.add(new ByteWriter(LENGTH_BYTES).uint32(tree.size).view());
-    for (const place of tree.places()) {
-      chunks.add(new ByteWriter(ORDER_BYTES).uint53(place.page.sortKeyAt(place.at)).view());
-      chunks.add(place.page.bytes, place.page.startAt(place.at), place.page.lengthAt(place.at));
-      const outside = place.page.externalAt(place.at);
-      if (outside instanceof LargeValue) chunks.addWithLength(valueBytes(outside));
-      if (chunks.hasFull) yield* chunks.takeFull();
+    chunks.addUint32(tree.size);
+    for (const { page } of tree.pages()) {
+      for (let at = 0; at < page.count;) {
+        at = addElements(page, at, chunks);
+        if (chunks.hasFull) yield* chunks.takeFull();
+      }
     }
   }
+}
+
+/** Adds elements until the page ends or a chunk is full. Returns the index of the next one. */
+function addElements(page: Page, from: number, chunks: Chunks): number {
+  let at = from;
+  for (; at < page.count && !chunks.hasFull; at += 1) {
+    chunks.addUint53(page.sortKeyAt(at));
+    chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
+    const outside = page.externalAt(at);
+    if (outside instanceof LargeValue) chunks.addWithLength(valueBytes(outside));
+  }
+  return at;
 }
 
 /** A database whose tombstones and keys are being read. */

@@ -6,13 +6,18 @@ const HALF_BYTES = 8;
 export const STREAM_ID_BYTES = 2 * HALF_BYTES;
 export const UINT64_MAX = 2n ** 64n - 1n;
 
+const scratchBytes = new Uint8Array(STREAM_ID_BYTES);
+/** Its methods are several times quicker than those of a Buffer. */
+const scratch = new DataView(scratchBytes.buffer);
+
 export const FIRST_ID = idOf(0n, 0n);
 export const LAST_ID = idOf(UINT64_MAX, UINT64_MAX);
 
 export function idOf(milliseconds: bigint, sequence: bigint): StreamId {
   const id = Buffer.allocUnsafe(STREAM_ID_BYTES);
-  id.writeBigUInt64BE(milliseconds, 0);
-  id.writeBigUInt64BE(sequence, HALF_BYTES);
+  scratch.setBigUint64(0, milliseconds);
+  scratch.setBigUint64(HALF_BYTES, sequence);
+  id.set(scratchBytes);
   return id;
 }
 
@@ -22,6 +27,12 @@ export function millisecondsOf(id: StreamId): bigint {
 
 export function sequenceOf(id: StreamId): bigint {
   return id.readBigUInt64BE(HALF_BYTES);
+}
+
+/** By how much a half of an id, at 0 or 8, is greater than that of another. Sequence numbers wrap around, and large results are approximate. */
+export function differenceAt(id: StreamId, other: StreamId, at: number): number {
+  const high = at === 0 ? id.readUInt32BE(at) - other.readUInt32BE(at) : (id.readUInt32BE(at) - other.readUInt32BE(at)) | 0;
+  return high * 2 ** 32 + (id.readUInt32BE(at + 4) - other.readUInt32BE(at + 4));
 }
 
 export function isAfter(id: StreamId, other: StreamId): boolean {

@@ -112,7 +112,8 @@ export function isNegative(value: number): boolean {
 
 /** `%.Ng`. NaN has a sign, because it has one on x86-64, where most Redis servers run. */
 export function numberText(value: number, digits = 14): string {
-  if (digits === 14 && value > -1e14 && value < 1e14 && value !== 0 && Number.isInteger(value)) return String(value);
+  if (value === 0) return isNegative(value) ? '-0' : '0';
+  if (digits === 14 && value > -1e14 && value < 1e14 && Number.isInteger(value)) return String(value);
   if (Number.isNaN(value)) return '-nan';
   const size = Math.abs(value);
   const sign = isNegative(value) ? '-' : '';

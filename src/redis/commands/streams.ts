@@ -103,8 +103,8 @@ function planTrim(
   stream: StreamValue,
   { trimming, policy, limit }: TrimOptions,
   added: Placement | null,
+  { firstNodeEntries } = stream.summary,
 ): TrimmedNodes | null {
-  const { firstNodeEntries } = stream.summary;
   if (!trimming || policy) return { count: 0, firstNodeEntries };
   const { keep, isApproximate } = trimming;
   const size = stream.size + (added ? 1 : 0);
@@ -165,15 +165,16 @@ function parseXadd(command: CommandArguments, keys: readonly Key[], hasNewOption
   const action = growingWrite((writer) => {
     const { value: stream, entry, deadlineMs } = editable(writer, key, StreamValue);
     if (!entry && !createsKey) return NULL;
-    const { lastId, lastNode } = stream.summary;
+    const { summary } = stream;
+    const { lastId, lastNode } = summary;
     if (lastId.equals(LAST_ID)) return NO_IDS_LEFT;
     const id = newId(lastId, writer.nowMs);
     if (!id) return ID_TOO_LOW;
     const placement = place({ id, fields }, lastNode);
-    const trimmed = planTrim(writer, stream, options, placement);
+    const trimmed = planTrim(writer, stream, options, placement, summary);
     if (!trimmed) return ELEMENTS_EXCEEDED;
-    stream.add(placement, encoded);
-    if (options.trimming) stream.trim(trimmed);
+    stream.add(placement, encoded, summary);
+    if (trimmed.count > 0 || trimmed.firstNodeEntries !== summary.firstNodeEntries) stream.trim(trimmed);
     const count = trimmed.count + trimReferenced(writer, stream, options);
     writer.put(key, stream, deadlineMs);
     writer.notify('t', 'xadd', key);

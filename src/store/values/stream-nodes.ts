@@ -3,8 +3,8 @@
  * nodes, but mark each entry with which Redis 7 would start one (`streamAppendItem` in t_stream.c).
  */
 import { parseInteger } from '../arguments.ts';
-import { finalMix, hashOf } from '../key.ts';
-import { millisecondsOf, sequenceOf, STREAM_ID_BYTES } from '../stream-id.ts';
+import { finalMix, hashIn } from '../key.ts';
+import { differenceAt, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import type { StreamValue } from './stream.ts';
 
@@ -71,13 +71,18 @@ export interface Placement {
 }
 
 export function place({ id, fields }: { readonly id: StreamId; readonly fields: readonly Buffer[] }, node: LastNode): Placement {
-  let [length, namesHash, nameBytes, valueBytes] = [0, 0, 0, 0];
-  for (const [at, field] of fields.entries()) {
+  let length = 0;
+  let namesHash = 0;
+  let nameBytes = 0;
+  let valueBytes = 0;
+  let at = -1;
+  for (const field of fields) {
+    at += 1;
     length += field.length;
     if (at % 2 !== 0) valueBytes += elementBytes(field);
     else {
       nameBytes += elementBytes(field);
-      namesHash = finalMix(namesHash + 1) ^ hashOf(field.subarray(0, NODE_BYTES_MAX));
+      namesHash = finalMix(namesHash + 1) ^ hashIn(field, 0, Math.min(field.length, NODE_BYTES_MAX));
     }
   }
   const names = fields.length / 2;
@@ -88,8 +93,8 @@ export function place({ id, fields }: { readonly id: StreamId; readonly fields: 
   if (startsNode) lastNode.writeInt32BE(namesHash, NAMES_AT);
   let bytes = startsNode ? EMPTY_NODE_BYTES + integerBytes(names) + nameBytes : node.readUInt16BE(BYTES_AT);
   // Flags, the difference to the first id, the values, the names unless they are those of the first entry, and the number of elements.
-  bytes += 2 + integerBytes(Number(millisecondsOf(id) - millisecondsOf(lastNode)));
-  bytes += integerBytes(Number(BigInt.asIntN(64, sequenceOf(id) - sequenceOf(lastNode)))) + valueBytes;
+  bytes += 2 + integerBytes(differenceAt(id, lastNode, 0));
+  bytes += integerBytes(differenceAt(id, lastNode, STREAM_ID_BYTES / 2)) + valueBytes;
   if (lastNode.readInt32BE(NAMES_AT) === namesHash) bytes += integerBytes(names + 3);
   else bytes += integerBytes(names) + nameBytes + integerBytes(2 * names + 4);
   lastNode.writeUInt16BE(Math.min(bytes, NODE_BYTES_MAX), BYTES_AT);

@@ -1,8 +1,8 @@
 /** Streams: entries ordered by id, and consumer groups. A stream may be empty, and then still has its last id and its groups. */
 import type { StoredCollection } from '../collection.ts';
 import { SORT_KEYS } from '../page.ts';
-import { lengthBytes, readLength, writeLength } from '../record.ts';
-import { FIRST_ID, idText, isAfter, millisecondsOf, STREAM_ID_BYTES } from '../stream-id.ts';
+import { copyBytes, lengthBytes, readLength, writeLength } from '../record.ts';
+import { differenceAt, FIRST_ID, idText, isAfter, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { ConsumerGroups, KIND_ORDERS, recreateGroup } from './consumer-groups.ts';
 import { SortedRecords } from './sorted-records.ts';
@@ -78,8 +78,7 @@ export class StreamValue extends SortedRecords {
   }
 
   /** Adds an entry, whose id must be greater than the last one. */
-  add({ id, startsNode, lastNode }: Placement, fields: Buffer): void {
-    const { summary } = this;
+  add({ id, startsNode, lastNode }: Placement, fields: Buffer, summary = this.summary): void {
     this.summary = { ...summary, lastId: id, entriesAdded: countAfter(summary.entriesAdded), lastNode };
     this.set(orderOf(id), id, startsNode ? Buffer.concat([fields, NODE_MARK]) : fields);
   }
@@ -189,8 +188,7 @@ export function countAfter(count: bigint): bigint {
 
 /** Ids with timestamps centuries in the future all get the last order. */
 function orderOf(id: StreamId): number {
-  const milliseconds = millisecondsOf(id);
-  return ENTRIES + (milliseconds < KIND_ORDERS ? Number(milliseconds) : KIND_ORDERS - 1);
+  return ENTRIES + Math.min(differenceAt(id, FIRST_ID, 0), KIND_ORDERS - 1);
 }
 
 /** Fields and values in one buffer, each with its length in front. */
@@ -201,7 +199,8 @@ export function encodeFields(fields: readonly Buffer[]): Buffer {
   let at = 0;
   for (const field of fields) {
     at = writeLength(bytes, at, field.length);
-    at += field.copy(bytes, at);
+    copyBytes(field, 0, bytes, at, field.length);
+    at += field.length;
   }
   return bytes;
 }

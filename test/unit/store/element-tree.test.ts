@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ElementTree } from '../../../src/store/element-tree.ts';
 import { PAGE_BYTES } from '../../../src/store/page.ts';
 
-const pagesOf = (tree: ElementTree): number => new Set(Array.from(tree.places(), ({ page }) => page)).size;
+const pagesOf = (tree: ElementTree): number => new Set(Array.from(tree.pages(), ({ page }) => page)).size;
 
 test('keys that arrive in descending order after a full page share their pages', () => {
   const [tree, value] = [new ElementTree(), Buffer.alloc(100)];
@@ -15,7 +15,7 @@ test('keys that arrive in descending order after a full page share their pages',
 
 test('S17: whatever is deleted, the pages of a tree take little more than its elements count for', () => {
   const bytesOfPages = (tree: ElementTree): number =>
-    [...new Set(Array.from(tree.places(), ({ page }) => page.bytes))].reduce((sum, { length }) => sum + length, 0);
+    [...new Set(Array.from(tree.pages(), ({ page }) => page.bytes))].reduce((sum, { length }) => sum + length, 0);
   const tree = new ElementTree();
   for (let order = 0; order < 4000; order += 1) tree.set(order, Buffer.alloc(0), Buffer.alloc(117));
   // A page has 128 elements. Every second page loses almost all of them while its neighbours are full, and then those lose half.
