@@ -22,6 +22,8 @@ RUN rm -rf /usr/local/lib/node_modules /opt /usr/local/bin/npm /usr/local/bin/np
 ENV NODE_ENV=production
 # Kubernetes needs a moment to notice that a pod is stopping. Without this delay, clients that connect meanwhile would be refused.
 ENV QUORATE_STOP_DELAY_MS=2000
+# MALLOC_TUNABLES in src/api/sizing.ts.
+ENV GLIBC_TUNABLES=glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=8388608
 ENV QUORATE_SERVE_BIND=0.0.0.0
 ENV QUORATE_SERVE_DIR=/data
 RUN install -d -o 1000 -g 1000 /data

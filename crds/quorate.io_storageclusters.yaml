@@ -1439,8 +1439,9 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory
-                        fail with OOM, unless spec.eviction makes room; deletes still work. The default, which is also the
-                        maximum, is 40% of the memory limit.
+                        fail with OOM, unless spec.eviction makes room; deletes still work. It can be set to at most 40% of the
+                        memory limit. By default, members of version 0.4.0 or later use more of a limit above 512Mi, if the volume
+                        has room.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:

@@ -18,6 +18,7 @@ done
 
 # A member assumes 512 MiB of memory (`memoryLimitBytes`). Node.js and the C library need these settings to stay within it.
 memory=(NODE_OPTIONS='--max-old-space-size=358 --max-semi-space-size=8 --v8-pool-size=1' MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=4194304 MALLOC_TRIM_THRESHOLD_=33554432)
+memory+=(GLIBC_TUNABLES=glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=8388608)
 
 pids=()
 # Stops all members. The leader transfers leadership first. The folder is kept.

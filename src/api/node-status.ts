@@ -176,6 +176,21 @@ const nodeStatus = z.object({
   dataBytesMax: count,
   /** The part of `dataBytes` that may be evicted. Missing unless eviction is in force. */
   evictableBytes: count.optional(),
+  /** The memory budget (S17), in bytes: its two shares, what each part holds, and what may still be taken. Since release 0.4.0. */
+  memory: z
+    .object({
+      dataBytesMax: count,
+      poolBytes: count,
+      data: count,
+      log: count,
+      requests: count,
+      replies: count,
+      connections: count,
+      copies: count,
+      reserved: count,
+      free: count,
+    })
+    .optional(),
   diskFreeBytes: count.nullable(),
   diskTotalBytes: count.nullable(),
   /** What is full; while it is, writes that need more space are rejected (S17). */

@@ -8,8 +8,48 @@ import { quantityToInteger } from './quantity.ts';
 
 const MIB = 1024 * 1024;
 
-/** Share of the memory limit for keys and values; the rest is for copies, buffers and the log in memory. */
+/** The share of the memory limit that keys and values always get, and the most before release 0.4.0. Every volume has room for it. */
 export const DATA_MEMORY_FRACTION = 0.4;
+
+/** The most for keys and values is a share of the memory limit, less a fixed part: 40% of 512Mi, 56% of 1Gi, 64% of 2Gi, and 70% from 8Gi on. */
+export const DATA_SHARE = { most: 0.7, slope: 0.72, fixedBytes: 164 * MIB } as const;
+
+export function mostDataBytesOf(memoryBytes: number): number {
+  const bytes = Math.min(DATA_SHARE.most * memoryBytes, DATA_SHARE.slope * memoryBytes - DATA_SHARE.fixedBytes);
+  return Math.floor(Math.max(DATA_MEMORY_FRACTION * memoryBytes, bytes));
+}
+
+/** The least memory for that much data. */
+export function memoryBytesFor(dataBytes: number): number {
+  const bytes = Math.max(dataBytes / DATA_SHARE.most, (dataBytes + DATA_SHARE.fixedBytes) / DATA_SHARE.slope);
+  return Math.min(dataBytes / DATA_MEMORY_FRACTION, bytes);
+}
+
+/** Node.js, the program with its compiled code and working objects, and the stacks of its threads. */
+const PROGRAM_BYTES = 125 * MIB;
+/** Freed memory that the C library keeps between buffers that are in use. */
+const GAPS_SHARE = 1 / 16;
+/** Enough for a command of 32 MiB. */
+const POOL_BYTES_MIN = 100 * MIB;
+
+/** The garbage that a process may have when its memory is full. */
+const GARBAGE_SHARE = 1 / 20;
+
+/** How a member divides its memory (base/memory/budget.ts). A limit below the minimum only scales the limits that derive from it. */
+export function sharesOf(
+  memoryBytes: number,
+  dataBytesMax = mostDataBytesOf(memoryBytes),
+): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes' | 'garbageBytes', number>> {
+  const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_MIN));
+  const garbageBytes = GARBAGE_SHARE * limitBytes;
+  const runtimeBytes = PROGRAM_BYTES + 3 * semiSpaceMibOf(limitBytes) * MIB + garbageBytes + GAPS_SHARE * limitBytes;
+  return {
+    limitBytes,
+    dataBytesMax,
+    garbageBytes,
+    poolBytes: Math.floor(Math.max(POOL_BYTES_MIN, limitBytes - runtimeBytes - dataBytesMax)),
+  };
+}
 
 /**
  * The volume contains the last snapshot, the log since then (a new snapshot is taken when it is as large as the data), and a
@@ -22,7 +62,7 @@ export const VOLUME_BYTES_PER_DATA_BYTE = 3;
  */
 export const VOLUME_BYTES_FIXED = 256 * MIB;
 
-/** With less, a member full of data would exceed its limit, because the runtime and its buffers need about 250 MiB. */
+/** With less, the runtime and the pool would leave little for data. */
 export const MEMORY_LIMIT_MIN = '512Mi';
 export const STORAGE_SIZE_MIN = '1Gi';
 
@@ -31,13 +71,20 @@ interface SizedSpec {
   readonly podTemplate: { readonly spec: { readonly resources: { readonly limits: { readonly memory: string } } } };
 }
 
-/** Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the memory limit. */
-export function dataBytesMaxOf(spec: SizedSpec): number {
+/**
+ * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the memory limit.
+ *
+ * @param reported the limits of running members. Their default also depends on their release and their volume
+ */
+export function dataBytesMaxOf(spec: SizedSpec, reported: readonly number[] = []): number {
   const chosen = spec.limits.dataBytesMax;
-  return chosen === undefined ? dataBytesMaxOfMemory(spec.podTemplate.spec.resources.limits.memory) : bytesOf(chosen);
+  if (chosen !== undefined) return bytesOf(chosen);
+  const { memory } = spec.podTemplate.spec.resources.limits;
+  const least = reported.length === 0 ? 0 : Math.min(mostDataBytesOf(bytesOf(memory)), ...reported);
+  return Math.max(dataBytesMaxOfMemory(memory), least);
 }
 
-/** The default for a memory limit such as `512Mi`. */
+/** The least default for a memory limit such as `512Mi`. */
 export function dataBytesMaxOfMemory(memoryLimit: string): number {
   return Math.floor(bytesOf(memoryLimit) * DATA_MEMORY_FRACTION);
 }
@@ -45,6 +92,11 @@ export function dataBytesMaxOfMemory(memoryLimit: string): number {
 /** The minimum size of a volume, in bytes, for this much data. */
 export function volumeBytesMin(dataBytesMax: number): number {
   return dataBytesMax * VOLUME_BYTES_PER_DATA_BYTE + VOLUME_BYTES_FIXED;
+}
+
+/** The most data that a volume has room for. */
+export function dataBytesOfVolume(volumeBytes: number): number {
+  return Math.floor((volumeBytes - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE);
 }
 
 /** The free space of a volume that objects may use. They leave enough for the log and the snapshots. */
@@ -65,6 +117,10 @@ const HEAP_MEMORY_FRACTION = 0.7;
 const SEMI_SPACE_SHARE_OF_MEMORY = 1 / 64;
 const SEMI_SPACE_MIB_MAX = 64;
 
+function semiSpaceMibOf(memoryBytes: number): number {
+  return Math.min(SEMI_SPACE_MIB_MAX, Math.ceil((memoryBytes / MIB) * SEMI_SPACE_SHARE_OF_MEMORY));
+}
+
 /**
  * Environment variables for a member with this memory limit (S17). Node.js would limit old objects to about half of it, which is
  * less than the data may need. The C library would keep large buffers that were freed, or map each one again. By default, the garbage
@@ -73,7 +129,7 @@ const SEMI_SPACE_MIB_MAX = 64;
 export function environmentOfMemory(memoryLimit: string): Readonly<Record<string, string>> {
   const memoryMib = bytesOf(memoryLimit) / MIB;
   const heapMib = Math.floor(memoryMib * HEAP_MEMORY_FRACTION);
-  const semiSpaceMib = Math.min(SEMI_SPACE_MIB_MAX, Math.ceil(memoryMib * SEMI_SPACE_SHARE_OF_MEMORY));
+  const semiSpaceMib = semiSpaceMibOf(memoryMib * MIB);
   return {
     NODE_OPTIONS: `--max-old-space-size=${heapMib} --max-semi-space-size=${semiSpaceMib} --v8-pool-size=1`,
     MALLOC_ARENA_MAX: '1',
@@ -81,3 +137,11 @@ export function environmentOfMemory(memoryLimit: string): Readonly<Record<string
     MALLOC_TRIM_THRESHOLD_: String(32 * MIB),
   };
 }
+
+/**
+ * Makes the C library return long buffers to the kernel as soon as they are freed, so that they leave no gaps between the blocks of data.
+ * It overrides two settings above. The image sets it, because a new variable in the pods would restart the members of older releases.
+ */
+export const MALLOC_TUNABLES = {
+  GLIBC_TUNABLES: 'glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=8388608',
+} as const;

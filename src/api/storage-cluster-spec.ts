@@ -308,7 +308,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory fail with OOM, unless spec.eviction makes room; deletes still work. The default, which is also the maximum, is 40% of the memory limit.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory fail with OOM, unless spec.eviction makes room; deletes still work. It can be set to at most 40% of the memory limit. By default, members of version 0.4.0 or later use more of a limit above 512Mi, if the volume has room.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

@@ -280,6 +280,11 @@ export class ByteReader {
     return uint32At(this.#buffer, this.#take(4));
   }
 
+  /** A view of the bytes that aren't read yet. */
+  rest(): Buffer {
+    return this.#buffer.subarray(this.offset);
+  }
+
   uint53(): number {
     const at = this.#take(8);
     const high = uint32At(this.#buffer, at + 4);

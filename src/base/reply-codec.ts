@@ -3,10 +3,10 @@
  * protocol version its client uses. One byte for the type is followed by the content. Unknown types are rejected.
  */
 import { assertNever } from './assert.ts';
-import { MalformedBytesError } from './bytes.ts';
-import type { ByteReader, ByteWriter } from './bytes.ts';
-import { itemsOf, NULL, NULL_ARRAY, OK } from './reply.ts';
-import type { Reply } from './reply.ts';
+import { ByteReader, MalformedBytesError } from './bytes.ts';
+import type { ByteWriter } from './bytes.ts';
+import { bytesIn, itemsOf, NULL, NULL_ARRAY, OK } from './reply.ts';
+import type { LazyReply, Reply } from './reply.ts';
 
 /** Maximum nesting depth. Scripts can return 100 levels (src/lua/replies.ts), and EXEC adds one. */
 export const REPLY_DEPTH_MAX = 110;
@@ -33,6 +33,12 @@ const typeCodes = {
   decimal: 19,
   'by-protocol': 20,
 } as const;
+
+const LAZY_SHAPES = new Map<number, LazyReply['shape']>(
+  (['array', 'set', 'map', 'pairs'] as const).map((shape) => [typeCodes[shape], shape]),
+);
+const LIST_CODES = new Set<number>([...LAZY_SHAPES.keys(), typeCodes.push, typeCodes.keyed]);
+const EAGER_ITEMS_MAX = 4096;
 
 export function writeReply(writer: ByteWriter, reply: Reply): void {
   switch (reply.type) {
@@ -76,7 +82,10 @@ export function writeReply(writer: ByteWriter, reply: Reply): void {
       return;
     case 'lazy':
       writer.uint8(typeCodes[reply.shape]).uint32(reply.length);
-      for (const item of itemsOf(reply)) writeReply(writer, item);
+      for (const item of itemsOf(reply)) {
+        if (reply.shape === 'bulk') writer.raw(bytesIn(item));
+        else writeReply(writer, item);
+      }
       return;
     case 'decimal':
       writer.uint8(typeCodes.decimal).float64(reply.value);
@@ -97,7 +106,7 @@ export function writeReply(writer: ByteWriter, reply: Reply): void {
 }
 
 /**
- * Bulk strings are views of the reader's buffer.
+ * Bulk strings are views of the reader's buffer. Long lists inside of another reply, as in a transaction, become lazy.
  * @throws MalformedBytesError
  */
 export function readReply(reader: ByteReader): Reply {
@@ -107,6 +116,9 @@ export function readReply(reader: ByteReader): Reply {
 function readNested(reader: ByteReader, depth: number): Reply {
   if (depth > REPLY_DEPTH_MAX) throw new MalformedBytesError(`a reply is nested deeper than ${REPLY_DEPTH_MAX}`);
   const code = reader.uint8();
+  const shape = depth > 0 ? LAZY_SHAPES.get(code) : undefined;
+  const count = LIST_CODES.has(code) ? readCount(reader) : 0;
+  if (shape && count > EAGER_ITEMS_MAX) return readLazily(reader, shape, count, depth);
   switch (code) {
     case typeCodes.ok:
       return OK;
@@ -125,17 +137,17 @@ function readNested(reader: ByteReader, depth: number): Reply {
     case typeCodes['null-array']:
       return NULL_ARRAY;
     case typeCodes.array:
-      return { type: 'array', items: readItems(reader, depth) };
+      return { type: 'array', items: readItems(reader, count, depth) };
     case typeCodes.push:
-      return { type: 'push', items: readItems(reader, depth) };
+      return { type: 'push', items: readItems(reader, count, depth) };
     case typeCodes.set:
-      return { type: 'set', items: readItems(reader, depth) };
+      return { type: 'set', items: readItems(reader, count, depth) };
     case typeCodes.map:
-      return { type: 'map', entries: readEntries(reader, depth) };
+      return { type: 'map', entries: readEntries(reader, count, depth) };
     case typeCodes.pairs:
-      return { type: 'pairs', entries: readEntries(reader, depth) };
+      return { type: 'pairs', entries: readEntries(reader, count, depth) };
     case typeCodes.keyed:
-      return { type: 'keyed', entries: readEntries(reader, depth) };
+      return { type: 'keyed', entries: readEntries(reader, count, depth) };
     case typeCodes['by-protocol']:
       return { type: 'by-protocol', resp2: readNested(reader, depth + 1), resp3: readNested(reader, depth + 1) };
     case typeCodes.decimal:
@@ -153,6 +165,19 @@ function readNested(reader: ByteReader, depth: number): Reply {
   }
 }
 
+/** An object for each element would take ten times the memory of their bytes. */
+function readLazily(reader: ByteReader, shape: LazyReply['shape'], length: number, depth: number): LazyReply {
+  const count = shape === 'map' || shape === 'pairs' ? 2 * length : length;
+  const rest = reader.rest();
+  for (let left = count; left > 0; left -= 1) readNested(reader, depth + 1);
+  const bytes = rest.subarray(0, rest.length - reader.remaining);
+  function* iterate(): Generator<Reply, void, undefined> {
+    const again = new ByteReader(bytes);
+    for (let left = count; left > 0; left -= 1) yield readNested(again, depth + 1);
+  }
+  return { type: 'lazy', shape, length, encodedBytes: bytes.length, iterate };
+}
+
 /** Rejects counts that the remaining bytes can't hold. */
 function readCount(reader: ByteReader): number {
   const count = reader.uint32();
@@ -160,15 +185,15 @@ function readCount(reader: ByteReader): number {
   return count;
 }
 
-function readItems(reader: ByteReader, depth: number): Reply[] {
+function readItems(reader: ByteReader, count: number, depth: number): Reply[] {
   const items: Reply[] = [];
-  for (let left = readCount(reader); left > 0; left -= 1) items.push(readNested(reader, depth + 1));
+  for (let left = count; left > 0; left -= 1) items.push(readNested(reader, depth + 1));
   return items;
 }
 
-function readEntries(reader: ByteReader, depth: number): (readonly [Reply, Reply])[] {
+function readEntries(reader: ByteReader, count: number, depth: number): (readonly [Reply, Reply])[] {
   const entries: (readonly [Reply, Reply])[] = [];
-  for (let left = readCount(reader); left > 0; left -= 1) {
+  for (let left = count; left > 0; left -= 1) {
     const key = readNested(reader, depth + 1);
     entries.push([key, readNested(reader, depth + 1)]);
   }

@@ -40,9 +40,12 @@ export type Reply =
 /** A long reply whose elements are created only while it is sent. */
 export interface LazyReply {
   readonly type: 'lazy';
-  readonly shape: 'array' | 'set' | 'map' | 'pairs';
-  /** The number of items, or of pairs for `map` and `pairs`. */
+  /** The items of a `bulk` are its pieces. */
+  readonly shape: 'array' | 'set' | 'map' | 'pairs' | 'bulk';
+  /** The number of items; of pairs for `map` and `pairs`; of bytes for `bulk`. */
   readonly length: number;
+  /** About its size once it is encoded, if that is known. */
+  readonly encodedBytes?: number;
   /** Each call starts again. A pair is two items in a row. Items must not change later, and the iteration may end early or never begin. */
   readonly iterate: () => Iterator<Reply>;
 }
@@ -55,17 +58,23 @@ export function isPaired({ shape }: LazyReply): boolean {
 export function* itemsOf(reply: LazyReply): Generator<Reply, void, undefined> {
   let left = isPaired(reply) ? 2 * reply.length : reply.length;
   for (const item of { [Symbol.iterator]: reply.iterate }) {
-    left -= 1;
+    left -= reply.shape === 'bulk' ? bytesIn(item).length : 1;
     assert(left >= 0, 'a lazy reply has no more items than it announced');
     yield item;
   }
   assert(left === 0, 'a lazy reply has all items that it announced');
 }
 
+export function bytesIn(piece: Reply): Uint8Array {
+  assert(piece.type === 'bulk', 'a lazy string consists of strings');
+  return piece.bytes;
+}
+
 /** Creates all elements of a lazy reply. Those that are lazy themselves stay so, as do the elements of other replies. */
 export function materialize(reply: Reply): Exclude<Reply, LazyReply> {
   if (reply.type !== 'lazy') return reply;
   const items = [...itemsOf(reply)];
+  if (reply.shape === 'bulk') return { type: 'bulk', bytes: Buffer.concat(items.map(bytesIn)) };
   if (reply.shape === 'array' || reply.shape === 'set') return { type: reply.shape, items };
   const entries = Array.from({ length: reply.length }, (_, at) => [items[2 * at] ?? NULL, items[2 * at + 1] ?? NULL] as const);
   return { type: reply.shape, entries };

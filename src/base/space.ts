@@ -37,8 +37,6 @@ export interface TableView {
 export interface Table extends TableView {
   /** Copies the key and the value. */
   set(key: Buffer, value: Buffer): void;
-  /** Like `set`, for a value that `get` returned from any table. Both rows share the memory of a long value. */
-  share(key: Buffer, value: Buffer): void;
   /** True if the key existed. */
   delete(key: Buffer): boolean;
 }
@@ -57,6 +55,8 @@ export interface SpaceWriter extends SpaceView {
   readonly timeMs: number;
   /** Whether the data may grow by this much (rule S17). */
   hasRoom(bytes: number): boolean;
+  /** How many bytes of stored rows one operation may write again. Every member needs memory for them (rule S17). */
+  readonly copiedBytesMax: number;
   /** Whether the directory lists this shard, and it isn't being removed. */
   isShardOpen(shard: number): boolean;
   /** False if nobody reads the reply, as on most followers at feature level 1. It may save work, but must never affect the tables. */

@@ -297,6 +297,8 @@ export interface CoreStatus {
   /** Empty unless this member leads. */
   readonly progress: readonly Progress[];
   readonly uncommittedBytes: number;
+  /** The memory of the entries that the log holds. */
+  readonly logMemoryBytes: number;
   /**
    * Null unless clients write faster than a member can catch up. The host applies the limit, because it knows which writes are
    * waiting.

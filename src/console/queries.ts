@@ -79,6 +79,7 @@ async function members(access: Access, stored: StoredStorageCluster): Promise<Vi
   return (await membersOf(access, stored, access.clock.wallMs())).map(({ row, status }) => ({
     ...row,
     dataBytesMax: status?.dataBytesMax ?? null,
+    memory: status?.memory ?? null,
     history: status?.writeGaps ? { sinceMs: Date.parse(status.startedAt), gaps: status.writeGaps } : null,
   }));
 }

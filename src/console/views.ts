@@ -6,6 +6,7 @@ import type { Result } from '../base/result.ts';
 import type { ClusterView } from '../inspect/view/cluster-view.ts';
 import type { ExplainView } from '../inspect/view/explain-text.ts';
 import type { MemberRow } from '../inspect/view/members-table.ts';
+import type { NodeStatus } from '../api/node-status.ts';
 
 /** `local`: the page signs in with the key in its link. `shared`: with a Kubernetes token. */
 export type ConsoleMode = 'local' | 'shared';
@@ -46,6 +47,8 @@ export interface SlowRow {
 
 export interface LiveMember extends MemberRow {
   readonly dataBytesMax: number | null;
+  /** What uses the memory besides the data. Null if the member did not report that. */
+  readonly memory: NonNullable<NodeStatus['memory']> | null;
   /** Null if the member did not report its gaps. */
   readonly history: { readonly sinceMs: number; readonly gaps: readonly WriteGap[] } | null;
 }

@@ -38,6 +38,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     dataBytesMax: serving?.commands.dataBytesMax ?? config.limits.dataBytesMax,
     ...(serving?.replica.state.eviction.isEnabled && { evictableBytes: serving.replica.state.evictableBytes }),
     ...(serving?.replica.state.isStandby && { isStandby: true }),
+    memory: node.memory.report(),
     diskFreeBytes: serving?.diskWatch.freeBytes ?? null,
     diskTotalBytes: serving?.diskWatch.totalBytes ?? null,
     full: serving?.commands.fullness ?? 'no',

@@ -14,6 +14,7 @@ import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
+import type { MemoryKeeper } from './memory-keeper.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -27,6 +28,7 @@ export interface FrameTargets {
   readonly receiver: SnapshotReceiver;
   readonly sender: SnapshotSender;
   readonly watchdog: Watchdog;
+  readonly memory: MemoryKeeper;
 }
 
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
@@ -64,6 +66,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'busy':
       targets.watchdog.onBusy(from.id, frame.forMs);
+      return;
+    case 'memory':
+      targets.memory.onReport(from.id, frame);
       return;
     case 'state-hash':
       targets.hashes.onReport(from, frame);

@@ -19,10 +19,10 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     dataBytesMax: Math.floor(memoryBytes * DATA_MEMORY_FRACTION),
     segmentBytes: 16 * MIB,
     snapshotLogBytes: 32 * MIB,
-    logMemoryBytesMax: Math.floor(memoryBytes / 8),
+    logMemoryBytesMax: Math.floor(memoryBytes / 16),
     writeBytesPerSecondMin: Math.max(MIB / 4, Math.floor(memoryBytes / 5000)),
     trailingEntries: 5000,
-    trailingBytesMax: Math.min(16 * MIB, Math.floor(memoryBytes / 16)),
+    trailingBytesMax: Math.min(16 * MIB, Math.floor(memoryBytes / 32)),
     snapshotBytesPerSecond: 64 * MIB,
     scriptMsMax: 30_000,
     scrubBytesPerSecond: MIB,
@@ -42,6 +42,8 @@ export const CHANNEL_TIMEOUT_MS = 1000;
  */
 export const STALLED_CLIENT_BYTES = 256 * 1024;
 export const STALLED_CLIENT_MS = 30_000;
+/** While other commands wait for memory, it has to transfer a share of that in a shorter time. */
+export const CROWDED_STALLED_CLIENT_MS = 2000;
 /** How long writes wait for an earlier one to reach the leader's disk, so that they share an entry. */
 export const GATHER_MS_MAX = 5;
 /** How long a former leader waits to learn whether its entries were committed before it reports an unknown outcome. */

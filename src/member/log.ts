@@ -45,6 +45,7 @@ export type LogEvent =
   | 'snapshot-failed'
   | 'snapshot-not-received'
   | 'snapshot-received'
+  | 'snapshot-reloading'
   | 'snapshot-taken'
   | 'state-differs'
   | 'stopped'

@@ -10,10 +10,13 @@ import { errorMessage } from '../base/error-message.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { defaultLimits } from './limits.ts';
+import { dataBytesOfVolume, mostDataBytesOf } from '../api/sizing.ts';
 
 export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & {
   readonly memoryLimitBytes?: number | null;
   readonly limits: NodeLimits;
+  /** Whether `limits.dataBytesMax` was not set, and may still rise (`withVolume`). */
+  readonly hasDefaultDataLimit?: boolean;
 };
 
 const FILE = 'docs/reference/configuration.md shows a complete file';
@@ -64,7 +67,25 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
 
 function configOf({ memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
-  return { ...settings, memoryLimitBytes, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+  const hasDefaultDataLimit = limits.dataBytesMax === undefined;
+  return { ...settings, memoryLimitBytes, hasDefaultDataLimit, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+}
+
+/**
+ * Raises the default limit for data to what both the memory and the volume have room for. Not on a member that stores objects: they would
+ * lose three times as much of the volume.
+ */
+export function withVolume(config: NodeConfig, volumeBytes: number): NodeConfig {
+  const { memoryLimitBytes, hasDefaultDataLimit, s3Port, chunkPort, limits } = config;
+  if (!memoryLimitBytes || !hasDefaultDataLimit || (s3Port ?? chunkPort) !== undefined) return config;
+  const dataBytesMax = Math.max(limits.dataBytesMax, Math.min(mostDataBytesOf(memoryLimitBytes), dataBytesOfVolume(volumeBytes)));
+  return {
+    ...config,
+    limits: { ...limits, dataBytesMax },
+    get peers() {
+      return config.peers;
+    },
+  };
 }
 
 /** Where clients of Redis Cluster reach a member; null if that isn't known. */

@@ -14,21 +14,11 @@ export type { PeerAddress, PeerHandler, PeerNetwork };
 /** Finds the address of a member: cluster DNS, a table, or a simulated world (docs/how-it-works/architecture.md, decision 6). */
 export type ResolvePeer = (name: string) => { readonly host: string; readonly port: number } | null;
 
-export interface ResidentMemory {
-  /** What the process may use. */
-  readonly limitBytes: number;
-  residentBytes(): number;
-  /** Frees the garbage now. */
-  collect?(): void;
-}
-
 /** `random` generates ids and timeouts; production seeds it from the operating system. */
 export interface NodePorts {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
-  /** Missing if the process has no limit. */
-  readonly memory?: ResidentMemory | undefined;
   /** The number of the cluster's newest generation, if something outside the members knows it (rule S5). */
   readonly announcedGeneration?: ((clusterId: ClusterId) => number) | undefined;
   /** Opens the network for this member. @throws if it cannot be opened */

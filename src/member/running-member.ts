@@ -60,6 +60,8 @@ import type { Catalog } from '../store/catalog.ts';
 import { EvictionSettings } from '../store/eviction/settings.ts';
 import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
 import type { FrameTargets } from './frame-routes.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
+import { MemoryKeeper } from './memory-keeper.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -74,6 +76,8 @@ export interface RunningMemberEvents extends ProtocolEvents {
   healed(): void;
   /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
   rolledBack(): void;
+  /** A snapshot has arrived whose state doesn't fit beside the current one. The member must be opened again. */
+  mustReload(): void;
 }
 
 export interface RunningMemberParts {
@@ -84,6 +88,7 @@ export interface RunningMemberParts {
   readonly folder: string;
   readonly ports: NodePorts;
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   readonly freeze: Freeze;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
@@ -123,6 +128,7 @@ export class RunningMember implements PeerHandler {
   readonly tail: LogTail;
   readonly diskWatch: DiskWatch;
   readonly scrubber: Scrubber;
+  readonly memory: MemoryKeeper;
   /** Number of rejected peer connections since the start. */
   peerRefusals = 0;
   readonly #parts: RunningMemberParts;
@@ -167,7 +173,7 @@ export class RunningMember implements PeerHandler {
 
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
-    this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax);
+    this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax, parts.memory);
     this.#adopt(opened.state);
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
@@ -214,11 +220,19 @@ export class RunningMember implements PeerHandler {
         this.replica.network.send(to, 'control', receipt);
       },
       received: (snapshot) => this.#onSnapshot(snapshot),
+      hasRoomFor: (fileBytes) => STATE_BYTES_PER_FILE_BYTE * fileBytes <= parts.memory.capacityBytes - parts.memory.poolBytes / 2,
+      stored: (from, transfer) => {
+        this.replica.network.send(from, 'control', { type: 'snapshot-receipt', transfer, receivedBytes: 0, state: 'installed' });
+        this.replica.network.flush();
+        parts.events.mustReload();
+      },
       failed: (from, reason) =>
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
-    this.#taker = new SnapshotTaker({ replica: this.replica, files: opened.files, log: opened.log, limits, report: parts.log });
-    this.leader.isTakingSnapshot = () => this.#taker.isRunning;
+    const { memory } = parts;
+    this.#taker = new SnapshotTaker({ replica, files: opened.files, log: opened.log, limits, memory, report: parts.log });
+    const isLimited = Boolean(parts.config.memoryLimitBytes);
+    this.memory = new MemoryKeeper({ replica, budget: memory, clock, taker: this.#taker, isLimited });
     this.saver = new SnapshotSaver({
       replica: this.replica,
       admin: this.admin,
@@ -238,7 +252,7 @@ export class RunningMember implements PeerHandler {
       replace: () => this.#taker.takeNew(),
     });
     this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
-    this.replica.register(this.#taker, this.tail);
+    this.replica.register(this.#taker, this.tail, this.memory);
     this.protocolSwitch = new ProtocolSwitch({
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },
       sendSnapshot: (wanted) => void this.#sender.send(wanted),
@@ -253,7 +267,7 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-    this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...internal };
+    this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, memory: this.memory, ...internal };
     this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,
@@ -428,6 +442,7 @@ export class RunningMember implements PeerHandler {
     await this.#taker.stop();
     await this.replica.network.close();
     await this.#log.close();
+    this.memory.stop();
   }
 
   #scheduleTick(): void {
@@ -444,7 +459,9 @@ export class RunningMember implements PeerHandler {
     if (this.replica.status.leader) this.#leaderSeenAtMs = nowMs;
     this.watchdog.beforeTick(nowMs);
     this.replica.onTick();
-    this.leader.expire(nowMs);
+    this.#taker.checkMemory();
+    this.memory.onTick(nowMs);
+    this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.#failedWaiters.expire();
@@ -535,3 +552,6 @@ export class RunningMember implements PeerHandler {
 }
 
 const TICKS_PER_SECOND = 1000 / TICK_MS;
+
+/** Short records take about this much more in pages than in a snapshot. */
+const STATE_BYTES_PER_FILE_BYTE = 1.5;

@@ -34,6 +34,8 @@ import type { Divergence } from './integrity/state-hashes.ts';
 import type { RunningMember, RunningMemberEvents } from './running-member.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { Catalog } from '../store/catalog.ts';
+import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
+import { MemoryBudget } from '../base/memory/budget.ts';
 
 const FENCING_REASONS = ['OutdatedVolume', 'HigherGeneration', 'LogCorrupt', 'StateDiverged'] as const;
 
@@ -65,6 +67,7 @@ export class StorageNode {
   readonly startedAtMs: number;
   /** Kept while `#serving` is replaced: calls wait while the member reopens its data. */
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   readonly writeGaps: WriteGaps;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
@@ -91,9 +94,11 @@ export class StorageNode {
     this.#fatal = parts.fatal;
     this.#dataFolder = parts.dataFolder;
     const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
-    this.subscriptions = new Subscriptions(dataBytesMax);
+    const memoryBytes = parts.config.memoryLimitBytes ?? memoryBytesFor(dataBytesMax);
+    this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
+    this.subscriptions = new Subscriptions(dataBytesMax, this.memory);
     this.writeGaps = new WriteGaps(this.ports.clock);
-    this.admission = new Admission(requestsMax, requestBytesMax);
+    this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
   }
 
@@ -307,7 +312,7 @@ export class StorageNode {
     const { identity } = this.#dataFolder;
     const { config, ports, admission, subscriptions, spaceListeners, freeze } = this;
     const target = new NodeService(this, 0);
-    const clients = { admission, subscriptions, spaceListeners, freeze, target };
+    const clients = { admission, memory: this.memory, subscriptions, spaceListeners, freeze, target };
     const parts = {
       config,
       catalog: this.catalog,
@@ -373,6 +378,7 @@ export class StorageNode {
       healed: () => this.#begin(async () => this.#onHealed()),
       protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
       rolledBack: () => this.#begin(async () => this.#reopen()),
+      mustReload: () => this.#begin(async () => this.#reload()),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
     };
   }
@@ -414,6 +420,20 @@ export class StorageNode {
     await this.#open();
     // The log on disk now ends where the histories diverge.
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
+  }
+
+  /** Starts from the snapshot that has just arrived, as after a restart. */
+  async #reload(): Promise<void> {
+    if (this.#stopping || !this.#serving) return;
+    this.#log.info(
+      { event: 'snapshot-reloading' },
+      'the memory has no room for a second copy of the data; opening the data again',
+    );
+    const { appliedIndex } = this.#serving.replica;
+    await this.#close();
+    await this.#open();
+    // The log may have overtaken the snapshot during its transfer.
+    this.subscriptions.publishedThrough = appliedIndex;
   }
 
   async #onHealed(): Promise<void> {

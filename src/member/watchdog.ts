@@ -13,12 +13,19 @@ import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS } from './limits.ts';
 import type { Replica } from './replica.ts';
+import { willAllocate } from '../base/memory/allocations.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
 
 /** A simulated clock stands still while a script runs, so the script's questions count too. */
 const QUICK_QUESTIONS_MAX = 20_000;
 const SLICE_QUESTIONS_MAX = 2000;
 
+/** About what a script can allocate between two questions. */
+const BYTES_PER_QUESTION = 256 * 1024;
+
 const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
+
+const NO_MEMORY = errorReply('ERR the script was stopped, because this member is short of memory; nothing was changed');
 
 const STOPPING = errorReply('LOADING this member is stopping; nothing was changed; it is safe to retry');
 
@@ -27,6 +34,7 @@ export class Watchdog implements Supervisor {
   readonly #replica: Replica;
   readonly #clock: Clock;
   readonly #scriptMsMax: number;
+  readonly #memory: MemoryBudget;
   /** Until when each of them is busy. */
   readonly #busyPeers = new Map<MemberId, number>();
   /** Since when the event loop has been waiting; null if it isn't known to wait. */
@@ -41,7 +49,8 @@ export class Watchdog implements Supervisor {
   #askedMs = 0;
   #questions = 0;
 
-  constructor(replica: Replica, clock: Clock, scriptMsMax: number) {
+  constructor(replica: Replica, clock: Clock, scriptMsMax: number, memory: MemoryBudget) {
+    this.#memory = memory;
     this.#replica = replica;
     this.#clock = clock;
     this.#scriptMsMax = scriptMsMax;
@@ -77,6 +86,7 @@ export class Watchdog implements Supervisor {
     const deadlineMs = this.#clock.monotonicMs() + this.#scriptMsMax;
     const drop = (): void => {
       cancel();
+      release();
       this.#paused.delete(stop);
     };
     const stop = (reply: Reply, hasEnded = false): void => {
@@ -98,6 +108,7 @@ export class Watchdog implements Supervisor {
       else cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
     };
     let cancel = this.#clock.schedule(0, runSlice);
+    const release = this.#memory.holders.addCopy({ kind: 'reader', end: () => stop(NO_MEMORY) });
     this.#paused.add(stop);
     return drop;
   }
@@ -117,9 +128,14 @@ export class Watchdog implements Supervisor {
   mayScriptContinue(): boolean {
     const nowMs = this.#clock.monotonicMs();
     this.#noteWork(nowMs, 0);
+    willAllocate(BYTES_PER_QUESTION);
     this.#askedMs = nowMs - (this.#askedSinceMs ??= nowMs);
     this.#questions += 1;
     return this.#askedMs < this.#limit.ms && this.#questions < this.#limit.questions;
+  }
+
+  commandBytes(): number {
+    return this.#memory.commandBytes;
   }
 
   shouldScriptPause(): boolean {

@@ -66,6 +66,7 @@ export class RedisInterface implements Interface {
       idOffset: random.below(CLIENT_ID_PREFIXES) * CLIENT_IDS_PER_PREFIX,
       connect: (clusterHost) => new RoutedCalls(service, clusterHost),
       limits: config.limits,
+      memory: node.memory,
       copies: this.#copies,
       tlsGate: tls?.gates.clients,
       clientCertificates: config.clientCertificates,

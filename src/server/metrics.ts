@@ -15,6 +15,7 @@ import { S3_METRICS, S3_REQUEST_METRICS, VOLUME_METRICS } from '../s3/content/ob
 import { ETCD_METRICS, ETCD_REQUEST_METRICS } from '../etcd/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { measure } from '../member/metric.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
 
 // prettier-ignore
 const MEMBER_METRICS: Metrics<RunningMember> = {
@@ -126,6 +127,30 @@ const NODE_METRICS: Metrics<StorageNode> = {
 };
 
 // prettier-ignore
+const MEMORY_METRICS: Metrics<MemoryBudget> = {
+  quorate_memory_pool_bytes: { kind: 'gauge', help: 'Memory for everything but data, when the data is at its limit.',
+    read: ({ poolBytes }) => poolBytes },
+  quorate_memory_log_bytes: { kind: 'gauge', help: 'Part of the pool that holds log entries.', read: (budget) => budget.bytesOf('log') },
+  quorate_memory_requests_bytes: { kind: 'gauge', help: 'Part of the pool that holds requests without an outcome.',
+    read: (budget) => budget.bytesOf('requests') },
+  quorate_memory_reserved_bytes: { kind: 'gauge', help: 'Part of the pool that is reserved for running those requests.',
+    read: (budget) => budget.bytesOf('reserved') },
+  quorate_memory_replies_bytes: { kind: 'gauge', help: 'Part of the pool that holds unread replies.',
+    read: (budget) => budget.bytesOf('replies') },
+  quorate_memory_connections_bytes: { kind: 'gauge', help: 'Part of the pool that connections and their subscriptions take.',
+    read: (budget) => budget.bytesOf('connections') },
+  quorate_memory_copies_bytes: { kind: 'gauge', help: 'Part of the pool that holds old data for snapshots and readers.',
+    read: (budget) => budget.bytesOf('copies') },
+  quorate_memory_free_bytes: { kind: 'gauge', help: 'Memory that can still be taken, including what the data does not use.',
+    check: '0 for minutes: raise the memory limit', read: (budget) => budget.report().free },
+  quorate_memory_waiting_requests: { kind: 'gauge', help: 'Long requests that wait for memory.', read: ({ claims }) => claims.waiting },
+  quorate_memory_refused_requests_total: { kind: 'counter', help: 'Requests that were rejected because there was no memory for them.',
+    check: 'it rises: raise the memory limit', read: ({ claims }) => claims.refused },
+  quorate_memory_ended_holders_total: { kind: 'counter', help: 'Connections and transfers that were ended to free their memory.',
+    check: 'it rises: raise the memory limit', read: ({ holders }) => holders.ended },
+};
+
+// prettier-ignore
 const CONFIRMATION_METRICS: Metrics<Durations> = {
   quorate_confirm_seconds_sum: { kind: 'counter',
     help: 'Time until a majority confirmed this leader, a round trip without a disk.',
@@ -144,6 +169,7 @@ const BUILD_METRICS: MetricTable<ScrapedMetric<null>> = {
 const measured = {
   ...NODE_METRICS,
   ...MEMBER_METRICS,
+  ...MEMORY_METRICS,
   ...CONFIRMATION_METRICS,
   ...TLS_METRICS,
   ...REDIS_METRICS,
@@ -174,6 +200,7 @@ export class NodeMetrics {
     const parts = [
       measure(MEMBER_METRICS, node.serving),
       measure(NODE_METRICS, node),
+      measure(MEMORY_METRICS, node.memory),
       measure(CONFIRMATION_METRICS, confirmations),
       measure(TLS_METRICS, tls),
       ...interfaces.map((each) => each.measure()),

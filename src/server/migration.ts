@@ -5,7 +5,7 @@ import type { Address } from '../base/address-book.ts';
 import type { Result } from '../base/result.ts';
 import { systemClock } from '../system/clock.ts';
 import { createHttpServer } from '../system/http-server.ts';
-import { guardMemory, processMemory } from '../system/memory-guard.ts';
+import { processMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import type { DataFolder } from '../disk/data-folder.ts';
 import type { Disk } from '../disk/disk.ts';
@@ -16,19 +16,16 @@ export async function migrateWhileProbed(
   disk: Disk,
   identity: Identity,
   httpAddress: Address,
-  memoryLimitBytes?: number | null,
 ): Promise<Result<DataFolder, FolderDamage>> {
   const server = createHttpServer({}, ({ url }, response) => {
     response.writeHead(url === '/healthz' ? 200 : 503).end('migrating the data of release 0.1.0\n');
   });
   await once(server.listen(httpAddress), 'listening');
-  // The data is loaded three times: from the original, from the copy, and by the member.
-  const stopGuard = memoryLimitBytes ? guardMemory(memoryLimitBytes, systemClock) : null;
   try {
     return await migrateFolder({ disk, clock: systemClock, random: systemRandom }, identity);
   } finally {
-    stopGuard?.();
-    processMemory.collect();
+    // The data is loaded three times: from the original, from the copy, and by the member.
+    processMemory().collect('major');
     server.close().closeAllConnections();
   }
 }

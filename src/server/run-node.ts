@@ -18,12 +18,13 @@ import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';
 import { migrateWhileProbed } from './migration.ts';
+import { withVolume } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
 import { readSecret, secretReader } from '../member/secrets.ts';
 import { StorageNode } from '../member/storage-node.ts';
 import { systemClock } from '../system/clock.ts';
-import { announcingMemory, guardMemory, residentMemory } from '../system/memory-guard.ts';
+import { MemoryGuard, processMemory } from '../system/memory-guard.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
 import { UsersWatch } from './users-watch.ts';
@@ -34,6 +35,7 @@ import { S3Interface } from '../s3/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { EtcdInterface } from '../etcd/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
+import { sharesOf } from '../api/sizing.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -76,26 +78,37 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   await disk.makeFolder('');
   const lock = await lockFolder(config.dataFolder);
   if (!lock.ok) return refuse(lock.reason.message);
+  const { memoryLimitBytes } = config;
+  let expectWork = (_ms: number): void => undefined;
+  const guard = memoryLimitBytes
+    ? new MemoryGuard(
+        sharesOf(memoryLimitBytes),
+        systemClock,
+        processMemory((ms) => expectWork(ms)),
+      )
+    : null;
   const httpAddress = addresses({ host: config.host, port: config.httpPort });
   let opened = await openDataFolder(disk, systemRandom);
   if (opened.ok && opened.value.identity.isFormat1) {
     log.info({ event: 'data-folder-migrating' }, 'migrating the data folder of release 0.1.0');
-    opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress, config.memoryLimitBytes);
+    opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress);
   }
   if (!opened.ok) {
+    guard?.stop();
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
-  const memory = announcingMemory((ms) => node.serving?.watchdog.expect(ms));
   const ports: NodePorts = {
     disk,
     clock: systemClock,
     random: systemRandom,
-    memory: config.memoryLimitBytes ? residentMemory(config.memoryLimitBytes, memory) : undefined,
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
-  const node: StorageNode = new StorageNode({ config, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
+  const fitted = memoryLimitBytes ? withVolume(config, (await disk.space()).totalBytes) : config;
+  const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
+  expectWork = (ms) => node.serving?.watchdog.expect(ms);
+  if (guard) guard.budget = node.memory;
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });
   const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };
@@ -109,7 +122,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
   await node.start();
   tls?.watch();
-  const stopGuard = config.memoryLimitBytes ? guardMemory(config.memoryLimitBytes, systemClock, memory) : null;
   users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
   for (const each of interfaces) await each.listen();
   const clientPort = redis.port;
@@ -124,7 +136,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await node.stop();
     await http.close();
     tls?.close();
-    stopGuard?.();
+    guard?.stop();
     await lock.value.release();
     log.info({ event: 'stopped' }, 'stopped');
   };

@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { realpathSync } from 'node:fs';
-import { environmentOfMemory } from '../api/sizing.ts';
+import { environmentOfMemory, MALLOC_TUNABLES } from '../api/sizing.ts';
 import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
 
@@ -21,7 +21,7 @@ export class MemberProcess {
   constructor(configFile: string, memoryBytes: number, env: CommandContext['env']) {
     const memory = environmentOfMemory(String(memoryBytes));
     this.#child = fork(realpathSync(process.argv[1] ?? ''), ['node', '--config', configFile], {
-      env: { ...memory, ...env, NODE_OPTIONS: `${memory['NODE_OPTIONS']} ${env['NODE_OPTIONS'] ?? ''}` },
+      env: { ...MALLOC_TUNABLES, ...memory, ...env, NODE_OPTIONS: `${memory['NODE_OPTIONS']} ${env['NODE_OPTIONS'] ?? ''}` },
       execArgv: [],
       // Ctrl-C would otherwise reach it twice, which means "exit now".
       detached: true,

@@ -5,19 +5,17 @@ import { errorReply, OK } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Keyspace } from './keyspace.ts';
 import {
-  DATA_BYTES_PER_REPLY_ELEMENT,
+  COMMAND_BYTES_MIN,
   HEADROOM_SHARE,
   REPLY_BYTES_MAX,
   REPLY_ELEMENT_BYTES,
-  REPLY_ELEMENTS_MIN,
-  SCRIPT_CHANGES_BYTES_MIN,
-  SCRIPT_MEMORY_BYTES_MIN,
-  SHARED_REPLY_BYTES_MAX,
+  LONG_REPLY_BYTES_MAX,
+  SCRIPT_MEMORY_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from './limits.ts';
 import { BYTES_PER_ELEMENT } from './pace.ts';
 import { ReplyBudget } from './reply-budget.ts';
-import { OUT_OF_MEMORY, TOO_MANY_CHANGES } from './errors.ts';
+import { OUT_OF_MEMORY, TOO_MANY_CHANGES, TOO_MANY_MESSAGES } from './errors.ts';
 
 /** A script or function with its arguments. */
 export interface Program {
@@ -43,6 +41,10 @@ export interface Budget {
    * @param elements how many elements of the reply to count; 1 by default
    */
   spendReplyBytes(bytes: number, elements?: number): boolean;
+  /** The same for a lazy reply. Unless a client of this member reads it, it is encoded at once. */
+  spendLazyBytes?(bytes: number): boolean;
+  /** See `SpaceWriter`. Missing if there is no limit. */
+  readonly copiedBytesMax?: number;
   /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY. */
   hasRoom(bytes: number): boolean;
   /** Call this before adding bytes that the client didn't send. */
@@ -69,12 +71,15 @@ export const SCRIPT_TIMED_OUT = errorReply(
   'ERR the script exceeded its time limit; nothing was changed; do less at a time, or raise spec.limits.scriptSecondsMax or --script-seconds-max',
 );
 
+/** Changes and messages up to this size always fit. */
+const UNCHECKED_BYTES = 1024 * 1024;
+
 /** Only one member runs the command, and can undo it. So nothing is limited but memory, and the time of scripts. */
-export class MemoryBudget implements Budget {
+export class CommandBudget implements Budget {
   readonly isFormat2 = false;
   readonly isInScript = false;
   readonly noRoomForResult = OUT_OF_MEMORY;
-  readonly noRoomForMessage = OUT_OF_MEMORY;
+  readonly noRoomForMessage = TOO_MANY_MESSAGES;
   readonly valueBytesMax = VALUE_BYTES_MAX;
   dataBytesMax = Number.MAX_SAFE_INTEGER;
   /** Why the script or transaction has to be undone; null while it may continue. */
@@ -92,7 +97,7 @@ export class MemoryBudget implements Budget {
   #replyBytesMax: number | null = REPLY_BYTES_MAX;
   #announcedBytes = 0;
 
-  /** @param isForReads a member holds only one reply of a read at a time, so that may have more elements */
+  /** @param isForReads their lazy replies go straight to a client, which takes them piece by piece */
   constructor(keyspace: Keyspace, isForReads: boolean) {
     this.#keyspace = keyspace;
     this.#isForReads = isForReads;
@@ -111,8 +116,19 @@ export class MemoryBudget implements Budget {
     return this.dataBytesMax - this.#keyspace.dataBytes;
   }
 
+  /** What the member can spare for this command. Outside of a member, that is what the data leaves. */
+  get #spareBytes(): number {
+    const bytes = this.#keyspace.pace.supervisor.commandBytes();
+    return bytes < Infinity ? bytes : Math.max(COMMAND_BYTES_MIN, this.#freeBytes);
+  }
+
+  /** They are read, stored and recorded. */
+  get copiedBytesMax(): number {
+    return this.#spareBytes / 3;
+  }
+
   get collectedItemsMax(): number {
-    return Math.max(REPLY_ELEMENTS_MIN, this.dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT, this.#freeBytes / REPLY_ELEMENT_BYTES);
+    return this.#spareBytes / REPLY_ELEMENT_BYTES;
   }
 
   get replyElements(): number {
@@ -127,14 +143,14 @@ export class MemoryBudget implements Budget {
 
   #limitReply(bytesMax: number): void {
     this.#replyBytesMax = null;
-    const fixedElements = Math.max(REPLY_ELEMENTS_MIN, this.dataBytesMax / DATA_BYTES_PER_REPLY_ELEMENT);
-    const elementsMax = Math.max(this.collectedItemsMax, this.#isForReads ? 2 * fixedElements : 0);
     // Members of release 0.2.0 can't receive longer replies.
-    if (bytesMax < REPLY_BYTES_MAX || this.#keyspace.featureLevel === 1) this.#reply.reset(elementsMax, bytesMax);
-    else {
-      const copiedBytesMax = Math.max(bytesMax, Math.min(this.#freeBytes / 4, SHARED_REPLY_BYTES_MAX / 2));
-      this.#reply.reset(elementsMax, copiedBytesMax, Math.min(this.dataBytesMax, SHARED_REPLY_BYTES_MAX));
-    }
+    const isFixed = bytesMax < REPLY_BYTES_MAX || this.#keyspace.featureLevel === 1;
+    // It is copied once more while it is encoded.
+    this.#reply.reset(this.collectedItemsMax, Math.min(this.#spareBytes / 2, isFixed ? bytesMax : LONG_REPLY_BYTES_MAX));
+  }
+
+  spendLazyBytes(bytes: number): boolean {
+    return this.#isForReads || this.spendReplyBytes(bytes);
   }
 
   /** Gives a command of a script the limits of a whole reply. The previous command's reply is garbage by now. */
@@ -151,7 +167,8 @@ export class MemoryBudget implements Budget {
   /** Call this between the commands of a script or transaction. One that overwrites a key again and again adds no data, but needs ever more memory. */
   checkChanges(): void {
     const { recordedBytes } = this.#keyspace;
-    if (recordedBytes > SCRIPT_CHANGES_BYTES_MIN && recordedBytes > this.#freeBytes) this.stop ??= TOO_MANY_CHANGES;
+    // They are copied into the entry, and followers join its parts.
+    if (recordedBytes > UNCHECKED_BYTES && recordedBytes > this.#spareBytes / 2) this.stop ??= TOO_MANY_CHANGES;
   }
 
   hasRoom(bytes: number): boolean {
@@ -180,7 +197,7 @@ export class MemoryBudget implements Budget {
   /** Messages stay in memory until the entry is committed, and are in the entry, too. */
   spendAnnouncedBytes(bytes: number): boolean {
     this.#announcedBytes += bytes + REPLY_ELEMENT_BYTES;
-    return this.#announcedBytes <= Math.max(2 * REPLY_BYTES_MAX, this.#freeBytes);
+    return this.#announcedBytes <= Math.max(UNCHECKED_BYTES, this.#spareBytes / 2);
   }
 
   spendFloatDigits(digits: number): boolean {
@@ -199,7 +216,7 @@ export class MemoryBudget implements Budget {
   runScript(program: Program, host: ScriptHost, draw: () => number): Reply {
     const options = {
       stepsMax: Infinity,
-      bytesMax: Math.max(SCRIPT_MEMORY_BYTES_MIN, Math.min(this.#freeBytes, 2 ** 30)),
+      bytesMax: Math.min(this.#spareBytes, SCRIPT_MEMORY_BYTES_MAX),
       seed: draw(),
     };
     host.shouldContinue = this.#mayContinue;

@@ -33,7 +33,7 @@ export interface KeyspaceView {
   /** The current time for TTL and similar commands. */
   readonly nowMs: number;
   readonly budget: Budget;
-  /** The reply goes straight to a client's connection, so it may be lazy. */
+  /** The reply may be lazy: it goes straight to a client's connection, or belongs to a transaction. */
   readonly mayStream?: boolean;
   find(key: Key): Entry | undefined;
   /** The value's bytes. Later changes of the value don't affect them. */
@@ -337,17 +337,22 @@ export function hasRoomForDeadline(writer: KeyspaceWriter, key: Key, current: En
 }
 
 /** Upper bound for what a command adds to the data if it stores each argument once, in accounted bytes. */
-export function sentBytesMax({ arguments: words, keys, definition }: Command): number {
+export function sentBytesMax(command: Command): number {
+  const { arguments: words, keys } = command;
   let bytes = 0;
   for (const key of keys) bytes += entryBytes(key.bytes.length, 0, true);
   for (let at = 1; at < words.length; at += 1) {
     const length = words[at]?.length ?? 0;
     bytes += entryBytes(0, length, false);
-    // Until the commit, a long argument is also in the entry. A long name is in up to two trees, and is copied on its way there.
-    if (length > LONG_ARGUMENT_BYTES_MIN)
-      bytes += length * (definition.isNameAt(at) || keys.some((key) => key.bytes === words[at]) ? 5 : 1);
+    // A long name is in up to two trees, and is copied on its way there.
+    if (isLongName(command, at)) bytes += 5 * length;
   }
   return bytes;
+}
+
+export function isLongName({ arguments: words, keys, definition }: Command, at: number): boolean {
+  const word = words[at];
+  return (word?.length ?? 0) > LONG_ARGUMENT_BYTES_MIN && (definition.isNameAt(at) || keys.some(({ bytes }) => bytes === word));
 }
 
 /** The memory that a command needs. */

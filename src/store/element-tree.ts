@@ -7,7 +7,7 @@ import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { INDEX_BYTES } from './page.ts';
 import type { Page } from './page.ts';
-import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf, unpooled } from './record.ts';
+import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf } from './record.ts';
 import { LastKey, RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
@@ -89,16 +89,12 @@ export class ElementTree {
     return true;
   }
 
-  /**
-   * True if the element is new.
-   *
-   * @param isShared whether `value` is a result of `get`, which never changes and needs no copy
-   */
-  set(order: number, key: Buffer, value: Buffer = NO_BYTES, isShared = false): boolean {
+  /** True if the element is new. */
+  set(order: number, key: Buffer, value: Buffer = NO_BYTES): boolean {
     this.#edit(EDIT.set, order)?.bytes(key).bytes(value);
     const before = this.#tree.find(order, key);
     if (before) this.#bytes -= bytesAt(before);
-    this.#tree.set(order, key, writeRecord(key, value), outsideOf(value, isShared));
+    this.#tree.set(order, key, writeRecord(key, value), outsideOf(value));
     this.#bytes += elementBytes(key.length, value.length);
     return before === null;
   }
@@ -164,7 +160,7 @@ export class ElementTree {
 
   /** Empties the tree, and drops each page once its elements were returned, so that a snapshot doesn't keep old pages alive. */
   *drain(): Generator<Element, void, undefined> {
-    const pages = Array.from(this.#tree.pagesFrom(0), ({ page }) => page).reverse();
+    const pages = Array.from(this.#tree.pages(), ({ page }) => page).reverse();
     this.#tree = new RecordTree(lastKey);
     this.#bytes = 0;
     for (let page = pages.pop(); page; page = pages.pop())
@@ -173,7 +169,7 @@ export class ElementTree {
 
   /** The pages in order, for snapshots. */
   pages(): Generator<RecordLocation, void, undefined> {
-    return this.#tree.pagesFrom(0);
+    return this.#tree.pages();
   }
 }
 
@@ -185,19 +181,37 @@ function writeRecord(key: Buffer, value: Buffer): number {
   return payloadStart + value.length;
 }
 
-function outsideOf(value: Buffer, isShared = false): LargeValue | null {
-  if (value.length <= COMPACT_VALUE_BYTES_MAX) return null;
-  return new LargeValue(isShared ? value : unpooled(value), value.length, null);
+function outsideOf(value: Buffer): LargeValue | null {
+  return value.length <= COMPACT_VALUE_BYTES_MAX ? null : LargeValue.of(value, null);
 }
 
 function elementAt(place: RecordLocation, valueBytesMax?: number): Element {
-  return { order: place.page.sortKeyAt(place.at), key: place.page.keyAt(place.at), value: valueAt(place, valueBytesMax) };
+  const { page, at } = place;
+  const outside = valueBytesMax === undefined ? page.externalAt(at) : null;
+  if (outside instanceof LargeValue) return new LongElement(page.sortKeyAt(at), page.keyAt(at), outside);
+  return { order: page.sortKeyAt(at), key: page.keyAt(at), value: valueAt(place, valueBytesMax) };
+}
+
+/** Its value is only copied if it is used. */
+class LongElement implements Element {
+  readonly order: number;
+  readonly key: Buffer;
+  #value: LargeValue | Buffer;
+
+  constructor(order: number, key: Buffer, value: LargeValue) {
+    this.order = order;
+    this.key = key;
+    this.#value = value;
+  }
+
+  get value(): Buffer {
+    return (this.#value = valueBytes(this.#value));
+  }
 }
 
 function valueAt({ page, at }: RecordLocation, bytesMax?: number): Buffer {
   const outside = page.externalAt(at);
-  if (outside instanceof LargeValue)
-    return bytesMax === undefined ? valueBytes(outside) : valueBytes(outside).subarray(0, bytesMax);
+  if (outside instanceof LargeValue) return outside.lend(null, 0, Math.min(outside.length, bytesMax ?? Infinity));
   const { payloadStart, end } = partsOf(page.bytes, page.startAt(at));
   if (end === payloadStart) return NO_BYTES;
   return copyOfRange(page.bytes, payloadStart, Math.min(end, payloadStart + (bytesMax ?? end)));
@@ -205,7 +219,7 @@ function valueAt({ page, at }: RecordLocation, bytesMax?: number): Buffer {
 
 function hasValue(page: Page, at: number, value: Buffer): boolean {
   const outside = page.externalAt(at);
-  if (outside instanceof LargeValue) return outside.length === value.length && valueBytes(outside).equals(value);
+  if (outside instanceof LargeValue) return outside.equals(value);
   const { bytes } = page;
   const { payloadStart, end } = partsOf(bytes, page.startAt(at));
   if (end - payloadStart !== value.length) return false;

@@ -20,7 +20,6 @@ import {
   lengthBytes,
   partsOf,
   readInteger,
-  unpooled,
   writeInteger,
 } from './record.ts';
 import type { RecordLocation } from './record-tree.ts';
@@ -127,7 +126,7 @@ export class Entry {
     const { outside } = this;
     if (outside instanceof Collection) return outside.storedDeadlineMs;
     if (!hasPackedDeadlines(outside ? outside.byteAt(0) : (this.#bytes[this.#valueStart] ?? 0))) return null;
-    if (outside) return readInteger(outside.lend(null), outside.length - INTEGER_BYTES);
+    if (outside) return readInteger(outside.copyPart(outside.length - INTEGER_BYTES, outside.length), 0);
     return readInteger(this.#bytes, this.#end - INTEGER_BYTES);
   }
 
@@ -154,7 +153,7 @@ export class Entry {
   /** Whether these are the bytes of the string or packed collection. */
   hasBytes(bytes: Buffer): boolean {
     const { outside } = this;
-    if (outside) return outside instanceof LargeValue && outside.length === bytes.length && outside.lend(null).equals(bytes);
+    if (outside) return outside instanceof LargeValue && outside.equals(bytes);
     return bytes.compare(this.#bytes, this.#valueStart, this.#end) === 0;
   }
 
@@ -187,7 +186,7 @@ export function storedForm(value: Value): Buffer | ExternalValue {
   if (!(value instanceof Collection) || !value.packed) return value;
   const { bytes } = value.packed;
   if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
-  return new LargeValue(bytes.length === bytes.buffer.byteLength ? bytes : unpooled(bytes), bytes.length, null);
+  return LargeValue.of(bytes, null, bytes.length === bytes.buffer.byteLength);
 }
 
 /** Writes a record into the draft, and returns its length. */

@@ -37,11 +37,15 @@ export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const NO_ROOM_FOR_ARGUMENT = errorReply(
-  'OOM a value of this size needs twice as much free memory while it is stored, and a key, field or member up to eight times as much; nothing was changed',
+  'OOM a key, field or member of this size needs up to eight times as much below the limit for data; nothing was changed',
+);
+export const NO_MEMORY_FOR_COMMAND = errorReply(
+  'ERR a member has no memory for a command of this size; nothing was changed; send less at a time, or raise the memory limit',
 );
 export const TOO_MANY_CHANGES = errorReply(
-  'OOM the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
+  'ERR the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
 );
+export const TOO_MANY_MESSAGES = errorReply('ERR the messages of this script or transaction exceed the available memory');
 export const TRANSACTION_OUT_OF_MEMORY = errorReply(
   "EXECABORT Transaction discarded because of: OOM command not allowed when used memory > 'maxmemory'.",
 );

@@ -5,8 +5,8 @@ import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK } from '../base/re
 import type { Reply } from '../base/reply.ts';
 import type { WaiterId } from './announcement.ts';
 import type { Budget } from './budget.ts';
-import { MemoryBudget } from './budget.ts';
-import { BLOCKED, sentBytesMax, waitOf } from './command.ts';
+import { CommandBudget } from './budget.ts';
+import { BLOCKED, isLongName, sentBytesMax, waitOf } from './command.ts';
 import type { Command, CommandArguments, ReadAction, ScanAction, ScriptAccess } from './command.ts';
 import {
   LIMIT_ERRORS,
@@ -23,7 +23,7 @@ import { Evictor } from './eviction/evictor.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
-import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
+import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { Operation, PrimarySiteOperation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
 import { ReadView } from './read-view.ts';
@@ -223,7 +223,7 @@ export abstract class Executor {
     keyspace.countUse(command, keyspace.nowMs);
     if (action.type === 'read') return this.runRead(action);
     if (!this.hasRoomFor(command, action.grows))
-      return command.arguments.some(({ length }) => length > LONG_ARGUMENT_BYTES_MIN) && !this.budget.isFormat2
+      return command.arguments.some((_, at) => isLongName(command, at)) && !this.budget.isFormat2
         ? NO_ROOM_FOR_ARGUMENT
         : OUT_OF_MEMORY;
     const reply = action.run(keyspace);
@@ -238,7 +238,7 @@ export abstract class Executor {
 export class LeaderExecutor extends Executor {
   /** Keys that the reads of transactions have found and missed. Some clients send every cached read in one. */
   readonly lookups = { found: 0, missed: 0 };
-  protected readonly budget = new MemoryBudget(this.keyspace, false);
+  protected readonly budget = new CommandBudget(this.keyspace, false);
   readonly #scans = new ReadView(this.keyspace, this.budget);
   readonly #evictor = new Evictor(this.keyspace, this.budget);
   #memberBytesMax = 0;
@@ -299,6 +299,7 @@ export class LeaderExecutor extends Executor {
 
   protected beginOperation(isServingWaiter: boolean): void {
     this.keyspace.beginOperation(isServingWaiter);
+    this.keyspace.mayStream = false;
     this.budget.reset();
   }
 
@@ -316,7 +317,9 @@ export class LeaderExecutor extends Executor {
     for (const command of commands) {
       if (command.action.type === 'read')
         for (const key of command.keys) this.lookups[this.keyspace.find(key) ? 'found' : 'missed'] += 1;
+      this.keyspace.mayStream = command.action.type === 'read' && !command.definition.isScript;
       const reply = this.runCommand(command);
+      this.keyspace.mayStream = false;
       if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
       if (replies.length < commands.length - 1) budget.checkChanges();
       if (budget.stop) break;

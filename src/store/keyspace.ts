@@ -7,7 +7,7 @@ import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import type { PrimarySite } from '../base/primary-site.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
-import { MemoryBudget } from './budget.ts';
+import { CommandBudget } from './budget.ts';
 import type { Budget } from './budget.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { NO_LINK } from './changes/entry.ts';
@@ -91,7 +91,7 @@ export class Keyspace implements KeyspaceWriter {
   clusterId = '';
   readonly pace = new Pace();
   /** The executor of the current entry sets these two. */
-  budget: Budget = new MemoryBudget(this, false);
+  budget: Budget = new CommandBudget(this, false);
   callFromScript: KeyspaceWriter['callFromScript'] = () => errorReply('ERR scripts cannot run here');
   directFromScript: KeyspaceWriter['directFromScript'] = () => false;
   /** What the current entry has announced so far. */
@@ -104,6 +104,8 @@ export class Keyspace implements KeyspaceWriter {
   /** The entry holds commands, so the hash has to cover what they do (rule S15). */
   hashesChanges = true;
   isServingWaiter = false;
+  /** See `KeyspaceView`. */
+  mayStream = false;
   /** The current operation has changed a key. */
   hasChanged = false;
   /** Statistics, which are not part of the state. */
@@ -452,7 +454,7 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   partOf(value: StringValue, start: number, end: number): Buffer {
-    return this.bytesOf(value).subarray(start, end);
+    return value instanceof LargeValue ? value.lend(this.#entry, start, end) : value.subarray(start, end);
   }
 
   bytesCopiedByChange(value: StringValue): number {
@@ -562,7 +564,7 @@ export class Keyspace implements KeyspaceWriter {
     const changes = this.#recorder();
     changes?.keys(CHANGE[kind], from, to);
     // The inverse of the move keeps the value, so it must not be changed in place any more.
-    if (value instanceof LargeValue) value.lend(null);
+    if (value instanceof LargeValue) value.freeze(null);
     this.#changes = null;
     if (kind === 'move') this.remove(from);
     const [stored, announced] = [kind === 'move' ? value : this.copyOf(value), this.announcements.length];
@@ -613,6 +615,7 @@ export class Keyspace implements KeyspaceWriter {
     if (!hasInverse)
       this.#addInverse(key, place, before, value instanceof LargeValue ? value.inverseTo(before) : before?.outside);
     const stored = this.#write(key, before, value, deadlineMs, this.#revision);
+    if (before?.outside instanceof LargeValue) before.outside.onReplacedBy(stored);
     this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
     if (this.#eviction.isEnabled) {
       if (!before) this.usage?.created(key, this.#timeMs);

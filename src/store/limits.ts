@@ -6,7 +6,7 @@ const MIB = 1024 * KIB;
 /** As in Redis, for values, keys, members and fields. */
 export const VALUE_BYTES_MAX = 512 * MIB;
 
-/** A longer argument has memory of its own, which a value can take over. Entries of format 2 have none that long. */
+/** An operation with a longer argument gets an entry of its own. Entries of format 2 have none that long. */
 export const LONG_ARGUMENT_BYTES_MIN = 8 * MIB;
 
 /** The names of a stream's groups and consumers. */
@@ -57,10 +57,8 @@ export const HEADROOM_SHARE = 1 / 32;
 /** The memory that an element of a reply needs until it is encoded. */
 export const REPLY_ELEMENT_BYTES = 200;
 
-/** However full the memory is, a reply may have this many bytes, and one element for this much of the limit for data, or the minimum. */
+/** The longest reply in format 2. As the limit for a reply in other formats, it stands for all that the memory allows. */
 export const REPLY_BYTES_MAX = 48 * MIB;
-export const DATA_BYTES_PER_REPLY_ELEMENT = 400;
-export const REPLY_ELEMENTS_MIN = 512 * 1024;
 
 /** As the limit for the reply of a read: the reply goes to a connection of this member, which sends it as the client reads it. */
 export const STREAMED = Infinity;
@@ -69,8 +67,8 @@ export const STREAMED = Infinity;
 export const UNSTREAMED_ELEMENTS_MAX = 4096;
 export const UNSTREAMED_BYTES_MAX = MIB;
 
-/** The long values in one reply. With the rest, it has to fit into a message between members. */
-export const SHARED_REPLY_BYTES_MAX = 640 * MIB;
+/** A reply that isn't streamed has to fit into a message between members. */
+export const LONG_REPLY_BYTES_MAX = 960 * MIB;
 
 /** The log doesn't store a reply of this length if its operation has changed nothing. */
 export const UNLOGGED_REPLY_BYTES_MIN = 4 * KIB;
@@ -91,20 +89,16 @@ export const SKIPPED_BYTES = 8;
  */
 export const COMPACT_VALUE_BYTES_MAX = KIB;
 
-/**
- * Reads copy parts of a long value up to this length. A longer part shares the value's buffer, and the next change copies the
- * value.
- */
-export const COPIED_PART_BYTES_MAX = 64 * KIB;
+/** Where that is possible, a longer string is sent from its blocks as the client reads it. */
+export const UNSTREAMED_STRING_BYTES_MAX = 256 * KIB;
 
 /** Approximate size of a snapshot chunk: a chunk ends with the first item that exceeds it. */
 export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 
-/** A script may use the memory that the data leaves free, and at least this much. */
-export const SCRIPT_MEMORY_BYTES_MIN = 32 * MIB;
+export const SCRIPT_MEMORY_BYTES_MAX = 1024 * MIB;
 
-/** The same for its changes and their inverses, which are kept until the commit. */
-export const SCRIPT_CHANGES_BYTES_MIN = 64 * MIB;
+/** What a command may use outside of a member, however much data there is. */
+export const COMMAND_BYTES_MIN = 128 * MIB;
 
 /** Size of all stored scripts and libraries. Beyond this, the oldest scripts from EVAL are evicted, and others are rejected. */
 export const SCRIPT_BYTES_MAX = 16 * MIB;

@@ -1,4 +1,5 @@
 /** The keyspace has no clock. It counts its work, and lets the member look at the time now and then (rule S18). */
+import { willAllocate } from '../base/memory/allocations.ts';
 
 /** What the member does while a command runs. None of these may use the keyspace. */
 export interface Supervisor {
@@ -10,16 +11,19 @@ export interface Supervisor {
   shouldScriptPause(): boolean;
   /** For `os.clock` in scripts. */
   monotonicMs(): number;
+  /** The memory that the command may use for its work, its changes and its reply (rule S17). */
+  commandBytes(): number;
   /** How many clients of all members would get a message. */
   subscribersOf(channel: Buffer, isSharded: boolean): number;
 }
 
 /** For a keyspace outside of a member. */
-const UNSUPERVISED: Supervisor = {
+export const UNSUPERVISED: Supervisor = {
   onWork: () => undefined,
   mayScriptContinue: () => true,
   shouldScriptPause: () => false,
   monotonicMs: () => 0,
+  commandBytes: () => Infinity,
   subscribersOf: () => 0,
 };
 
@@ -41,6 +45,7 @@ export class Pace {
   count(elements: number): void {
     this.total += elements;
     if ((this.#elements += elements) < ELEMENTS_BETWEEN_CALLS) return;
+    willAllocate(ELEMENTS_BETWEEN_CALLS * BYTES_PER_ELEMENT);
     this.#elements = 0;
     this.supervisor.onWork(elements * ELEMENT_MS);
   }

@@ -8,7 +8,6 @@ import type { EvictionSettings } from './eviction/settings.ts';
 import { drawFrom, hashOf } from './key.ts';
 import type { Key } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
-import { COPIED_PART_BYTES_MAX } from './limits.ts';
 import type { Scripts } from './scripts.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { StringValue } from './value.ts';
@@ -83,8 +82,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   partOf(value: StringValue, start: number, end: number): Buffer {
-    const isCopied = value instanceof LargeValue && end - start <= COPIED_PART_BYTES_MAX;
-    return isCopied ? value.copyPart(start, end) : valueBytes(value).subarray(start, end);
+    return value instanceof LargeValue ? value.copyPart(start, end) : value.subarray(start, end);
   }
 
   frozenEntries(prefix?: Buffer): () => Iterable<Entry> {

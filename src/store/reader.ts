@@ -2,7 +2,7 @@
 import type { PausableRun } from '../lua/engine.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
-import { MemoryBudget } from './budget.ts';
+import { CommandBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
 import { COPYING, READ_ONLY, WRONG_TYPE } from './errors.ts';
 import type { PausedScript } from './executor.ts';
@@ -18,7 +18,7 @@ import type { DirectCall } from './direct.ts';
 const NOT_A_READ = errorReply('ERR this command changes the keyspace');
 
 export class Reader {
-  readonly budget: MemoryBudget;
+  readonly budget: CommandBudget;
   readonly view: ReadView;
   readonly #keyspace: Keyspace;
   readonly calls: ScriptCalls;
@@ -26,7 +26,7 @@ export class Reader {
   constructor(keyspace: Keyspace, calls: ScriptCalls) {
     this.#keyspace = keyspace;
     this.calls = calls;
-    this.budget = new MemoryBudget(keyspace, true);
+    this.budget = new CommandBudget(keyspace, true);
     this.view = new ReadView(keyspace, this.budget);
     this.view.callFromScript = (words, database, isReadOnly) => {
       const command = calls.prepare(words, database, isReadOnly, keyspace.featureLevel);

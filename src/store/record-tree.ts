@@ -294,6 +294,11 @@ export class RecordTree {
     return walkPages(this.#root, order);
   }
 
+  /** All pages. It searches nothing, so it also works for lists, whose records aren't sorted. */
+  pages(): Generator<RecordLocation, void, undefined> {
+    return walkPages(this.#root, null);
+  }
+
   /**
    * Returns the page of the last search, and makes it and all nodes above it safe to change by copying those that the tree
    * doesn't own.
@@ -519,18 +524,18 @@ function* walkRecords(root: Node, rank: number, isBackwards: boolean): Generator
 }
 
 /** The first record at or after `order`, then the first one of each later page. */
-function* walkPages(root: Node, order: number): Generator<RecordLocation, void, undefined> {
+function* walkPages(root: Node, order: number | null): Generator<RecordLocation, void, undefined> {
   const path: { readonly branch: Branch; next: number }[] = [];
   let node: Node | undefined = root;
-  let isFirst = true;
+  let sought = order;
   while (node) {
     while (!node.isPage) {
-      const step: number = isFirst ? childAt(node, order, NO_KEY, 0, 0) : 0;
+      const step: number = sought === null ? 0 : childAt(node, sought, NO_KEY, 0, 0);
       path.push({ branch: node, next: step + 1 });
       node = present(node.children[step], INSIDE);
     }
-    yield { page: node, at: isFirst ? node.lowerBound(order, NO_KEY) : 0 };
-    isFirst = false;
+    yield { page: node, at: sought === null ? 0 : node.lowerBound(sought, NO_KEY) };
+    sought = null;
     node = undefined;
     for (let last = path.at(-1); last && !node; last = path.at(-1)) {
       node = last.branch.children[last.next];

@@ -26,7 +26,7 @@ import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.t
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
 import type { Tombstone } from './tombstones.ts';
-import { LargeValue, valueBytes, valueOf } from './value.ts';
+import { LargeValue, valueOf } from './value.ts';
 import type { ExternalValue } from './value.ts';
 import type { Catalog } from './catalog.ts';
 import { decodeBatch, encodeBatch } from './batch-codec.ts';
@@ -34,6 +34,7 @@ import { NotifiedEvents } from './notifications.ts';
 import { SCRIPT_KINDS } from './scripts.ts';
 import { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
+import { BLOCK_BYTES } from './blocks/shelves.ts';
 
 export const STATE_FORMAT_VERSION = 3;
 /** From feature level 2 on. The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
@@ -102,7 +103,7 @@ function* databaseChunks(database: Database, chunks: Chunks, slots?: readonly Sl
   ) {
     for (let record = records.pop(); record; record = records.pop()) {
       chunks.add(record.bytes);
-      if (record.outside instanceof LargeValue) chunks.addWithLength(valueBytes(record.outside));
+      if (record.outside instanceof LargeValue) yield* valueChunks(record.outside, chunks);
       else if (record.outside) yield* collectionChunks(record.outside, chunks);
       // Checked first, because `yield*` would create an iterator for each record.
       if (chunks.hasFull) yield* chunks.takeFull();
@@ -139,22 +140,33 @@ function* collectionChunks({ header, trees }: Collection, chunks: Chunks): Gener
     for (const { page } of tree.pages()) {
       for (let at = 0; at < page.count;) {
         at = addElements(page, at, chunks);
+        const outside = page.externalAt(at - 1);
+        if (outside instanceof LargeValue) yield* valueChunks(outside, chunks);
         if (chunks.hasFull) yield* chunks.takeFull();
       }
     }
   }
 }
 
-/** Adds elements until the page ends or a chunk is full. Returns the index of the next one. */
+/** Adds at least one element, until the page ends, a chunk is full, or a long value has to follow. Returns the index of the next one. */
 function addElements(page: Page, from: number, chunks: Chunks): number {
   let at = from;
-  for (; at < page.count && !chunks.hasFull; at += 1) {
+  do {
     chunks.addUint53(page.sortKeyAt(at));
     chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
-    const outside = page.externalAt(at);
-    if (outside instanceof LargeValue) chunks.addWithLength(valueBytes(outside));
-  }
+    at += 1;
+  } while (at < page.count && !chunks.hasFull && !page.externalAt(at - 1));
   return at;
+}
+
+function* valueChunks(value: LargeValue, chunks: Chunks): Generator<Buffer, void, undefined> {
+  chunks.addUint32(value.length);
+  if (value.length <= BLOCK_BYTES) chunks.add(value.peek());
+  else
+    for (const piece of value.pieces()) {
+      chunks.add(piece);
+      if (chunks.hasFull) yield* chunks.takeFull();
+    }
 }
 
 /** A database whose tombstones and keys are being read. */

@@ -279,6 +279,12 @@ export class StateMachine {
     return this.#keyspace.parts.length > 0;
   }
 
+  /** The memory of those parts. */
+  get partsBytes(): number {
+    const { parts } = this.#keyspace;
+    return parts.length * (parts[0]?.length ?? 0);
+  }
+
   /** Accounted size of all keys and values (rule S17). */
   get dataBytes(): number {
     return this.#keyspace.dataBytes;

@@ -1,72 +1,56 @@
 /**
  * Collects garbage before the process reaches its memory limit (rule S17). V8 lets unused buffers grow to a multiple of those in use, and
- * doesn't know that the kernel kills a pod long before that.
+ * doesn't know that the kernel kills a pod long before that. What survives a collection tells the budget how much old data is still read.
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock } from '../base/clock.ts';
+import { watchAllocations } from '../base/memory/allocations.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
 
 const CHECK_MS = 50;
-/** Below this share of the limit, V8 decides alone. */
-const CROWDED_FRACTION = 0.75;
-/** Buffers must have grown by this share of the limit since the last collection, so that a full member doesn't collect in vain. */
-const GROWTH_FRACTION = 1 / 16;
-/** Above this share, less growth is enough if the process grew too, because the leader would soon refuse writes (data-limit.ts). */
-const TIGHT_FRACTION = 0.82;
-const TIGHT_GROWTH_FRACTION = 1 / 64;
-const TIGHT_CHECK_MS = 5;
-/** Deleted values become garbage without any growth. */
-const TIGHT_COLLECT_MS = 10_000;
-
-/** The runtime needs much of this, so a lower setting can only be meant to scale the other limits. */
-const ENFORCED_LIMIT_BYTES_MIN = 512 * 1024 * 1024;
-
-export interface ProcessMemory {
-  residentBytes(): number;
-  bufferBytes(): number;
-  /** Stops the thread for a full garbage collection. */
-  collect(): void;
-}
-
-export const processMemory: ProcessMemory = {
-  residentBytes: () => process.memoryUsage.rss(),
-  bufferBytes: () => getHeapStatistics().external_memory,
-  collect: () => collectorOf()(),
-};
-
+const CROWDED_CHECK_MS = 5;
+/** Old data becomes garbage without any growth, so while it takes memory that others need, it is measured this often. */
+const MEASURE_MS = 500;
+/** Near the limit, the garbage may be this share of the usual. */
+const TIGHT_GARBAGE_SHARE = 1 / 2;
+/** The compiled code, and the objects that a member needs for its work. */
+const WORKING_BYTES = 12 * 1024 * 1024;
 /** About how long a full collection takes. */
 const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
 
-/** Like `processMemory`. @param expectWork called before each collection, with its likely duration in milliseconds */
-export function announcingMemory(expectWork: (ms: number) => void): ProcessMemory {
-  const collect = (): void => {
-    expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
-    processMemory.collect();
-  };
-  return { ...processMemory, collect };
+export interface ProcessMemory {
+  residentBytes(): number;
+  /** Of objects and buffers, including the garbage. */
+  usedBytes(): number;
+  /** Stops the thread for a garbage collection. `minor` only frees what was created since the last two. */
+  collect(type: 'minor' | 'major'): void;
 }
 
-export function residentMemory(
-  limitBytes: number,
-  memory = processMemory,
-): Omit<ProcessMemory, 'bufferBytes'> & { readonly limitBytes: number } {
+/** @param expectWork called before each full collection, with its likely duration in milliseconds */
+export function processMemory(expectWork: (ms: number) => void = () => undefined): ProcessMemory {
+  // Otherwise another thread would free the buffers, some time after the collection.
+  setFlagsFromString('--no-concurrent-array-buffer-sweeping');
   return {
-    limitBytes: Math.max(limitBytes, ENFORCED_LIMIT_BYTES_MIN),
-    residentBytes: () => memory.residentBytes(),
-    collect: () => {
-      memory.collect();
-      // Another thread frees the buffers, and the next collection waits for it.
-      collectorOf()({ type: 'minor' });
+    residentBytes: () => process.memoryUsage.rss(),
+    usedBytes: () => {
+      const { used_heap_size: objectBytes, external_memory: bufferBytes } = getHeapStatistics();
+      return objectBytes + bufferBytes;
+    },
+    collect: (type) => {
+      if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
+      collect(type);
     },
   };
 }
 
-type Collector = (options?: { readonly type: 'minor' }) => void;
-let collector: Collector | null = null;
+let collector: ((options?: { readonly type: 'minor' }) => void) | null = null;
 
-function collectorOf(): Collector {
+function collect(type: 'minor' | 'major'): void {
   if (collector === null) setFlagsFromString('--expose-gc');
-  return (collector ??= runInNewContext('gc') as Collector);
+  collector ??= runInNewContext('gc') as () => void;
+  if (type === 'minor') collector({ type });
+  else collector();
 }
 
 /** With 8 MiB, V8 still collected the whole heap after every second time. */
@@ -81,29 +65,97 @@ export function countStreamed(bytes: number): void {
   streamedBytes += bytes;
   if (streamedBytes < STREAMED_BYTES_MAX) return;
   streamedBytes = 0;
-  collectorOf()({ type: 'minor' });
+  collect('minor');
 }
 
-/** Checks regularly, until the returned function is called. */
-export function guardMemory(limitBytes: number, clock: Clock, memory = processMemory): () => void {
-  let leastBytes = memory.bufferBytes();
-  let leastResidentBytes = memory.residentBytes();
-  let collectedAtMs = clock.monotonicMs();
-  let cancel = (): void => undefined;
-  const check = (): void => {
-    const [bufferBytes, residentBytes] = [memory.bufferBytes(), memory.residentBytes()];
-    leastBytes = Math.min(leastBytes, bufferBytes);
-    leastResidentBytes = Math.min(leastResidentBytes, residentBytes);
-    const isCrowded = residentBytes >= limitBytes * CROWDED_FRACTION && bufferBytes - leastBytes >= limitBytes * GROWTH_FRACTION;
-    const hasGrown = residentBytes - leastResidentBytes >= limitBytes * TIGHT_GROWTH_FRACTION;
-    const isOverdue = clock.monotonicMs() - collectedAtMs >= TIGHT_COLLECT_MS;
-    const isTight = residentBytes >= limitBytes * TIGHT_FRACTION;
-    if (isCrowded || (isTight && (hasGrown || isOverdue))) {
-      memory.collect();
-      [leastBytes, leastResidentBytes, collectedAtMs] = [memory.bufferBytes(), memory.residentBytes(), clock.monotonicMs()];
+export interface GuardedShares {
+  readonly limitBytes: number;
+  readonly dataBytesMax: number;
+  readonly garbageBytes: number;
+}
+
+/** Checks regularly, and before long allocations, until it is stopped. */
+export class MemoryGuard {
+  /** Null until the process has a member. */
+  budget: MemoryBudget | null = null;
+  readonly #limitBytes: number;
+  readonly #garbageBytes: number;
+  readonly #clock: Clock;
+  readonly #memory: ProcessMemory;
+  readonly #idleBytes: number;
+  /** Garbage may fill the memory for data, which gets it back. */
+  readonly #crowdedBytes: number;
+  /** The least that was used since the last full collection. */
+  #leastBytes: number;
+  #collectedAtMs: number;
+  /** What survived the last full collection, apart from all that the budget counts; null once the budget knows. */
+  #uncountedBytes: number | null = null;
+  #isTight = false;
+  #cancel: () => void = () => undefined;
+
+  constructor(shares: GuardedShares, clock: Clock, memory = processMemory()) {
+    this.#limitBytes = shares.limitBytes;
+    this.#garbageBytes = shares.garbageBytes;
+    this.#clock = clock;
+    this.#memory = memory;
+    memory.collect('major');
+    this.#leastBytes = memory.usedBytes();
+    this.#idleBytes = this.#leastBytes + WORKING_BYTES;
+    this.#crowdedBytes = this.#leastBytes + shares.dataBytesMax;
+    this.#collectedAtMs = clock.monotonicMs();
+    watchAllocations((bytes) => void this.#makeRoom(bytes));
+    this.#check();
+  }
+
+  stop(): void {
+    this.#cancel();
+    watchAllocations(() => undefined);
+  }
+
+  #check(): void {
+    const { budget } = this;
+    const untouchedBytes = this.#limitBytes - 2 * this.#garbageBytes - this.#memory.residentBytes();
+    this.#isTight = untouchedBytes < -this.#garbageBytes / 2;
+    if (budget) {
+      budget.untouchedBytes = untouchedBytes;
+      this.#measureCopies(budget);
+      budget.holders.relieve();
     }
-    cancel = clock.schedule(isTight ? TIGHT_CHECK_MS : CHECK_MS, check);
-  };
-  check();
-  return () => cancel();
+    const isCrowded = this.#makeRoom(0);
+    this.#cancel = this.#clock.schedule(isCrowded ? CROWDED_CHECK_MS : CHECK_MS, () => this.#check());
+  }
+
+  /** Only now, because the ends of values are freed in the turn after a collection. */
+  #measureCopies(budget: MemoryBudget): void {
+    const copiesBytes = Math.min(this.#uncountedBytes ?? budget.bytesOf('copies'), this.#uncounted(budget));
+    budget.set('copies', copiesBytes);
+    this.#uncountedBytes = null;
+    const isInTheWay = copiesBytes >= this.#garbageBytes / 2 && (budget.isShort || budget.claims.waiting > 0);
+    if (isInTheWay && this.#clock.monotonicMs() - this.#collectedAtMs >= MEASURE_MS) this.#collectAll();
+  }
+
+  #uncounted(budget: MemoryBudget): number {
+    const { data, log, requests, replies, connections } = budget.report();
+    return Math.max(0, this.#memory.usedBytes() - this.#idleBytes - data - log - requests - replies - connections);
+  }
+
+  /** Collects if the garbage would be too much after an allocation. Returns whether that can happen soon. */
+  #makeRoom(comingBytes: number): boolean {
+    const usedBytes = this.#memory.usedBytes();
+    this.#leastBytes = Math.min(this.#leastBytes, usedBytes);
+    const garbageBytes = this.#garbageBytes * (this.#isTight ? TIGHT_GARBAGE_SHARE : 1);
+    const bytesMax = Math.max(this.#isTight ? 0 : this.#crowdedBytes, this.#leastBytes + garbageBytes);
+    if (usedBytes + comingBytes > bytesMax) {
+      this.#memory.collect('minor');
+      if (this.#memory.usedBytes() + comingBytes > bytesMax - garbageBytes / 4) this.#collectAll();
+    }
+    return this.#isTight || usedBytes + 2 * garbageBytes > this.#crowdedBytes;
+  }
+
+  #collectAll(): void {
+    this.#memory.collect('major');
+    this.#leastBytes = this.#memory.usedBytes();
+    this.#collectedAtMs = this.#clock.monotonicMs();
+    this.#uncountedBytes = this.budget && this.#uncounted(this.budget);
+  }
 }

@@ -12,39 +12,54 @@ export const PIECE_BYTES_MAX = 64 * 1024;
 
 const shared = Buffer.allocUnsafeSlow(PIECE_BYTES_MAX);
 const memory = shared.buffer;
+const SHORT_PIECE = shared.subarray(0, 8 * 1024);
 
 const fields = Object.getOwnPropertySymbols(new Socket());
 const BUFFER = fields.find(({ description }) => description === 'kBuffer');
 const CALLBACK = fields.find(({ description }) => description === 'kBufferCb');
+const NEXT_BUFFER = fields.find(({ description }) => description === 'kBufferGen');
 
 /**
  * Like `socket.on('data', onData)`, including `pause` and `resume`.
  *
  * @param onData must copy what it keeps, because the next read of any socket overwrites the bytes
+ * @param isMemoryShort for accepted sockets. Thousands of them may begin a long message at once, and then wait for its memory. So their
+ *   reads are short, unless the last one was long and there is enough memory
  */
-export function readBorrowed(socket: Socket, onData: (bytes: Buffer) => void): void {
-  let hasTried = false;
+export function readBorrowed(socket: Socket, onData: (bytes: Buffer) => void, isMemoryShort?: () => boolean): void {
+  let hasTried = isMemoryShort !== undefined && socket.readableLength === 0;
+  if (hasTried) useSharedBuffer(socket, onData, isMemoryShort);
   socket.on('data', (bytes: Buffer) => {
     // Bytes that the stream has buffered come first.
     if (!hasTried && socket.readableLength === 0) {
       hasTried = true;
-      useSharedBuffer(socket, onData);
+      useSharedBuffer(socket, onData, isMemoryShort);
     }
     onData(bytes);
   });
 }
 
-function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void): void {
+function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void, isMemoryShort?: () => boolean): void {
   const handle: unknown = Reflect.get(socket, '_handle');
   const useUserBuffer: unknown = typeof handle === 'object' && handle !== null && Reflect.get(handle, 'useUserBuffer');
   if (!BUFFER || !CALLBACK || typeof useUserBuffer !== 'function') return;
   Reflect.set(socket, BUFFER, shared);
+  let piece = shared;
+  let lastLength = 0;
+  if (isMemoryShort && NEXT_BUFFER) {
+    piece = SHORT_PIECE;
+    Reflect.set(socket, NEXT_BUFFER, () => {
+      const isLong = lastLength >= SHORT_PIECE.length && !isMemoryShort();
+      return isLong === (piece === shared) ? undefined : (piece = isLong ? shared : SHORT_PIECE);
+    });
+  }
   Reflect.set(socket, CALLBACK, (length: number) => {
+    lastLength = length;
     onData(new BufferView(memory, 0, length));
     // After the last `data` event, the stream starts to read ahead, even if that event paused it. False stops it again.
     return !socket.isPaused();
   });
-  useUserBuffer.call(handle, shared);
+  useUserBuffer.call(handle, piece);
 }
 
 const NO_MEMORY = new ArrayBuffer(0);

@@ -45,6 +45,7 @@ function statusOf(changes: Partial<CoreStatus> = {}): CoreStatus {
     committedConfiguration: INITIAL,
     progress: [],
     uncommittedBytes: 0,
+    logMemoryBytes: 0,
     writeThrottle: null,
     transferTarget: null,
     healing: false,

@@ -35,7 +35,7 @@ export class ClientListener {
 
   open(): void {
     const { build, clock } = this.#process;
-    const registry = new build.ClientRegistry(clock);
+    const registry = new build.ClientRegistry(clock, undefined, undefined, this.#node.memory);
     const service = new build.NodeService(this.#node, 1);
     const shared = { registry, passwords: () => null, limits: LIMITS };
     const accept = (port: ClientPort, link: PeerLink, from: Endpoint): LinkEvents => {

@@ -29,6 +29,7 @@ export type Death = 'killed' | 'power-lost' | 'power-lost-tearing';
 export interface MachineWorld {
   readonly network: Network;
   readonly limits: NodeConfig['limits'];
+  readonly eviction?: NodeConfig['eviction'];
   readonly protocol: NodeConfig['protocol'];
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
   readonly losesNothing?: boolean;
@@ -326,7 +327,7 @@ export class Machine {
 
 function nodeConfig(
   { name, shard }: Machine,
-  { limits, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
+  { limits, eviction, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
   random: Random,
 ): NodeConfig {
   return {
@@ -347,6 +348,7 @@ function nodeConfig(
     minReplicasToAck: losesNothing === true ? MEMBERS_MAX : 0,
     reads: leaseShare > 0 && random.fraction() < leaseShare ? 'Lease' : 'Quorum',
     stopDelayMs: 0,
+    eviction,
     limits,
   };
 }

@@ -57,6 +57,8 @@ export interface Plan {
   readonly hasQueues?: boolean;
   /** Clients also use the etcd API, unless a protocol of this run is asynchronous. */
   readonly hasEtcd?: boolean;
+  /** The members evict keys and run out of memory (cache.ts). */
+  readonly isCache?: boolean;
   /** True if faults start only after the cluster was created. Otherwise, they can affect its creation. */
   readonly bootstrapsFirst: boolean;
   readonly faultsMs: number;

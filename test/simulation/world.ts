@@ -33,6 +33,7 @@ import type { Plan } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
 import { Watcher } from './watcher.ts';
 import { Counters } from './counters.ts';
+import { Cache, CACHE_DATA_BYTES_MAX, CACHE_EVICTION } from './cache.ts';
 
 /** Small limits, so that segments fill up, snapshots are taken and logs are compacted all the time. */
 const LIMITS: NodeConfig['limits'] = {
@@ -97,6 +98,7 @@ export class World implements MachineWorld {
   readonly plan: Plan;
   readonly builds: Builds;
   readonly limits: NodeConfig['limits'];
+  readonly eviction: NodeConfig['eviction'];
   readonly protocol: ProtocolName;
   readonly losesNothing: boolean;
   readonly leaseShare: number;
@@ -121,7 +123,9 @@ export class World implements MachineWorld {
 
   constructor(builds: Builds, plan: Plan, options: RunOptions) {
     this.plan = plan;
-    this.limits = { ...LIMITS, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
+    const dataBytesMax = plan.isCache === true ? CACHE_DATA_BYTES_MAX : LIMITS.dataBytesMax;
+    this.limits = { ...LIMITS, dataBytesMax, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
+    this.eviction = plan.isCache === true ? CACHE_EVICTION : undefined;
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
     this.leaseShare = plan.leaseShare ?? 0;
@@ -176,10 +180,13 @@ export class World implements MachineWorld {
     for (const client of this.#clients) void client.run().catch((error: unknown) => this.failed(null, error));
     if (plan.hasQueues === true) this.#startQueues();
     if (plan.hasEtcd === true && !this.watcher.asynchronous) this.#startEtcd();
+    const cache = plan.isCache === true ? new Cache(this, this.random.split()) : null;
+    cache?.run().catch((error: unknown) => this.failed(null, error));
     this.operator.run().catch((error: unknown) => this.failed(null, error));
     this.faults.begin();
     await this.#pass(plan.faultsMs);
     this.faults.end();
+    cache?.stop();
     this.#startStoppedMachines();
     await this.#pass(plan.settleMs);
     this.faults.stopFaults();

@@ -12,7 +12,7 @@ import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import type { InterfaceName } from '../../src/api/interfaces.ts';
 import type { NodeStatus } from '../../src/api/node-status.ts';
 import { quantityToInteger } from '../../src/api/quantity.ts';
-import { environmentOfMemory } from '../../src/api/sizing.ts';
+import { environmentOfMemory, MALLOC_TUNABLES } from '../../src/api/sizing.ts';
 import { METRICS_REUSE_MS } from '../../src/server/http-backend.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
@@ -176,7 +176,7 @@ export class LocalCluster {
     const { memoryLimit } = this.#options;
     const child = spawn(process.execPath, [program, 'node', '--config', join(this.folder, `${member.name}.yaml`)], {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...(memoryLimit === undefined ? {} : environmentOfMemory(memoryLimit)) },
+      env: { ...process.env, ...(memoryLimit === undefined ? {} : { ...MALLOC_TUNABLES, ...environmentOfMemory(memoryLimit) }) },
     });
     const log = createWriteStream(join(this.folder, `${member.name}.log`), { flags: 'a' });
     child.stdout.pipe(log, { end: false });

@@ -8,7 +8,7 @@ import { defaultLimits } from '../../src/member/limits.ts';
 import type { LogEvent, LogFields } from '../../src/member/log.ts';
 import type { NodeLimits } from '../../src/api/node-settings.ts';
 import { NodeService } from '../../src/member/calls/node-service.ts';
-import type { PeerAddress, PeerHandler, PeerNetwork, ResidentMemory } from '../../src/member/ports.ts';
+import type { PeerAddress, PeerHandler, PeerNetwork } from '../../src/member/ports.ts';
 import type { RunningMember } from '../../src/member/running-member.ts';
 import { StorageNode } from '../../src/member/storage-node.ts';
 import { assert, present } from '../../src/base/assert.ts';
@@ -65,8 +65,6 @@ export class NodeGroup {
   protocol: ProtocolName;
   /** The same for their settings for eviction. */
   eviction: EvictionChoice | undefined;
-  /** The same for the memory of their processes. */
-  memory: ResidentMemory | undefined;
   readonly members: GroupMember[];
   /** Return false to drop the frame. */
   passes: (sent: SentFrame) => boolean = () => true;
@@ -182,7 +180,6 @@ export class NodeGroup {
         disk: member.disk,
         clock: this.#clockOf(member),
         random,
-        memory: this.memory,
         openNetwork: async (handler) => this.#open(member, handler),
       },
       dataFolder: opened.value,

@@ -265,7 +265,15 @@ export function readers(archives: ShardArchives, pieces: readonly Piece[]): Shar
 
 function objectsOf({ spaces, nowMs }: Keyspace): SpaceWriter {
   const table: SpaceWriter['table'] = (name) => spaces.table('objects', name);
-  return { bytes: 0, table, timeMs: nowMs, hasRoom: () => true, isShardOpen: () => true, isAnswered: false };
+  return {
+    bytes: 0,
+    table,
+    timeMs: nowMs,
+    hasRoom: () => true,
+    copiedBytesMax: Infinity,
+    isShardOpen: () => true,
+    isAnswered: false,
+  };
 }
 
 export type WholeState = Pick<Replay, 'state' | 'index' | 'throughMs' | 'backup'>;

@@ -52,6 +52,7 @@ export class MemberCore<Message, State extends MemberState<Message>> implements 
       committedConfiguration: log.configurationAt(commitIndex),
       progress: progress(state),
       uncommittedBytes: leadership?.uncommittedBytes ?? 0,
+      logMemoryBytes: log.memoryBytes,
       writeThrottle: leadership && writeThrottle(leadership.peers),
       transferTarget: leadership ? (state.transfer?.target.id ?? null) : null,
       discardedCommands: state.discardedCommands,

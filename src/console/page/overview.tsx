@@ -7,6 +7,7 @@ import type { Column } from './parts.tsx';
 import { Sites } from './sites.tsx';
 import { REFRESH_MS, useQuery } from './use-query.ts';
 import type { Place } from './use-query.ts';
+import { MEMORY_PARTS } from '../../base/memory/budget.ts';
 
 interface Props {
   readonly place: Place;
@@ -71,6 +72,21 @@ const LIVE_COLUMNS: readonly Column<LiveMember>[] = [
       used === null || max === null ? null : (
         <>
           {bytesText(used)} of {bytesText(max)} <progress aria-label="Data" value={used} max={max} />
+        </>
+      ),
+    'number',
+  ],
+  [
+    'Other memory',
+    ({ memory }) =>
+      memory && (
+        <>
+          {bytesText(memory.free)} free
+          <small>
+            {MEMORY_PARTS.filter((part) => memory[part] > 0)
+              .map((part) => `${part} ${bytesText(memory[part])}`)
+              .join(', ')}
+          </small>
         </>
       ),
     'number',

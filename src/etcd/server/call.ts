@@ -18,11 +18,14 @@ import {
 } from './limits.ts';
 import type { Call, Client, Method } from './method.ts';
 import type { Transport } from './transports.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+import type { Holder } from '../../base/memory/holders.ts';
 
 /** What all calls of a server share. */
 export interface Load {
   readonly clock: Clock;
   readonly limits: NodeLimits;
+  readonly memory: MemoryBudget;
   /** A call removes itself when it is closed. */
   readonly calls: Set<ServerCall>;
   /** Size of the requests that are being received or handled. */
@@ -30,6 +33,14 @@ export interface Load {
   unreadBytes: number;
   /** Reports an unexpected error. */
   readonly onBug: (error: unknown) => void;
+}
+
+/** Requests and responses always get this share of the memory pool each. */
+const GRANTED_SHARE = 1 / 4;
+
+/** The limit for the requests or the responses of all calls. It follows the memory budget. */
+function bytesMaxOf({ memory }: Load, heldBytes: number, configuredBytes: number): number {
+  return Math.min(configuredBytes, Math.max(GRANTED_SHARE * memory.poolBytes, heldBytes + memory.freeBytes));
 }
 
 export class ServerCall implements Call {
@@ -67,6 +78,11 @@ export class ServerCall implements Call {
     });
   }
 
+  get holder(): Holder {
+    const end = (): void => void this.#transport.output.destroy(new Error('the member is short of memory'));
+    return { bytes: this.#unreadBytes + this.#end - this.#start, end };
+  }
+
   get isStream(): boolean {
     return this.#method.stream !== undefined;
   }
@@ -82,7 +98,16 @@ export class ServerCall implements Call {
 
   /** Whether all clients together have too many unread responses. */
   get #isCrowded(): boolean {
-    return this.#load.unreadBytes >= this.#load.limits.unreadBytesMax;
+    return this.#load.unreadBytes >= this.#unreadBytesMax;
+  }
+
+  get #unreadBytesMax(): number {
+    return bytesMaxOf(this.#load, this.#load.unreadBytes, this.#load.limits.unreadBytesMax);
+  }
+
+  #addRequest(bytes: number): void {
+    this.#load.requestBytes += bytes;
+    this.#load.memory.add('requests', bytes);
   }
 
   /** Ignores white space after a JSON request. A gRPC message starts with a zero byte. */
@@ -92,8 +117,8 @@ export class ServerCall implements Call {
 
   hasRoomFor(bytes: number): boolean {
     const reserveBytes = bytes > SMALL_RESPONSE_BYTES ? 0 : SMALL_RESPONSES_RESERVE_BYTES;
-    const { unreadBytes, limits } = this.#load;
-    return unreadBytes === 0 || unreadBytes + bytes <= limits.unreadBytesMax + reserveBytes;
+    const { unreadBytes } = this.#load;
+    return unreadBytes === 0 || unreadBytes + bytes <= this.#unreadBytesMax + reserveBytes;
   }
 
   send(response: Draft<object>): void {
@@ -127,6 +152,7 @@ export class ServerCall implements Call {
   #addUnread(bytes: number): void {
     this.#unreadBytes += bytes;
     this.#load.unreadBytes += bytes;
+    this.#load.memory.add('replies', bytes);
   }
 
   #onRead(bytes: number): void {
@@ -148,7 +174,7 @@ export class ServerCall implements Call {
 
   #dropInput(): void {
     this.#isEnded = true;
-    this.#load.requestBytes -= this.#end - this.#start;
+    this.#addRequest(this.#start - this.#end);
     [this.#received, this.#start, this.#end] = [NO_BYTES, 0, 0];
   }
 
@@ -163,8 +189,9 @@ export class ServerCall implements Call {
       [this.#received, this.#start, this.#end] = [grown, 0, waiting];
     }
     this.#end += bytes.copy(this.#received, this.#end);
-    this.#load.requestBytes += bytes.length;
-    if (this.#load.requestBytes > this.#load.limits.requestBytesMax) this.end(TOO_MANY_REQUESTS);
+    this.#addRequest(bytes.length);
+    const { requestBytes, limits } = this.#load;
+    if (requestBytes > bytesMaxOf(this.#load, requestBytes, limits.requestBytesMax)) this.end(TOO_MANY_REQUESTS);
     else this.#proceed();
   }
 
@@ -207,7 +234,7 @@ export class ServerCall implements Call {
       this.#fail(error);
     }
     this.#handling -= 1;
-    this.#load.requestBytes -= bytes.length;
+    this.#addRequest(-bytes.length);
     this.#proceed();
   }
 

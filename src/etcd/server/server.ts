@@ -31,6 +31,8 @@ import type { Transport } from './transports.ts';
 import { unsupportedCall } from './method.ts';
 import { Upkeep } from './upkeep.ts';
 import { WatchService } from './watch-method.ts';
+import type { Holder } from '../../base/memory/holders.ts';
+import { connectionBytes } from '../../net/connection-memory.ts';
 
 /** RFC 9113, 3.4. No HTTP/1.1 method starts with these bytes. */
 const HTTP2_START = Buffer.from('PRI ');
@@ -43,6 +45,7 @@ const HTTP2_OPTIONS = {
   streamResetRate: 2 ** 31,
 };
 const CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
+const HTTP2_SESSION_BYTES = 48 * 1024;
 const CODE_NAMES = new Map<number, string>(Object.entries(CODES).map(([name, code]) => [code, name]));
 const CHECK_MS = 500;
 const TCP_KEEP_ALIVE_MS = 60_000;
@@ -114,7 +117,7 @@ export class EtcdServer {
     this.#strangers = new UnauthenticatedClients(clock, limits.clientsMax);
     const onBug = (error: unknown): void =>
       log.error({ event: 'etcd-failed', error: errorMessage(error) }, 'the etcd API failed');
-    this.#load = { clock, limits, calls: new Set(), requestBytes: 0, unreadBytes: 0, onBug };
+    this.#load = { clock, limits, memory: node.memory, calls: new Set(), requestBytes: 0, unreadBytes: 0, onBug };
     const methods = [keyMethods, leaseMethods, clusterMethods, snapshotMethods].flatMap((methodsOf) =>
       methodsOf(backend, access),
     );
@@ -137,9 +140,16 @@ export class EtcdServer {
     await once(this.#listener.listen(addresses({ host: node.config.host, port })), 'listening');
     this.#listener.on('error', this.#load.onBug);
     this.#upkeep.start();
+    this.#stops.push(node.memory.holders.addClients(() => this.#holders()));
     this.#stops.push(this.#backend.spaces.onChange(() => this.#watch.onChange()));
     this.#stops.push(() => gate?.closeWaiting());
     this.#check();
+  }
+
+  *#holders(): Generator<Holder, void, undefined> {
+    for (const socket of this.#connections.keys())
+      if (!socket.destroyed) yield { bytes: connectionBytes(socket) + HTTP2_SESSION_BYTES, end: () => socket.destroy() };
+    for (const call of this.#load.calls) yield call.holder;
   }
 
   get activity(): EtcdActivity {
@@ -185,7 +195,9 @@ export class EtcdServer {
 
   #accept(socket: Socket): void {
     socket.on('error', () => socket.destroy());
-    if (this.#connections.size >= this.#load.limits.clientsMax && !this.#strangers.refuseOldest()) {
+    const { memory, limits } = this.#load;
+    const bytes = connectionBytes(socket) + HTTP2_SESSION_BYTES;
+    if ((this.#connections.size >= limits.clientsMax || !memory.hasRoomToKeep(bytes)) && !this.#strangers.refuseOldest()) {
       socket.destroy();
       return;
     }
@@ -200,7 +212,9 @@ export class EtcdServer {
     if (this.#parts.node.config.clientPasswordFile) this.#strangers.arrived(connection);
     else connection.anonymousCalls = null;
     if (connection.commonName?.ok) this.#trustIfKnown(connection);
+    memory.add('connections', bytes);
     socket.once('close', () => {
+      memory.add('connections', -bytes);
       this.#connections.delete(socket);
       this.#strangers.left(connection);
     });

@@ -22,6 +22,8 @@ const TOO_MANY_SNAPSHOTS = new EtcdError(
   `quorate: this member is already sending ${SNAPSHOTS_MAX} snapshots; try again later`,
 );
 
+const NO_MEMORY = new EtcdError(CODES.resourceExhausted, 'quorate: writes replace the data faster than the snapshot is read');
+
 export function snapshotMethods(backend: Backend, access: Access): Method[] {
   const { node } = backend;
   let running = 0;
@@ -41,11 +43,13 @@ export function snapshotMethods(backend: Backend, access: Access): Method[] {
         access.check(user, 'get', ALL_KEYS);
         if (running >= SNAPSHOTS_MAX) throw TOO_MANY_SNAPSHOTS;
         running += 1;
+        const release = node.memory.holders.addCopy({ kind: 'reader', end: () => call.end(NO_MEMORY) });
         try {
           const store = await backend.read(call, false, freeze);
           await sendFile(store, backend.header(store.revision), call, node.ports.clock);
           call.end(null);
         } finally {
+          release();
           running -= 1;
         }
       },

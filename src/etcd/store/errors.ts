@@ -57,3 +57,7 @@ export const UNKNOWN_OUTCOME = ofEtcd('unavailable', 'request timed out, possibl
 export function limitExceeded(message: string): EtcdError {
   return new EtcdError(CODES.invalidArgument, `quorate: ${message}`);
 }
+
+export const NO_MEMORY_FOR_HISTORY = limitExceeded(
+  'the values that the request replaces or deletes exceed the available memory; change fewer keys at a time',
+);

@@ -3,7 +3,7 @@
  * Deadlines are in log time (rule S13). A lease exists until an entry revokes it, so all members agree on when its keys disappear.
  */
 import { NO_BYTES } from '../messages/schema.ts';
-import { LEASE_EXISTS, LEASE_NOT_FOUND, LEASE_TOO_LONG, NO_SPACE } from './errors.ts';
+import { LEASE_EXISTS, LEASE_NOT_FOUND, NO_MEMORY_FOR_HISTORY, LEASE_TOO_LONG, NO_SPACE } from './errors.ts';
 import { prefixRange } from './key-range.ts';
 import { EXPIRY_STEP_ROWS, LEASE_GRACE_MS_MAX, LEASE_SECONDS_MAX, LEASE_SECONDS_MIN } from './limits.ts';
 import { countRows, leaseKey, NUMBER_BYTES, numberBytes } from './store.ts';
@@ -68,10 +68,17 @@ export function renew(store: Store, id: bigint): number {
   return lease?.ttlSeconds ?? 0;
 }
 
-/** Deletes the lease and its keys in one revision. Returns the number of keys. @throws EtcdError */
-export function revoke(store: Store, id: bigint): number {
+/** Deletes the lease and its keys in one revision. @throws EtcdError */
+export function revoke(store: Store, id: bigint): void {
   const lease = findLease(store, id);
   if (!lease) throw LEASE_NOT_FOUND;
+  if (!store.reserveHistory(keysOf(store, id))) throw NO_MEMORY_FOR_HISTORY;
+  remove(store, lease);
+}
+
+/** Returns the number of keys. */
+function remove(store: Store, lease: Lease): number {
+  const { id } = lease;
   const count = keyCountOf(store, id);
   // One at a time, because copies of all keys could take as much memory as the data.
   for (let [key] = keysOf(store, id); key; [key] = keysOf(store, id)) store.delete({ key, lease: id });
@@ -98,8 +105,24 @@ export function expire(store: Store, leadership: number): void {
     if (!lease || lease.deadlineMs > timeMs) return;
     const extendedMs = expiryMs(store, lease);
     if (extendedMs > timeMs) reschedule(store, lease, extendedMs);
-    else rows += revoke(store, lease.id);
+    else if (store.reserveHistory(keysOf(store, lease.id))) rows += remove(store, lease);
+    else {
+      if (rows === 0) removeSomeKeys(store, lease);
+      return;
+    }
   }
+}
+
+/** For an expired lease whose values don't fit into the memory at once. Without a TTL, it can't be renewed until the rest follows. */
+function removeSomeKeys(store: Store, lease: Lease): void {
+  const { id } = lease;
+  reschedule(store, { ...lease, ttlSeconds: 0 }, lease.deadlineMs);
+  let leftBytes = store.space.copiedBytesMax;
+  for (let [key] = keysOf(store, id); key && leftBytes > 0; [key] = keysOf(store, id)) {
+    leftBytes -= store.get(key)?.value.length ?? 0;
+    store.delete({ key, lease: id });
+  }
+  store.endRevision();
 }
 
 function reschedule(store: Store, lease: Lease, deadlineMs: number): void {

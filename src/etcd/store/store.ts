@@ -182,10 +182,22 @@ export class Store extends StoreView {
   override readonly space: SpaceWriter;
   /** Null until the first change of a revision. */
   #open: { readonly revision: number; changes: number } | null = null;
+  #reservedBytes = 0;
 
   constructor(space: SpaceWriter) {
     super(space);
     this.space = space;
+  }
+
+  /** Call this before keys are overwritten or deleted, which copies their values into the history. False if they don't fit. */
+  reserveHistory(keys: Iterable<Buffer>): boolean {
+    const { copiedBytesMax } = this.space;
+    if (copiedBytesMax === Infinity) return true;
+    for (const key of keys) {
+      this.#reservedBytes += this.space.table('keys').get(key)?.length ?? 0;
+      if (this.#reservedBytes > copiedBytesMax) return false;
+    }
+    return true;
   }
 
   setNumber(name: keyof typeof STATE_KEYS, value: number): void {
@@ -225,9 +237,8 @@ export class Store extends StoreView {
     const change = Buffer.allocUnsafe(1 + key.length);
     change.set(key, change.writeUInt8(type));
     this.space.table('changes').set(position, change);
-    // Without sharing, deleting a large range would briefly need the memory of its values twice.
     const replaced = exists && this.space.table('keys').get(key);
-    if (replaced) this.space.table('replaced').share(replacedKey(key, revision), replaced);
+    if (replaced) this.space.table('replaced').set(replacedKey(key, revision), replaced);
     return revision;
   }
 

@@ -16,7 +16,7 @@ import type {
 } from '../messages/messages.ts';
 import type { Draft } from '../messages/schema.ts';
 import { Budget, visitsOf } from './budget.ts';
-import { KEY_NOT_FOUND, LEASE_NOT_FOUND, limitExceeded, NO_SPACE } from './errors.ts';
+import { KEY_NOT_FOUND, LEASE_NOT_FOUND, limitExceeded, NO_MEMORY_FOR_HISTORY, NO_SPACE } from './errors.ts';
 import { overlap, rangeOf } from './key-range.ts';
 import type { KeyRange } from './key-range.ts';
 import { findLease, keyCountOf } from './leases.ts';
@@ -129,6 +129,7 @@ function rehearseDelete(store: Store, request: DeleteRangeRequest, budget: Budge
     visits += visitsOf(kv);
     budget.visit(visitsOf(kv));
     if (request.prevKv) budget.respond(kv);
+    if (!store.reserveHistory([kv.key])) throw NO_MEMORY_FOR_HISTORY;
   }
   // Right after a compaction, deleting is the only way left to free memory, so it is always allowed then.
   const canCompact = store.compactRevision < store.revision || store.isCompacting;
@@ -139,6 +140,7 @@ function rehearseDelete(store: Store, request: DeleteRangeRequest, budget: Budge
 function rehearsePut(store: Store, { key, lease, prevKv, ignoreValue, value, ignoreLease }: PutRequest, budget: Budget): Write {
   // Puts fail exactly while the NOSPACE alarm is active, so the last one that succeeds may exceed the limit.
   if (!store.space.hasRoom(1)) throw NO_SPACE;
+  if (!store.reserveHistory([key])) throw NO_MEMORY_FOR_HISTORY;
   const before = prevKv || ignoreValue || ignoreLease || lease ? store.get(key) : null;
   if ((ignoreValue || ignoreLease) && !before) throw KEY_NOT_FOUND;
   if (before && prevKv) budget.respond(before);

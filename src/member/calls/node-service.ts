@@ -20,12 +20,14 @@ import type { StorageNode } from '../storage-node.ts';
 import type { Command } from '../../store/command.ts';
 import type { Leader } from '../writes/leader.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
   readonly clock: Clock;
   readonly catalog: Catalog;
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   readonly writeGaps: WriteGaps;
   readonly #node: StorageNode;
   readonly #processId: number;
@@ -37,6 +39,7 @@ export class NodeService implements RequestTarget, LocalNode {
     this.catalog = node.catalog;
     this.writeGaps = node.writeGaps;
     this.admission = node.admission;
+    this.memory = node.memory;
     this.#node = node;
     this.#processId = processId;
     this.#holding = new HeldCallsTimer(this.clock);

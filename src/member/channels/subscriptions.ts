@@ -4,13 +4,14 @@ import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { KeyChanges } from '../key-changes.ts';
 import type { ChannelResult, ClientsCall } from './channel-call.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** `shard`: the channels of SSUBSCRIBE, which are separate from those of SUBSCRIBE. */
 export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
 
 export interface Subscriber {
-  /** Called for each message. */
-  push(items: readonly Reply[]): void;
+  /** Called for each message. @param subscribers how many get the same items */
+  push(items: readonly Reply[], subscribers: number): void;
   readonly isClusterClient?: boolean;
 }
 
@@ -52,6 +53,7 @@ function subscriberBytes(name: string): number {
 export class Subscriptions {
   readonly bytesMax: number;
   #bytes = 0;
+  readonly #memory: MemoryBudget | undefined;
   readonly #topics: Readonly<Record<SubscriptionKind, Map<string, Topic>>> = {
     channel: new Map(),
     pattern: new Map(),
@@ -70,15 +72,21 @@ export class Subscriptions {
   answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
 
   /** @param dataBytesMax the member's limit for keys and values; subscriptions may take an eighth of that in addition */
-  constructor(dataBytesMax = 0) {
+  constructor(dataBytesMax = 0, memory?: MemoryBudget) {
+    this.#memory = memory;
     this.bytesMax = Math.max(SMALLEST_LIMIT_BYTES, Math.floor(dataBytesMax / 8));
   }
 
-  /** Whether one more subscriber for each of these names fits into `bytesMax` (rule S17). */
+  /** Whether one more subscriber for each of these names fits into `bytesMax` and the budget (rule S17). */
   hasRoomFor(kind: SubscriptionKind, names: ReadonlySet<string>): boolean {
     let bytes = this.#bytes;
     for (const name of names) bytes += subscriberBytes(name) + (this.#topics[kind].has(name) ? 0 : topicBytes(kind, name));
-    return bytes <= this.bytesMax;
+    return bytes <= this.bytesMax && (this.#memory?.hasRoomToKeep(bytes - this.#bytes) ?? true);
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    this.#memory?.add('connections', bytes);
   }
 
   /** The subscriber must not have this subscription yet. */
@@ -92,20 +100,20 @@ export class Subscriptions {
       name.copy(own);
       topic = { name: own, glob: kind === 'pattern' ? new Glob(text) : null, subscribers: new Set() };
       topics.set(text, topic);
-      this.#bytes += topicBytes(kind, text);
+      this.#count(topicBytes(kind, text));
     }
     topic.subscribers.add(subscriber);
-    this.#bytes += subscriberBytes(text);
+    this.#count(subscriberBytes(text));
     this.observer?.changed(topicId(kind, text));
   }
 
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     const topic = this.#topics[kind].get(name);
     if (!topic?.subscribers.delete(subscriber)) return;
-    this.#bytes -= subscriberBytes(name);
+    this.#count(-subscriberBytes(name));
     if (topic.subscribers.size === 0) {
       this.#topics[kind].delete(name);
-      this.#bytes -= topicBytes(kind, name);
+      this.#count(-topicBytes(kind, name));
     }
     this.observer?.changed(topicId(kind, name));
   }
@@ -139,7 +147,8 @@ export class Subscriptions {
     let count = 0;
     const deliver = (subscribers: ReadonlySet<Subscriber>, items: readonly Reply[]): void => {
       // A slow client may be disconnected, and then removed from the set.
-      for (const subscriber of [...subscribers]) if (!skipsClusterClients || !subscriber.isClusterClient) subscriber.push(items);
+      for (const subscriber of [...subscribers])
+        if (!skipsClusterClients || !subscriber.isClusterClient) subscriber.push(items, subscribers.size);
       count += subscribers.size;
     };
     if (topic) deliver(topic.subscribers, [isSharded ? SHARD_MESSAGE : MESSAGE, bulkReply(channel), bulkReply(message)]);

@@ -19,6 +19,8 @@ import type { Key } from '../../store/key.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { arrayReply, integerReply } from '../../base/reply.ts';
+import { replyBytes } from '../../base/reply-size.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
 import { outcomeOfRead } from '../calls/command-service.ts';
@@ -89,6 +91,9 @@ export const ASKERS_MAX = 1024;
 /** The work of one turn, in elements, which takes a few milliseconds. The read that exceeds it is the last one of the turn. */
 const WORK_PER_TURN = 8 * 1024;
 
+/** The share of the memory pool for replies that wait for a commit. Their connections don't know of them yet. */
+const HELD_SHARE = 1 / 8;
+
 export class ReadHandler implements ReplicaComponent {
   /** Members that have ever asked this one for a read that may wait for a stream. Such a read can wait forever. */
   readonly streamReaders = new Set<MemberId>();
@@ -98,6 +103,8 @@ export class ReadHandler implements ReplicaComponent {
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
   readonly #tick: Tick;
+  readonly #memory: MemoryBudget;
+  #heldBytes = 0;
   #arrived: Read[] = [];
   #queue: ReadGroup[] = [];
   #askers: Requester[] = [];
@@ -112,7 +119,8 @@ export class ReadHandler implements ReplicaComponent {
   #answering: Command | null = null;
   #answeringAtMs = 0;
 
-  constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog }: LeaderParts, tick: Tick) {
+  constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog, memory }: LeaderParts, tick: Tick) {
+    this.#memory = memory;
     this.#leader = leader;
     this.#watchdog = watchdog;
     this.#replica = replica;
@@ -257,6 +265,7 @@ export class ReadHandler implements ReplicaComponent {
       const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), workMax);
       head.reads = left;
       this.#isExhausted = state.work >= workMax;
+      if (left.length > 0 && this.#holdsTooMuch) return;
       if (left.length > 0 && !this.#isExhausted) {
         this.#advanceLogTime();
         return;
@@ -342,13 +351,13 @@ export class ReadHandler implements ReplicaComponent {
     this.#replica.network.send(to, 'control', { type: 'read-index-answer', term, request, index, timeMs });
   }
 
-  /** Answers in order. Returns the remaining reads: the first one needs a later log time, or the turn has used up its steps. */
+  /** Answers in order. Returns the remaining reads: the first one needs a later log time, the turn has used up its steps, or replies wait for a commit. */
   #answer(reads: readonly Read[], nowMs: number, workMax: number): Read[] {
     const { state } = this.#replica;
     let position = -1;
     for (const { call, done } of reads) {
       position += 1;
-      if (state.work >= workMax) return reads.slice(position);
+      if (state.work >= workMax || this.#holdsTooMuch) return reads.slice(position);
       if (call.type === 'last-touches') {
         if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);
         const outcome = {
@@ -383,11 +392,26 @@ export class ReadHandler implements ReplicaComponent {
 
   /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
   #release(outcome: Outcome, done: OutcomeCallback): void {
-    if (this.#replica.state.drafts.isEmpty) done(outcome);
-    else
-      this.#leader.whenCommitted((failure) =>
-        done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome),
-      );
+    if (this.#replica.state.drafts.isEmpty) {
+      done(outcome);
+      return;
+    }
+    const bytes = outcome.type === 'replied' ? replyBytes(outcome.reply) : 0;
+    this.#hold(bytes);
+    this.#leader.whenCommitted((failure) => {
+      if (this.#holdsTooMuch) this.#replica.wake();
+      this.#hold(-bytes);
+      done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome);
+    });
+  }
+
+  #hold(bytes: number): void {
+    this.#heldBytes += bytes;
+    this.#memory.add('replies', bytes);
+  }
+
+  get #holdsTooMuch(): boolean {
+    return this.#heldBytes > HELD_SHARE * this.#memory.poolBytes;
   }
 
   /**

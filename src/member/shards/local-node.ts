@@ -3,6 +3,7 @@ import type { ShardService } from '../calls/command-service.ts';
 import type { Admission } from '../writes/admission.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** What routing needs from the storage node. */
 export interface LocalNode {
@@ -11,6 +12,7 @@ export interface LocalNode {
   readonly clock: Clock;
   readonly catalog: Catalog;
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   /** Null while the member has no open data. */
   shards(): ShardPart | null;
   /** A connection to this member's own shard. */

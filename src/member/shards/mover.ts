@@ -76,8 +76,10 @@ export class Mover {
     const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
     const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
     const { clock } = this.#node;
+    const attempt = new Attempt(this.#shards, this.#replica, dispatcher, outgoing);
+    const release = this.#node.memory.holders.addCopy({ kind: 'transfer', end: () => (attempt.lacksMemory = true) });
     try {
-      const claims = await new Attempt(this.#shards, this.#replica, dispatcher, outgoing).run(() => (this.#reason = null));
+      const claims = await attempt.run(() => (this.#reason = null));
       replyOf(await this.#shards.commitStep({ type: 'learn', claims }));
       if (claims.some(({ shard }) => shard !== this.#shards.number))
         this.#log.info({ event: 'slots-moved', ...move }, 'moved slots');
@@ -91,12 +93,15 @@ export class Mover {
       if (this.#isRefused) await this.#shards.commitStep({ type: 'phase', epoch: outgoing.epoch, phase: 'cancelling' });
       else this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
     } finally {
+      release();
       dispatcher.close();
     }
   }
 }
 
 class Attempt {
+  /** Its clones keep too much old data, so it has to start over. */
+  lacksMemory = false;
   readonly #shards: ShardPart;
   readonly #replica: Replica;
   readonly #dispatcher: Dispatcher;
@@ -173,6 +178,7 @@ class Attempt {
     const current = this.#shards.state?.outgoing;
     const isSame = current?.epoch === epoch && slotsText(current.slots) === slotsText(slots);
     if (!this.#shards.isLeader || this.#replica.status.term !== this.#term) return failure('the leader changed');
+    if (this.lacksMemory && step.type === 'chunk') return failure('writes replace the data faster than it is copied');
     if (!isSame || (current.phase === 'cancelling' && step.type !== 'refuse')) return failure('the move was cancelled');
     return new Promise((resolve) => this.#dispatcher.send({ type: 'shard', step, payload }, resolve, target));
   }

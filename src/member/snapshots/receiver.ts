@@ -34,6 +34,10 @@ export interface SnapshotReceiverParts {
   readonly catalog: Catalog;
   readonly reply: (to: PeerAddress, receipt: SnapshotReceipt) => void;
   readonly received: (snapshot: ReceivedSnapshot) => void;
+  /** Whether the memory has room for the state of a file of this size, beside the current one. Missing if it always has. */
+  readonly hasRoomFor?: (fileBytes: number) => boolean;
+  /** It has not, so the member has to close its data, and open it again from this snapshot. */
+  readonly stored?: (from: PeerAddress, transfer: number) => void;
   readonly failed: (from: PeerAddress, reason: string) => void;
 }
 
@@ -173,6 +177,11 @@ export class SnapshotReceiver {
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
     const stored = await sink.complete();
     this.#incoming = null;
+    if (this.#parts.hasRoomFor?.(stored.fileBytes) === false) {
+      await this.#parts.files.retainNewest();
+      this.#parts.stored?.(from, offer.transfer);
+      return;
+    }
     const state = await restoreState(this.#parts.files, stored, this.#parts.clock, this.#parts.catalog);
     await this.#parts.files.retainNewest();
     this.#neededAtMs = null;

@@ -70,10 +70,11 @@ export class SnapshotSaver {
     while (confirmedIndex !== null && replica.appliedIndex < confirmedIndex && !replica.isStopped)
       await new Promise<void>((resolve) => clock.schedule(APPLIED_CHECK_MS, resolve));
     if (confirmedIndex === null || replica.isStopped) return refuse(replica.status.role === 'leader' ? 'busy' : 'not-leader');
-    if (replica.state.awaitsCopy) return refuse('standby-copying');
+    const awaitsCopy = (): boolean => replica.state.awaitsCopy;
+    if (awaitsCopy()) return refuse('standby-copying');
     try {
       const snapshot = await taker.newestFrom(confirmedIndex);
-      if (replica.state.awaitsCopy) return refuse('standby-copying');
+      if (awaitsCopy()) return refuse('standby-copying');
       return snapshot ? succeed(this.#copyOf(snapshot, await files.open(snapshot))) : refuse('snapshot-failed');
     } catch (error) {
       if (error instanceof DiskError) return refuse('snapshot-failed');

@@ -13,6 +13,7 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import { LogWindow, TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../base/error-message.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
@@ -30,6 +31,7 @@ export interface SnapshotTakerParts {
   readonly files: SnapshotFiles;
   readonly log: WriteAheadLog;
   readonly limits: NodeLimits;
+  readonly memory: MemoryBudget;
   readonly report: Log;
 }
 
@@ -40,6 +42,8 @@ export class SnapshotTaker implements ReplicaComponent {
   #lastStateHash: string | null = null;
   /** The replica's `applyingMs` when the last snapshot began. */
   #lastApplyingMs = 0;
+  /** The memory of the entries after the last snapshot. */
+  #laterBytes = 0;
   #stopped = false;
   #hasFailed = false;
   /** Called with true once this index is committed, or with false when the member stops. */
@@ -72,7 +76,24 @@ export class SnapshotTaker implements ReplicaComponent {
     return index === this.#lastIndex ? this.#lastStateHash : null;
   }
 
+  /** A member reads all entries after its snapshot into memory when it starts. This many would not fit; negative if they do. */
+  get unreplayableBytes(): number {
+    const { capacityBytes, marginBytes } = this.#parts.memory;
+    return this.#laterBytes - capacityBytes + marginBytes;
+  }
+
+  /** Called on every tick, because fast writes can't wait for `check`. */
+  checkMemory(): void {
+    const isDue = this.#laterBytes > this.#parts.memory.capacityBytes / 2 && !this.#hasFailed;
+    if (isDue && !this.#running && !this.#stopped) void this.take();
+  }
+
+  installed(): void {
+    this.#laterBytes = 0;
+  }
+
   applied({ index, payload }: Entry): void {
+    this.#laterBytes += payload.length + ENTRY_MEMORY_BYTES;
     this.#trailing.add(index, payload.length);
     const { replica, limits } = this.#parts;
     // A member that lacks more than this catches up faster with a snapshot. Near the limit, the data needs the memory (rule S17).
@@ -108,12 +129,11 @@ export class SnapshotTaker implements ReplicaComponent {
       void this.take();
       return;
     }
-    // A member reads its whole log into memory when it starts, so the log must stay small enough for that.
-    const logBytes = Math.max(limits.snapshotLogBytes, Math.min(replica.state.dataBytes, 2 * limits.logMemoryBytesMax));
+    const logBytes = Math.max(limits.snapshotLogBytes, Math.min(replica.state.dataBytes, 4 * limits.logMemoryBytesMax));
     const longEnough = log.diskBytes > logBytes + 2 * limits.segmentBytes;
     const isSlow =
       replica.applyingMs - this.#lastApplyingMs > Math.max(REPLAY_MS_MAX, replica.state.dataBytes * REPLAY_MS_PER_BYTE);
-    if (longEnough || isSlow || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
+    if (longEnough || isSlow || this.unreplayableBytes > 0 || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
   }
 
   /**
@@ -131,9 +151,13 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   async take(): Promise<void> {
-    this.#running ??= this.#take().finally(() => {
-      this.#running = null;
-    });
+    if (!this.#running) {
+      const release = this.#parts.memory.holders.addCopy({ kind: 'transfer' });
+      this.#running = this.#take().finally(() => {
+        release();
+        this.#running = null;
+      });
+    }
     await this.#running;
   }
 
@@ -161,6 +185,7 @@ export class SnapshotTaker implements ReplicaComponent {
     if (term === null) return;
     const base = { index, term, configuration: replica.configurationAt(index) };
     const { featureLevel, stateHash } = replica.state;
+    const coveredBytes = this.#laterBytes;
     this.#lastApplyingMs = replica.applyingMs;
     const chunks = replica.state.chunks({ isReusing: true });
     if (replica.status.commitIndex < index && !(await this.#isCommitted(index))) return;
@@ -170,6 +195,7 @@ export class SnapshotTaker implements ReplicaComponent {
       const stored = await files.write({ base, featureLevel }, chunks);
       await files.retainNewest();
       this.#lastIndex = index;
+      this.#laterBytes = Math.max(0, this.#laterBytes - coveredBytes);
       this.#lastStateHash = stateHash;
       this.#hasFailed = false;
       if (this.#stopped) return;

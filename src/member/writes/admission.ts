@@ -1,18 +1,24 @@
 /**
  * How much this member works on at once: calls of its own clients, and writes that other members have forwarded to it, from their
  * arrival until they are answered. Above the limits nothing is rejected: each connection then runs one call at a time, and the
- * member stops reading from it (rule S14). So memory depends on the number of connections, not on how much they send.
+ * member stops reading from it (rule S14). The same happens while the memory budget is short.
  */
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+
+const RESERVE_BYTES = 1024 * 1024;
+
 export class Admission {
   readonly #callsMax: number;
   readonly #bytesMax: number;
+  readonly #memory: MemoryBudget | undefined;
   #calls = 0;
   #bytes = 0;
   /** The part that waits for other shards. */
   #routedCalls = 0;
   #routedBytes = 0;
 
-  constructor(callsMax: number, bytesMax: number) {
+  constructor(callsMax: number, bytesMax: number, memory?: MemoryBudget) {
+    this.#memory = memory;
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
   }
@@ -28,12 +34,18 @@ export class Admission {
   }
 
   get isFull(): boolean {
-    return this.#calls >= this.#callsMax || this.#bytes >= this.#bytesMax;
+    return this.#calls >= this.#callsMax || this.#bytes >= this.#bytesMax || this.#takesShortMemory(this.#bytes);
+  }
+
+  /** Pipelines of short commands continue, whoever has made the memory short. */
+  #takesShortMemory(bytes: number): boolean {
+    return bytes >= RESERVE_BYTES && this.#memory?.isShort === true;
   }
 
   /** Without the calls that wait for other shards. Two members that rejected each other because of those would wait forever. */
   get isFullLocally(): boolean {
-    return this.#calls - this.#routedCalls >= this.#callsMax || this.#bytes - this.#routedBytes >= this.#bytesMax;
+    const bytes = this.#bytes - this.#routedBytes;
+    return this.#calls - this.#routedCalls >= this.#callsMax || bytes >= this.#bytesMax || this.#takesShortMemory(bytes);
   }
 
   enterRouted(bytes: number): void {
@@ -51,10 +63,12 @@ export class Admission {
   enter(bytes: number, calls = 1): void {
     this.#calls += calls;
     this.#bytes += bytes;
+    this.#memory?.addRequest(bytes);
   }
 
   leave(bytes: number, calls = 1): void {
     this.#calls -= calls;
     this.#bytes -= bytes;
+    this.#memory?.addRequest(-bytes);
   }
 }

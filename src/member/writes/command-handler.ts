@@ -2,7 +2,7 @@
  * The operations that wait for a turn: those that other members have forwarded, and those of this member that couldn't run on their
  * arrival. The leader runs them (leader.ts), and other members forward them once (rule S14).
  *
- * They wait longer only for space, in the log or at the leader (each follower has a share of its requestBytesMax), and for a slow script.
+ * They wait longer only for space, in the log or at the leader (each follower has a share of its memory), and for a slow script.
  * If the term changes, those that were not sent are rejected. Their connection still has them and knows their order (client-calls.ts).
  */
 import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
@@ -31,9 +31,16 @@ import type { Command } from '../../store/command.ts';
 import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
 import type { Leader, LeaderParts } from './leader.ts';
 import type { TimeAhead } from './log-time.ts';
+import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
+
+/** The share of the leader's memory pool that the commands of all followers may take. */
+const FORWARDED_SHARE = 1 / 4;
 
 export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
@@ -43,6 +50,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #limits: NodeLimits;
   readonly #forwards: ForwardTable;
   readonly #admission: Admission;
+  readonly #memory: MemoryBudget;
   readonly #freeze: Freeze;
   readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
@@ -62,13 +70,14 @@ export class CommandHandler implements ReplicaComponent {
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
   constructor(
     leader: Leader,
-    { replica, numbers, ports, limits, admission, freeze, watchdog }: LeaderParts,
+    { replica, numbers, ports, limits, admission, memory, freeze, watchdog }: LeaderParts,
     firstFeatureLevel: number,
   ) {
     this.#watchdog = watchdog;
     this.#replica = replica;
     this.#leader = leader;
     this.#admission = admission;
+    this.#memory = memory;
     this.#freeze = freeze;
     this.#clock = ports.clock;
     this.#limits = limits;
@@ -95,8 +104,8 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   get fullness(): Fullness {
-    const { dataBytes, evictableBytes, eviction } = this.#replica.state;
-    if (dataBytes - evictableBytes >= eviction.limit(this.#leader.dataLimit.bytesAt(dataBytes))) return 'memory';
+    const { dataBytes, evictableBytes } = this.#replica.state;
+    if (dataBytes - evictableBytes >= this.dataBytesMax) return 'memory';
     return this.#diskFull ? 'disk' : 'no';
   }
 
@@ -146,6 +155,10 @@ export class CommandHandler implements ReplicaComponent {
         continue;
       }
       const bytes = operationBytes(operation);
+      if (bytes > LONG_ARGUMENT_BYTES_MIN && !this.#hasRoomFor(bytes)) {
+        answer({ type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
+        continue;
+      }
       this.#admission.enter(bytes);
       const done = (outcome: Outcome): void => {
         this.#admission.leave(bytes);
@@ -154,6 +167,11 @@ export class CommandHandler implements ReplicaComponent {
       this.#writes.push({ operation, done, deadlineMs, origin: { member: from.id, request } });
     }
     this.#replica.wake();
+  }
+
+  /** The follower has checked that it would fit here, but not whether other long commands arrive at the same time. */
+  #hasRoomFor(bytes: number): boolean {
+    return (1 + COPIES_PER_REQUEST) * bytes <= this.#memory.spareBytes - this.#admission.bytes;
   }
 
   /** @throws MalformedBytesError */
@@ -274,7 +292,8 @@ export class CommandHandler implements ReplicaComponent {
   #forward(leader: Member, { term, configuration }: CoreStatus): void {
     if (this.#arrived.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
-    const shareBytes = this.#limits.requestBytesMax / Math.max(1, configuration.members.length);
+    const allBytes = Math.min(this.#limits.requestBytesMax, FORWARDED_SHARE * this.#memory.poolBytes);
+    const shareBytes = allBytes / Math.max(1, configuration.members.length);
     let requests: ForwardedRequest[] = [];
     let bytes = 0;
     let isReachable = true;

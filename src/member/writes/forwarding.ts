@@ -14,7 +14,7 @@ import { keepReceived } from '../../net/peer/length-prefix.ts';
 import type { OutgoingFrame } from '../../net/peer/peer-network.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { Outcome } from '../calls/command-service.ts';
-import { replyBytes } from '../../base/reply-size.ts';
+import { encodedBytes } from '../../base/reply-size.ts';
 import type { Catalog } from '../../store/catalog.ts';
 
 export interface ForwardedRequest {
@@ -192,7 +192,7 @@ export class AnswerAssembler {
 
 /** Approximate encoded size. */
 export function outcomeBytes(outcome: Outcome): number {
-  return outcome.type === 'replied' ? replyBytes(outcome.reply) : outcome.message.length + 16;
+  return outcome.type === 'replied' ? encodedBytes(outcome.reply) : outcome.message.length + 16;
 }
 
 /** @throws MalformedBytesError */

@@ -21,9 +21,8 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
-import { DataLimit } from './data-limit.ts';
 import type { Freeze } from './freeze.ts';
-import { keptBytes, operationBytes } from './operations.ts';
+import { operationBytes } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
@@ -32,6 +31,8 @@ import { WriteThrottler } from './write-pace.ts';
 import type { ReplySink } from '../../base/words.ts';
 import type { DirectCall } from '../../store/direct.ts';
 import { present } from '../../base/assert.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+import { encodedBytes } from '../../base/reply-size.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -41,11 +42,14 @@ export interface LeaderParts {
   /** As configured for this member. */
   readonly eviction: EvictionSettings;
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   readonly freeze: Freeze;
   readonly watchdog: Watchdog;
   readonly log: Log;
 }
 
+/** The share of the memory pool for the replies of operations that have waited for a turn, until their commit. */
+const REPLIES_SHARE = 1 / 8;
 const TICK: Operation = { type: 'tick' };
 /** How much earlier than its arrival the log time of an operation may be. */
 const TIME_AGE_MS_MAX = 10;
@@ -54,12 +58,10 @@ const CROWDED_ROUND_WAITERS_MIN = 6;
 
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
-  readonly dataLimit: DataLimit;
   /** Called when the state has gone back, or may be read again after a script. */
   onStateChanged: () => void = () => undefined;
   /** Called in their order for operations of `execute` that the log didn't take. They have to run again before all later ones. */
   onUndone: (waiting: WaitingOperation) => void = ({ done }) => done(UNDONE);
-  isTakingSnapshot: () => boolean = () => false;
   readonly #parts: LeaderParts;
   readonly #replica: Replica;
   readonly #clock: Clock;
@@ -78,6 +80,7 @@ export class Leader implements ReplicaComponent {
   #closed: Round[] = [];
   /** How many more bytes may be uncommitted. */
   #roomBytes = 0;
+  #replyBytes = 0;
   /** The core's answer to the last proposal. */
   #answer: Answer | null = null;
   #proposedAtMs = Number.NEGATIVE_INFINITY;
@@ -94,7 +97,6 @@ export class Leader implements ReplicaComponent {
     this.#clock = parts.ports.clock;
     this.admission = parts.admission;
     this.#throttle = new WriteThrottler(parts.admission);
-    this.dataLimit = new DataLimit(parts.limits.dataBytesMax, parts.ports.memory);
   }
 
   /** Whether an operation may run now. */
@@ -107,7 +109,7 @@ export class Leader implements ReplicaComponent {
     const { state } = this.#replica;
     const { eviction, dataBytes } = state;
     if (eviction.origin !== this.#parts.eviction.origin) return state.featureLevel > 1;
-    return eviction.isEnabled && dataBytes > eviction.limit(this.dataLimit.bytesAt(dataBytes)) && state.evictableBytes > 0;
+    return eviction.isEnabled && dataBytes > eviction.limit(this.#parts.limits.dataBytesMax) && state.evictableBytes > 0;
   }
 
   /** A script has paused halfway, so nothing may read the keys. */
@@ -127,8 +129,24 @@ export class Leader implements ReplicaComponent {
     const command = operation.type === 'read-after-write' ? operation.command : operation;
     const reply = command.type === 'command' ? this.run(command, origin) : this.#write(command, origin);
     const finish: OutcomeCallback = (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome));
-    if (reply) this.round.waiters.push((failure) => finish(failure ?? { type: 'replied', reply }));
-    else if (command.type === 'command') this.#runSlowly(command, finish, origin);
+    if (!reply) {
+      if (command.type === 'command') this.#runSlowly(command, finish, origin);
+      return;
+    }
+    const bytes = encodedBytes(reply);
+    this.#countReply(bytes);
+    this.round.waiters.push((failure) => {
+      this.#countReply(-bytes);
+      finish(failure ?? { type: 'replied', reply });
+    });
+  }
+
+  /** Replies that wait for their round take the room of writes, so that further operations wait until they are sent. */
+  #countReply(bytes: number): void {
+    if (bytes < 0 && this.#roomBytes <= 0) this.#replica.wake();
+    this.#replyBytes += bytes;
+    this.#roomBytes -= Math.max(0, bytes);
+    this.#parts.memory.add('replies', bytes);
   }
 
   /**
@@ -149,7 +167,7 @@ export class Leader implements ReplicaComponent {
   beginDirect(isWrite: boolean): boolean {
     const { state } = this.#replica;
     if (!this.isReady || (isWrite && (state.isStandby || state.featureLevel === 1))) return false;
-    if (isWrite) this.#openFor(false, null);
+    if (isWrite) this.#openFor(false);
     return true;
   }
 
@@ -206,7 +224,7 @@ export class Leader implements ReplicaComponent {
     }
     const isLong = operationBytes(operation) > LONG_ARGUMENT_BYTES_MIN;
     if (isLong || type === 'tick' || type === 'shard' || type === 'raise-feature-level') this.#seal();
-    this.#openFor(type === 'tick', isLong ? operation : null);
+    this.#openFor(type === 'tick');
     if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
     if (type === 'raise-feature-level') this.#holdUntil(this.round);
     try {
@@ -217,10 +235,10 @@ export class Leader implements ReplicaComponent {
   }
 
   /** Makes sure that an entry is open, and has room. */
-  #openFor(hasTick: boolean, long: Operation | null): void {
+  #openFor(hasTick: boolean): void {
     const { drafts } = this.#replica.state;
     if (drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
-    if (!drafts.isOpen) this.#begin(hasTick, long);
+    if (!drafts.isOpen) this.#begin(hasTick);
   }
 
   #holdUntil(round: Round): void {
@@ -244,11 +262,10 @@ export class Leader implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  #begin(hasTick: boolean, long: Operation | null = null): void {
+  #begin(hasTick: boolean): void {
     const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
-    const { dataBytes } = state;
-    const dataBytesMax = long ? this.dataLimit.bytesForLong(dataBytes, keptBytes(long)) : this.dataLimit.bytesAt(dataBytes);
+    const { dataBytesMax } = this.#parts.limits;
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();
@@ -320,7 +337,9 @@ export class Leader implements ReplicaComponent {
     // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
     const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
-    this.#roomBytes = isWaiting ? 0 : this.#parts.limits.uncommittedBytesMax - status.uncommittedBytes;
+    const { limits, memory } = this.#parts;
+    const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
+    this.#roomBytes = isWaiting ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }
@@ -462,12 +481,9 @@ export class Leader implements ReplicaComponent {
     this.#orphans.covered(index);
   }
 
-  /** Called on every tick. */
-  expire(nowMs: number): void {
-    const { state, status } = this.#replica;
-    this.dataLimit.measure(state.dataBytes);
-    const isSlowed = state.eviction.isEnabled && this.isTakingSnapshot();
-    this.#throttle.tick(status, isSlowed ? this.dataLimit.replacedBytesPerSecondMax : undefined);
+  /** Called on every tick. @param bytesPerSecondMax what the memory of all members allows */
+  expire(nowMs: number, bytesPerSecondMax: number): void {
+    this.#throttle.tick(this.#replica.status, bytesPerSecondMax);
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }
 

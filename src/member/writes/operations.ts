@@ -1,6 +1,5 @@
 /** What waits to be run by the leader, and how much room it needs. */
 import type { Key } from '../../store/key.ts';
-import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
 import type { Catalog } from '../../store/catalog.ts';
@@ -45,12 +44,6 @@ export function operationBytes(operation: OrderedOperation): number {
     case 'space':
       return 32 + operation.payload.length;
   }
-}
-
-/** The long strings of a command such as SET, which are stored in the memory in which they have arrived. */
-export function keptBytes(operation: Operation): number {
-  if (operation.type !== 'command' || !operation.definition.categories.includes('string')) return 0;
-  return operation.arguments.reduce((sum, { length }) => sum + (length > LONG_ARGUMENT_BYTES_MIN ? length : 0), 0);
 }
 
 /** Whether the operation may need more space for its data. */

@@ -1,4 +1,4 @@
-/** Slows writers down so that a member can catch up (src/consensus/common/catch-up.ts), which it logs, or to save memory (data-limit.ts). */
+/** Slows writers down so that a member can catch up (src/consensus/common/catch-up.ts), which it logs, or to save memory (memory-keeper.ts). */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus } from '../../consensus/core.ts';
 import type { MemberId } from '../../base/ids.ts';
@@ -21,8 +21,9 @@ export class WriteThrottler {
   }
 
   tick({ writeThrottle }: Pick<CoreStatus, 'writeThrottle'>, bytesPerSecondMax = Number.POSITIVE_INFINITY): void {
-    // However many clients write, a write waits for at most about HOLD_MS, because clients then start to give up.
-    const waitingBytesPerTick = (this.#admission.bytes * TICK_MS) / HOLD_MS;
+    // However many clients write, a write waits for at most about HOLD_MS, because clients then start to give up. Only
+    // a member that would run out of memory stops them.
+    const waitingBytesPerTick = bytesPerSecondMax === 0 ? 0 : (this.#admission.bytes * TICK_MS) / HOLD_MS;
     const wantedBytesPerTick = Math.min(
       writeThrottle?.bytesPerTick ?? Number.POSITIVE_INFINITY,
       (bytesPerSecondMax * TICK_MS) / 1000,

@@ -179,10 +179,24 @@ export type PeerFrame =
   | ChannelAnswerFrame
   | SubscribersFrame
   | SubscribersAnswer
+  | MemoryFrame
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
   | { readonly type: 'busy'; readonly forMs: number };
+
+/**
+ * What a member can take (src/member/memory-keeper.ts). It is encoded as the answer to a channel call that was never made, which releases
+ * before 0.4.0 ignore.
+ */
+export interface MemoryFrame {
+  readonly type: 'memory';
+  readonly spareBytes: number;
+  /** Infinity unless the member needs writes to be slowed. */
+  readonly writeBytesPerSecondMax: number;
+}
+
+const NO_REQUEST = 0;
 
 const typeCodes = {
   protocol: 1,
@@ -204,6 +218,7 @@ const typeCodes = {
   subscribers: 17,
   'subscribers-answer': 18,
   'key-uses': 19,
+  memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
 const receiptStates = ['receiving', 'missing', 'installed', 'refused'] as const;
@@ -261,6 +276,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'channel-answer':
       writer.uint53(frame.request).raw(frame.bytes);
+      return;
+    case 'memory':
+      writer.uint53(NO_REQUEST).float64(frame.spareBytes).float64(frame.writeBytesPerSecondMax);
       return;
     case 'snapshot-chunk':
       writer.uint53(frame.transfer).uint53(frame.offset).raw(frame.bytes);
@@ -353,8 +371,12 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
         afterIndex: reader.uint53(),
         bytes: reader.raw(reader.remaining),
       };
-    case typeCodes['channel-answer']:
-      return { type: 'channel-answer', request: reader.uint53(), bytes: reader.raw(reader.remaining) };
+    case typeCodes['channel-answer']: {
+      const request = reader.uint53();
+      if (request === NO_REQUEST)
+        return { type: 'memory', spareBytes: readAmount(reader), writeBytesPerSecondMax: readAmount(reader) };
+      return { type: 'channel-answer', request, bytes: reader.raw(reader.remaining) };
+    }
     case typeCodes['snapshot-chunk']: {
       const transfer = reader.uint53();
       const offset = reader.uint53();
@@ -413,4 +435,10 @@ function readSnapshotOffer(reader: ByteReader): SnapshotOffer {
   const [transfer, term] = [reader.uint53(), reader.uint53()];
   const position = { term: reader.uint53(), index: reader.uint53() };
   return { type: 'snapshot-offer', transfer, term, position, totalBytes: reader.uint53(), checksum: reader.uint32() };
+}
+
+function readAmount(reader: ByteReader): number {
+  const amount = reader.float64();
+  if (!(amount >= 0)) throw new MalformedBytesError(`${amount} is no amount of memory`);
+  return amount;
 }

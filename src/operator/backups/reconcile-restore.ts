@@ -27,6 +27,7 @@ import { statusPatch } from '../status/difference.ts';
 import { statusWithoutMembers } from '../status/restore-in-place.ts';
 import { listOf } from '../status/text.ts';
 import type { ReconcileContext } from '../world.ts';
+import { dataBytesMaxOf } from '../../api/sizing.ts';
 
 /** These describe the old members. */
 const ERASED: StorageClusterStatus = {
@@ -63,9 +64,10 @@ export async function reconcileRestore(
   if (restore === before && (restore?.state === 'Checking' || restore?.state === 'Frozen')) {
     const token = await adminToken(world.api, metadata, signal);
     const report = (await world.archivers?.report(cluster, pods, token, null)) ?? refuse('this operator manages no archives');
-    const frozenTerms =
-      restore.state === 'Frozen' ? await frozenTermsOf(world, cluster, pods, token, signal) : refuse('freezing the members');
-    restore = followEvidence(cluster, restore, { report, frozenTerms }, nowMs);
+    const needsMore = report.ok && (report.value.check?.dataBytes ?? 0) > dataBytesMaxOf(spec);
+    const shards = restore.state === 'Frozen' || needsMore ? await queryShards(world, cluster, pods, token, signal) : [];
+    const frozenTerms = restore.state === 'Frozen' ? frozenTermsOf(shards) : refuse('freezing the members');
+    restore = followEvidence(cluster, restore, { report, frozenTerms, dataLimits: dataLimitsOf(shards) }, nowMs);
   }
   // Without an archive, the planner would create an empty cluster.
   if (restore?.state === 'Restoring' && spec.backup === undefined && status.clusterId === undefined) {
@@ -99,19 +101,29 @@ function announce({ events }: ReconcileContext, cluster: StorageCluster, { state
   else events.event(subject, { type: 'Normal', reason: 'RestoringInPlace', action: 'Restore', note });
 }
 
-async function frozenTermsOf(
+type ShardAnswers = { readonly shard: number } & Awaited<ReturnType<typeof queryNodes>>;
+
+async function queryShards(
   world: ReconcileContext,
   cluster: StorageCluster,
   pods: readonly Pod[],
   token: string | null,
   signal: AbortSignal,
-): Promise<Result<string, string>> {
+): Promise<readonly ShardAnswers[]> {
   const { ca } = await world.tls.observe(world, cluster, signal);
   const groups = new Map([[0, []], ...byShard(cluster.metadata.name, pods)]);
-  const shards = await mapShards([...groups], async ([shard, own]) => ({
+  return mapShards([...groups], async ([shard, own]) => ({
     shard,
     ...(await queryNodes(world.nodes, own, token, signal, ca)),
   }));
+}
+
+function dataLimitsOf(shards: readonly ShardAnswers[]): readonly number[] {
+  const nodes = shards.flatMap((shard) => [...shard.nodes.values()]);
+  return nodes.flatMap((node) => (node.kind === 'answered' ? [node.status.dataBytesMax] : []));
+}
+
+function frozenTermsOf(shards: readonly ShardAnswers[]): Result<string, string> {
   const leaderless = shards.find(({ leader }) => leader === null);
   if (leaderless) return refuse(`waiting for a leader of shard ${leaderless.shard}`);
   const open = shards

@@ -4,7 +4,7 @@
  */
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
-import { objectFreeBytes } from '../../api/sizing.ts';
+import { memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
   dataBytesMaxOf,
@@ -81,7 +81,8 @@ function planData(
 ): AutoscalePlan | null {
   const { memoryMax, shardsMax } = spec.autoscale ?? {};
   // After a rollback, the members don't get the memory that was decided.
-  const limit = Math.min(dataBytesMaxOf(spec), ...(isRolledBack ? reports.flat().map(({ dataBytesMax }) => dataBytesMax) : []));
+  const reported = reports.flat().map(({ dataBytesMax }) => dataBytesMax);
+  const limit = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reported);
   // A cache is meant to be full.
   const data = reports.map((members) =>
     Math.max(0, ...members.map(({ dataBytes, evictableBytes = 0 }) => dataBytes - evictableBytes)),
@@ -93,11 +94,14 @@ function planData(
   const { memory: given } = spec.podTemplate.spec.resources.limits;
   const most = (read: (report: NodeStatus) => number): number => Math.max(0, ...(reports[0] ?? []).map(read));
   const chunkBytes = reports.flat().reduce((bytes, { objects }) => Math.max(bytes, objects?.chunkBytes ?? 0), 0);
-  const fitsVolume = (sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE / DATA_MEMORY_FRACTION;
-  const wanted = Math.max(bytesOf(given) * GROWTH_MIN, fullest / FILL_WANTED / DATA_MEMORY_FRACTION);
+  const usesMore = limit > dataBytesMaxOf(spec);
+  const memoryFor = (dataBytes: number): number => (usesMore ? memoryBytesFor(dataBytes) : dataBytes / DATA_MEMORY_FRACTION);
+  const fitsVolume = memoryFor((sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE);
+  const wanted = Math.max(bytesOf(given) * GROWTH_MIN, memoryFor(fullest / FILL_WANTED));
   const memory = quantityOf(Math.max(0, Math.min(wanted, fitsVolume, bytesOf(memoryMax))));
   if (!isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
-    const sizeMin = volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION) + chunkBytes;
+    const sizeMin =
+      volumeBytesMin(usesMore ? mostDataBytesOf(bytesOf(memory)) : bytesOf(memory) * DATA_MEMORY_FRACTION) + chunkBytes;
     const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;
     const volumes = storageSize === undefined ? '' : `, and the volumes from ${spec.storage.size} to ${storageSize}`;
     const because = `${observed}, so the memory grows from ${given} to ${memory}${volumes}.`;

@@ -35,6 +35,8 @@ export interface Evidence {
   readonly report: Result<ArchiverReport, string>;
   /** The terms of the leaders of all shards if these are frozen, or what is missing. Read after the report. */
   readonly frozenTerms: Result<string, string>;
+  /** The limits for data that members report. The new members will have the same. */
+  readonly dataLimits?: readonly number[];
 }
 
 export function requestIdOf(request: RestoreInPlace): string {
@@ -113,7 +115,7 @@ export function followEvidence(
   if (check === undefined) return is('Refused', CANNOT_CHECK);
   // An archiver that has restarted checks again, because it may have deleted expired files before it got the request.
   if (check?.id !== restore.request) return is(restore.state, 'restoring the data in the archiver first');
-  const misfit = check.problem?.replaceAll('restoreFrom.', 'restoreInPlace.') ?? misfitOf(cluster, check);
+  const misfit = check.problem?.replaceAll('restoreFrom.', 'restoreInPlace.') ?? misfitOf(cluster, check, evidence);
   if (misfit !== null) return is('Refused', misfit);
   if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, restore, check, nowMs);
   if (problem !== null) return is('Refused', `the last writes cannot be archived: ${problem}; ${WITHOUT_FINAL_BACKUP}`);
@@ -127,8 +129,12 @@ export function followEvidence(
 }
 
 /** The new members would reject such data, but only after the old ones are gone. */
-function misfitOf({ spec }: StorageCluster, { dataBytes = 0, objects = 0, contentBytes = 0 }: CheckResult): string | null {
-  const dataBytesMax = dataBytesMaxOf(spec);
+function misfitOf(
+  { spec }: StorageCluster,
+  { dataBytes = 0, objects = 0, contentBytes = 0 }: CheckResult,
+  { dataLimits }: Evidence,
+): string | null {
+  const dataBytesMax = dataBytesMaxOf(spec, dataLimits);
   if (dataBytes > dataBytesMax)
     return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise the memory limit or spec.limits.dataBytesMax`;
   if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';

@@ -8,17 +8,24 @@ import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
-import { valueBytes, valueOf } from '../../store/value.ts';
+import { EMPTY_VALUE, valueBytes, valueOf, valuePieces } from '../../store/value.ts';
+import type { StringValue } from '../../store/value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
 
-const NO_BYTES: Buffer = Buffer.alloc(0);
+/** Empty if the key doesn't exist. */
+function stringAt(view: KeyspaceView, key: Key): StringValue {
+  return view.find(key)?.string ?? EMPTY_VALUE;
+}
 
-/** The value of a string; empty if the key doesn't exist. */
-function bytesAt(view: KeyspaceView, key: Key): Buffer {
-  const entry = view.find(key);
-  return entry ? valueBytes(entry.string) : NO_BYTES;
+/** The pieces of a value that contain a range of bits, each with the part of the range in it, and the number of bits before it. */
+function* bitsIn(value: StringValue, { start, end }: BitRange): Generator<BitRange & { bytes: Buffer; before: number }> {
+  let before = start - (start % 8);
+  for (const bytes of start < end ? valuePieces(value, before / 8, Math.ceil(end / 8)) : []) {
+    yield { bytes, before, start: Math.max(0, start - before), end: Math.min(bytes.length * 8, end - before) };
+    before += bytes.length * 8;
+  }
 }
 
 /** The number of bits that are set in each byte. */
@@ -60,16 +67,34 @@ function parseBitcount(command: CommandArguments, keys: readonly Key[], hasNewOp
   const find = parseBitRange(command, 2);
   if (typeof find !== 'function') return invalid(find);
   return read((view) => {
-    const bytes = bytesAt(view, keyAt(keys, 0));
-    const { start, end } = find(bytes.length);
-    if (!view.budget.spendElements(Math.floor((end - start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+    const value = stringAt(view, keyAt(keys, 0));
+    const range = find(value.length);
+    if (!view.budget.spendElements(Math.floor((range.end - range.start) / BITS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
     let count = 0;
-    let at = start;
-    for (; at < end && at % 8 !== 0; at += 1) count += bitAt(bytes, at);
-    for (; at + 8 <= end; at += 8) count += bitCounts[bytes[at / 8] ?? 0] ?? 0;
-    for (; at < end; at += 1) count += bitAt(bytes, at);
+    for (const piece of bitsIn(value, range)) count += countBits(piece.bytes, piece);
     return integerReply(count);
   });
+}
+
+function countBits(bytes: Buffer, { start, end }: BitRange): number {
+  let count = 0;
+  let at = start;
+  for (; at < end && at % 8 !== 0; at += 1) count += bitAt(bytes, at);
+  for (; at + 8 <= end; at += 8) count += bitCounts[bytes[at / 8] ?? 0] ?? 0;
+  for (; at < end; at += 1) count += bitAt(bytes, at);
+  return count;
+}
+
+/** Returns the end of the range if it has no such bit. */
+function findBit(bytes: Buffer, { start, end }: BitRange, wanted: number): number {
+  const skipped = wanted === 1 ? 0 : 255;
+  let at = start;
+  while (at < end) {
+    if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;
+    else if (bitAt(bytes, at) === wanted) break;
+    else at += 1;
+  }
+  return at;
 }
 
 function bitAt(bytes: Buffer, at: number): number {
@@ -88,20 +113,18 @@ function parseBitpos(command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
     const key = keyAt(keys, 0);
     if (!view.find(key)) return integerReply(wanted === 1 ? -1 : 0);
-    const bytes = bytesAt(view, key);
-    const { start, end } = find(bytes.length);
-    const skipped = wanted === 1 ? 0 : 255;
+    const value = stringAt(view, key);
+    const { start, end } = find(value.length);
     if (!view.budget.hasElementsLeft()) return ELEMENTS_EXCEEDED;
     let at = start;
-    while (at < end) {
-      if (at % 8 === 0 && at + 8 <= end && bytes[at / 8] === skipped) at += 8;
-      else if (bitAt(bytes, at) === wanted) break;
-      else at += 1;
+    for (const piece of bitsIn(value, { start, end })) {
+      at = piece.before + findBit(piece.bytes, piece, wanted);
+      if (at < piece.before + piece.end) break;
     }
     view.budget.countElements(Math.floor((at - start) / BITS_PER_ELEMENT));
     if (at < end) return integerReply(at);
     // Without an end, Redis treats the string as if it were followed by zeros.
-    return integerReply(wanted === 0 && !hasEnd && start < end ? bytes.length * 8 : -1);
+    return integerReply(wanted === 0 && !hasEnd && start < end ? value.length * 8 : -1);
   });
 }
 
@@ -142,7 +165,7 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
     const result = Buffer.alloc(length);
     const repeated = Buffer.alloc(name === 'ONE' ? length : 0);
     for (const [at, key] of (isAgainstOthers ? sources.toReversed() : sources).entries()) {
-      const value = bytesAt(writer, key);
+      const value = valueBytes(stringAt(writer, key));
       const combine = operations[name === 'NOT' || (isAgainstOthers && at < sources.length - 1) ? 'OR' : name];
       for (let byte = 0; byte < repeated.length; byte += 1)
         repeated[byte] = (repeated[byte] ?? 0) | ((result[byte] ?? 0) & (value[byte] ?? 0));

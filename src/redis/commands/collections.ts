@@ -64,10 +64,12 @@ export function streamedReply<Value extends Collection>(
   itemsOf: (clone: Value) => Iterator<Reply>,
 ): Reply | null {
   if (!view.mayStream || collection.packed || length <= 0) return null;
-  if (length <= UNSTREAMED_ELEMENTS_MAX && (collection.length / collection.size) * length <= UNSTREAMED_BYTES_MAX) return null;
+  const encodedBytes = Math.ceil((collection.length / collection.size) * length);
+  if (length <= UNSTREAMED_ELEMENTS_MAX && encodedBytes <= UNSTREAMED_BYTES_MAX) return null;
+  if (view.budget.spendLazyBytes?.(encodedBytes) === false) return null;
   // A clone has the same class.
   const clone = collection.clone() as Value;
-  return { type: 'lazy', shape, length, iterate: () => itemsOf(clone) };
+  return { type: 'lazy', shape, length, encodedBytes, iterate: () => itemsOf(clone) };
 }
 
 export function* bulkReplies(elements: Iterable<Buffer>): Generator<Reply, void, undefined> {

@@ -17,7 +17,7 @@ export const directHget = directRead((words, key, out) => {
   if (!isPlain(key, 'hash')) return false;
   if (!key.exists) out.null();
   else if (outside === null) writePackedValue(key.bytes, key.valueStart, bytes, start, end, out);
-  else if (outside instanceof LargeValue) writePackedValue(outside.lend(null), 0, bytes, start, end, out);
+  else if (outside instanceof LargeValue) writePackedValue(outside.peek(), 0, bytes, start, end, out);
   else return outside.trees[0]?.writeValue(hashIn(bytes, start, end), bytes, start, end, out, DIRECT_BYTES_MAX) === true;
   return true;
 });

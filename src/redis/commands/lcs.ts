@@ -80,6 +80,7 @@ function parseLcs(command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
     const entries = [view.find(keyAt(keys, 0)), view.find(keyAt(keys, 1))];
     if (entries.some((entry) => entry && entry.type !== 'string')) return NOT_STRINGS;
+    if (entries.some((entry) => (entry?.length ?? 0) > CELLS_MAX) && entries.every((entry) => entry?.length)) return TOO_LONG;
     const [left = Buffer.alloc(0), right = Buffer.alloc(0)] = entries.map((entry) =>
       entry ? view.bytesOf(entry.string) : Buffer.alloc(0),
     );

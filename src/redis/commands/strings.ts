@@ -17,22 +17,37 @@ import {
   wrongNumberOfArguments,
 } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
-import { VALUE_BYTES_MAX } from '../../store/limits.ts';
+import { UNSTREAMED_STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { ReplyMemory } from '../../store/reply-memory.ts';
-import { EMPTY_VALUE, valueOf, writeIntoValue } from '../../store/value.ts';
+import { EMPTY_VALUE, LargeValue, valueOf, valuePieces, writeIntoValue } from '../../store/value.ts';
 import { deadlineOf, parseExpiryOption, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry } from './deadline.ts';
-import { countAt } from './collections.ts';
+import { bulkReplies, countAt } from './collections.ts';
 import { COMPARISON_SYNTAX, comparisonAt, holds } from './comparisons.ts';
 import type { Comparison } from './comparisons.ts';
 import { withNewOptions } from './new-options.ts';
 import type { MovableKeys } from '../command-row.ts';
 import { directGet, directSet, directSetWithTime } from './direct-strings.ts';
+import type { StringValue } from '../../store/value.ts';
 
 /** Returns REPLY_TOO_LONG if the value doesn't fit into the reply. A write must then change nothing. */
 export function valueReply(view: KeyspaceView, entry: Entry | undefined, memory: ReplyMemory | null = null): Reply {
   if (!entry) return NULL;
+  if (view.mayStream && entry.length > UNSTREAMED_STRING_BYTES_MAX) return streamedString(view, entry.string, 0, entry.length);
   return view.budget.spendReplyBytes(entry.length) ? bulkReply(view.bytesOf(entry.stringIn(memory))) : REPLY_TOO_LONG;
+}
+
+function streamedString(view: KeyspaceView, value: StringValue, start: number, end: number): Reply {
+  const length = end - start;
+  if (view.budget.spendLazyBytes?.(length) === false) return REPLY_TOO_LONG;
+  if (value instanceof LargeValue) value.freeze(null);
+  return {
+    type: 'lazy',
+    shape: 'bulk',
+    length,
+    encodedBytes: length,
+    iterate: () => bulkReplies(valuePieces(value, start, end)),
+  };
 }
 
 function parseGet(_command: CommandArguments, keys: readonly Key[]): Action {
@@ -252,6 +267,7 @@ function parseGetrange(command: CommandArguments, keys: readonly Key[]): Action 
     const to = Math.min(positionIn(value.length, clampToSafe(end)), value.length - 1);
     // Two negative offsets in the wrong order may both become 0. As in Redis, the result is still empty.
     if (from > to || (start < 0 && end < 0 && start > end)) return bulkReply(new Uint8Array());
+    if (view.mayStream && to - from >= UNSTREAMED_STRING_BYTES_MAX) return streamedString(view, value, from, to + 1);
     if (!view.budget.spendReplyBytes(to + 1 - from)) return REPLY_TOO_LONG;
     return bulkReply(view.partOf(value, from, to + 1));
   });

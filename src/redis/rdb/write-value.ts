@@ -1,8 +1,8 @@
 /** Writes values as Redis does, each in the oldest format that can hold it. A new type needs a case in `formOf`. */
 import { assertNever } from '../../base/assert.ts';
 import { Collection } from '../../store/collection.ts';
-import { valueBytes } from '../../store/value.ts';
-import type { Value } from '../../store/value.ts';
+import { valuePieces } from '../../store/value.ts';
+import type { StringValue, Value } from '../../store/value.ts';
 import { HashValue } from '../../store/values/hash.ts';
 import { JSON_TYPE } from '../../store/values/json.ts';
 import type { JsonValue } from '../../store/values/json.ts';
@@ -41,11 +41,7 @@ export interface RdbForm {
 /** The value must not change until it is written. */
 export function formOf(value: Value, dialect: Dialect): RdbForm {
   if (!(value instanceof Collection)) {
-    const write = (out: RdbOutput): Writing => {
-      out.string(valueBytes(value));
-      return [];
-    };
-    return { type: 0, version: RDB_VERSION.redis5, write };
+    return { type: 0, version: RDB_VERSION.redis5, write: (out) => writeString(out, value) };
   }
   const { type } = value;
   switch (type) {
@@ -64,6 +60,11 @@ export function formOf(value: Value, dialect: Dialect): RdbForm {
     default:
       return assertNever(type);
   }
+}
+
+function* writeString(out: RdbOutput, value: StringValue): Writing {
+  out.number(value.length);
+  for (const piece of valuePieces(value)) if (out.raw(piece).isFull) yield;
 }
 
 function hashForm(hash: HashValue, dialect: Dialect): RdbForm {

@@ -12,12 +12,16 @@ import { CommittedEntries } from './committed-entries.ts';
 import type { EntryListener } from './committed-entries.ts';
 import { CHANGES_PER_CLONE_MAX, RESUME_BYTES_MAX } from './limits.ts';
 import { Translator } from './translator.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 const PING = encodeCommand(['PING']);
 const BLOCK_BYTES = 64 * 1024;
+/** An entry is joined, applied, encoded and appended. */
+const COPIES_PER_ENTRY = 4;
+const NO_MEMORY = 'the member has no memory for its commands';
 
 export interface FeedReader {
-  /** It has been sent everything before this. */
+  /** It has taken everything before this. */
   readonly offset: number;
   /** There are further commands. */
   wake(): void;
@@ -35,6 +39,10 @@ export class Feed implements EntryListener {
   offset = 0;
   hasEnded = false;
   readonly #bytesMax: number;
+  readonly #memory: MemoryBudget;
+  readonly #stopHolding: () => void;
+  /** What the budget counts for `#blocks`. */
+  #countedBytes = 0;
   readonly #output: CommandOutput;
   readonly #stopFollowing: () => void;
   #setReady: (isReady: boolean) => void = () => undefined;
@@ -44,7 +52,8 @@ export class Feed implements EntryListener {
   #start = 0;
 
   /** @param bytesMax how far a reader may fall behind */
-  constructor(member: RunningMember, id: string, bytesMax: number) {
+  constructor(member: RunningMember, id: string, bytesMax: number, memory: MemoryBudget) {
+    this.#memory = memory;
     const pace = new Pace();
     pace.supervisor = member.watchdog;
     this.id = id;
@@ -53,6 +62,7 @@ export class Feed implements EntryListener {
     this.#output = new CommandOutput(`quorate:${id}`, bytesMax, pace);
     this.isReady = new Promise((resolve) => (this.#setReady = resolve));
     this.#stopFollowing = CommittedEntries.of(member.replica).follow(this, bytesMax);
+    this.#stopHolding = memory.holders.addClients(() => [{ bytes: this.#countedBytes, end: () => this.end(NO_MEMORY) }]);
   }
 
   /** The data at the end of the stream, for a new replica. Null unless the feed is ready. */
@@ -99,12 +109,15 @@ export class Feed implements EntryListener {
     this.#stopFollowing();
     this.#setReady(false);
     [this.#translator, this.#blocks] = [null, []];
+    this.#stopHolding();
+    this.#count();
     for (const reader of this.readers) reader.close(reason);
   }
 
   /** Returns why the stream can't continue; otherwise null. */
   #translate(translator: Translator, index: number, payload: Uint8Array): string | null {
     const before = translator.keyspace.shard;
+    if ((translator.keyspace.parts.length + 1) * payload.length * COPIES_PER_ENTRY > this.#memory.commandBytes) return NO_MEMORY;
     try {
       translator.translate(index, payload);
     } catch (error) {
@@ -141,6 +154,13 @@ export class Feed implements EntryListener {
       }
     }
     for (; this.#start + BLOCK_BYTES <= needed; this.#start += BLOCK_BYTES) this.#blocks.shift();
+    this.#count();
+  }
+
+  #count(): void {
+    const bytes = this.#blocks.length * BLOCK_BYTES;
+    this.#memory.add('replies', bytes - this.#countedBytes);
+    this.#countedBytes = bytes;
   }
 }
 

@@ -1,7 +1,7 @@
 /** The limits for servers and tools that copy the data with PSYNC or SYNC. */
 const MIB = 1024 * 1024;
 
-/** On one member. Each can keep a clone of the data alive during its full copy. */
+/** On one member. */
 export const REPLICAS_MAX = 8;
 
 /** A replica that reads nothing for this long, or no longer acknowledges, is disconnected. */
@@ -16,7 +16,10 @@ export const RESUME_MS_MAX = 30_000;
 /** The commands that are kept for that, although all replicas have them. */
 export const RESUME_BYTES_MAX = 4 * MIB;
 
-/** The commands that a replica may lack before it is disconnected. */
+/** The copies and commands that wait on the disk for all replicas, as a multiple of the limit for data. */
+export const SPOOLED_PER_DATA_BYTE = 4;
+
+/** The commands of one entry, and those that wait in memory if the disk has no room for them. */
 export function backlogBytesMax(dataBytesMax: number): number {
   return Math.max(16 * MIB, Math.floor(dataBytesMax / 4));
 }

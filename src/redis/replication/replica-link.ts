@@ -9,6 +9,10 @@ import type { RdbContent } from '../rdb/write-file.ts';
 import { RespParser } from '../resp/parser.ts';
 import type { Feed, FeedReader } from './feed.ts';
 import { REPLICA_INPUT_BYTES_MAX, REPLICA_SILENCE_MS_MAX } from './limits.ts';
+import type { Holders } from '../../base/memory/holders.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { Spool } from './spool.ts';
+import type { SpoolDisk } from './spool.ts';
 
 /** Ends a connection's session. Resolves with its socket once earlier replies are sent; further input goes to `onInput`. */
 export type TakeOver = (onInput: (bytes: Buffer) => void) => Promise<Socket>;
@@ -17,6 +21,8 @@ export interface LinkParts {
   readonly clock: Clock;
   /** Whether it sends acknowledgements. Only replicas that use PSYNC do. */
   readonly acknowledges: boolean;
+  readonly spoolDisk: SpoolDisk;
+  readonly holders: Holders;
   readonly closed: (reason: string) => void;
 }
 
@@ -27,6 +33,8 @@ export class ReplicaLink implements FeedReader {
   acknowledgedOffset = 0;
   readonly #parts: LinkParts;
   readonly #parser = new RespParser();
+  readonly #copy: Spool;
+  readonly #commands: Spool;
   #socket: Socket | null = null;
   #feed: Feed | null = null;
   #isClosed = false;
@@ -36,9 +44,12 @@ export class ReplicaLink implements FeedReader {
   /** Null unless a write is in progress. */
   #writingSinceMs: number | null = null;
   #wake: () => void = () => undefined;
+  #onAcknowledged: () => void = () => undefined;
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
+    this.#copy = new Spool(parts.spoolDisk);
+    this.#commands = new Spool(parts.spoolDisk);
     this.#heardAtMs = parts.clock.monotonicMs();
   }
 
@@ -50,6 +61,17 @@ export class ReplicaLink implements FeedReader {
   join(feed: Feed, offset: number): void {
     [this.#feed, this.offset] = [feed, offset];
     feed.readers.add(this);
+    this.#spoolCommands(feed).catch(this.fail);
+  }
+
+  readonly fail = (error: unknown): void => this.close(errorMessage(error));
+
+  async #spoolCommands(feed: Feed): Promise<void> {
+    while (!this.#isClosed) {
+      const bytes = feed.read(this.offset);
+      this.offset += bytes?.length ?? 0;
+      await (bytes ? this.#commands.add(bytes) : new Promise<void>((resolve) => (this.#wake = resolve)));
+    }
   }
 
   async open(takeOver: TakeOver): Promise<void> {
@@ -64,37 +86,53 @@ export class ReplicaLink implements FeedReader {
     await this.#write(Buffer.from(`${line}\r\n`));
   }
 
-  /** @param endMark 40 characters; null if the replica needs the length first, for which the file is written twice */
-  async sendCopy(keyspace: Keyspace, content: RdbContent, endMark: string | null): Promise<void> {
-    let length = 0;
-    for (const piece of endMark === null ? rdbFile(keyspace, content) : []) {
-      length += piece.length;
-      await nextTurn();
-      if (this.#isClosed) return;
-    }
-    for (const piece of rdbFile(keyspace, content)) {
-      if (piece.length > 0 && this.state === 'wait_bgsave') {
-        this.state = 'send_bulk';
-        await this.sendLine(endMark === null ? `$${length}` : `$EOF:${endMark}`);
+  /**
+   * Encodes the copy as fast as the disk takes it, so that the clone is soon dropped.
+   *
+   * @param endMark 40 characters; null if the replica needs the length first, for which the file is encoded twice
+   */
+  async spoolCopy(keyspace: Keyspace, content: RdbContent, endMark: string | null): Promise<void> {
+    const end = (): void => this.close('writes replace the data faster than it is copied');
+    const release = this.#parts.holders.addCopy({ kind: 'transfer', end });
+    try {
+      let length = 0;
+      for (const piece of endMark === null ? rdbFile(keyspace, content) : []) {
+        length += piece.length;
+        await nextTurn();
+        if (this.#isClosed) return;
       }
-      if (piece.length > 0) await this.#write(piece);
-      // If the replica reads quickly, writes complete without a turn of the event loop.
-      await nextTurn();
-      if (this.#isClosed) return;
+      let start: string | null = endMark === null ? `$${length}\r\n` : `$EOF:${endMark}\r\n`;
+      for (const piece of rdbFile(keyspace, content)) {
+        if (piece.length > 0) {
+          if (start !== null) await this.#copy.add(Buffer.from(start));
+          start = null;
+          await this.#copy.add(piece);
+        }
+        await nextTurn();
+        if (this.#isClosed) return;
+      }
+      if (endMark !== null) await this.#copy.add(Buffer.from(endMark));
+      this.#copy.end();
+    } finally {
+      release();
     }
-    this.#awaitsAcknowledgement = endMark !== null;
-    if (endMark !== null) await this.#write(Buffer.from(endMark));
+  }
+
+  /** @param hasEndMark see `#awaitsAcknowledgement` */
+  async sendCopy(hasEndMark: boolean): Promise<void> {
+    for (let bytes = await this.#copy.take(); bytes; bytes = await this.#copy.take()) {
+      this.state = 'send_bulk';
+      this.#awaitsAcknowledgement = hasEndMark;
+      await this.#write(bytes);
+    }
   }
 
   /** Sends the commands of the feed until the link is closed. Without a feed, it only waits for that. */
   async sendCommands(): Promise<void> {
     [this.state, this.#heardAtMs] = ['online', this.#parts.clock.monotonicMs()];
     if (!this.#feed) this.#socket?.end();
-    while (!this.#isClosed) {
-      const bytes = this.#awaitsAcknowledgement ? null : this.#feed?.read(this.offset);
-      this.offset += bytes?.length ?? 0;
-      await (bytes ? this.#write(bytes) : new Promise<void>((resolve) => (this.#wake = resolve)));
-    }
+    if (this.#awaitsAcknowledgement && !this.#isClosed) await new Promise<void>((resolve) => (this.#onAcknowledged = resolve));
+    for (let bytes = await this.#commands.take(); bytes; bytes = await this.#commands.take()) await this.#write(bytes);
   }
 
   wake(): void {
@@ -117,7 +155,10 @@ export class ReplicaLink implements FeedReader {
     this.#feed?.readers.delete(this);
     this.#socket?.destroy();
     this.#parser.close();
+    this.#copy.close();
+    this.#commands.close();
     this.#wake();
+    this.#onAcknowledged();
     this.#parts.closed(reason);
   }
 
@@ -138,7 +179,7 @@ export class ReplicaLink implements FeedReader {
       if (offset === null) continue;
       this.acknowledgedOffset = Number(offset);
       this.#awaitsAcknowledgement = false;
-      this.#wake();
+      this.#onAcknowledged();
     }
     if (this.#parser.refusal !== null || this.#parser.heldBytes > REPLICA_INPUT_BYTES_MAX) this.close('it sent invalid input');
   }

@@ -2,7 +2,6 @@
  * The servers and tools that copy this member's data with PSYNC or SYNC. They are no members: no write waits for them. While there are none,
  * nothing here runs.
  */
-import { errorMessage } from '../../base/error-message.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Log } from '../../member/log.ts';
@@ -12,11 +11,14 @@ import type { Keyspace } from '../../store/keyspace.ts';
 import type { RdbContent } from '../rdb/write-file.ts';
 import { CommittedEntries } from './committed-entries.ts';
 import { Feed } from './feed.ts';
-import { backlogBytesMax, PING_MS, REPLICAS_MAX, RESUME_MS_MAX } from './limits.ts';
+import { backlogBytesMax, PING_MS, REPLICAS_MAX, RESUME_MS_MAX, SPOOLED_PER_DATA_BYTE } from './limits.ts';
 import { ReplicaLink } from './replica-link.ts';
 import type { TakeOver } from './replica-link.ts';
+import type { SpoolDisk } from './spool.ts';
 
 const ID_DIGITS = 40;
+/** About the most that is spooled in a second. */
+const RECENT_BYTES = 128 * 1024 * 1024;
 
 /** After NOMASTERLINK, a replica tries again without logging an error. */
 export const NOT_READY = errorReply("NOMASTERLINK Can't SYNC while this member is not in contact with a leader");
@@ -51,6 +53,8 @@ export class Replicas {
   readonly #links = new Map<ReplicaLink, SyncRequest>();
   /** Requests that wait until their copy is committed, and how to refuse them. */
   readonly #waiting = new Map<() => void, RunningMember>();
+  readonly #spoolDisk: SpoolDisk;
+  #spooledBytes = 0;
   #feed: Feed | null = null;
   #feedUsedAtMs = 0;
   #cancelCheck: (() => void) | null = null;
@@ -58,6 +62,29 @@ export class Replicas {
   constructor(node: StorageNode, log: Log) {
     this.#node = node;
     this.#log = log;
+    this.#spoolDisk = {
+      disk: node.ports.disk,
+      newName: () => `spool-${node.ports.random.hex(16)}`,
+      takeSpace: (bytes) => {
+        const hasRoom =
+          this.#spareDiskBytes >= bytes && this.#spooledBytes < SPOOLED_PER_DATA_BYTE * node.config.limits.dataBytesMax;
+        if (hasRoom) this.#spooledBytes += bytes;
+        return hasRoom;
+      },
+      giveSpace: (bytes) => (this.#spooledBytes -= bytes),
+    };
+  }
+
+  /** The free space is up to a second old, so what was spooled last counts again. */
+  get #spareDiskBytes(): number {
+    const member = this.#node.serving;
+    if (!member) return 0;
+    const { diskWatch, replica } = member;
+    return (
+      (diskWatch.freeBytes ?? 0) -
+      1.5 * diskWatch.reserveBytes(replica.state.dataBytes) -
+      Math.min(this.#spooledBytes, RECENT_BYTES)
+    );
   }
 
   /** Takes the connection over and resolves with null, or resolves with an error. The copy has all that this member has applied. */
@@ -109,7 +136,8 @@ export class Replicas {
 
   #feedOf(member: RunningMember): Feed {
     if (this.#feed?.member !== member) this.#feed?.end('the member has reopened its data');
-    if (!this.#feed || this.#feed.hasEnded) this.#feed = new Feed(member, this.#node.ports.random.hex(ID_DIGITS), this.#bytesMax);
+    if (!this.#feed || this.#feed.hasEnded)
+      this.#feed = new Feed(member, this.#node.ports.random.hex(ID_DIGITS), this.#bytesMax, this.#node.memory);
     this.#feedUsedAtMs = this.#node.ports.clock.monotonicMs();
     return this.#feed;
   }
@@ -134,27 +162,31 @@ export class Replicas {
     const link = new ReplicaLink({
       clock: this.#node.ports.clock,
       acknowledges: resume !== null,
+      spoolDisk: this.#spoolDisk,
+      holders: this.#node.memory.holders,
       closed: (reason) => {
         this.#links.delete(link);
         this.#log.info({ event: 'replica-disconnected', address, reason }, 'a replica is disconnected');
       },
     });
     this.#links.set(link, request);
-    if (feed) link.join(feed, copy || !resume ? feed.offset : resume.offset);
+    const { random } = this.#node.ports;
+    const [id, offset] = [feed?.id ?? random.hex(ID_DIGITS), copy || !resume ? (feed?.offset ?? 0) : resume.offset];
+    if (feed) link.join(feed, offset);
     this.#log.info({ event: 'replica-connected', address, isFullCopy: copy !== null }, 'a replica has connected');
-    // Two steps, so that the copy is freed while the commands are sent.
-    this.#sendStart(link, request, feed, copy).then(link.sendCommands.bind(link)).catch(closerOf(link));
+    if (copy) link.spoolCopy(copy, request.content, request.knowsEndMark ? random.hex(ID_DIGITS) : null).catch(link.fail);
+    this.#send(link, request, copy ? `+FULLRESYNC ${id} ${offset}` : `+CONTINUE ${id}`, copy !== null).catch(link.fail);
     return null;
   }
 
-  async #sendStart(link: ReplicaLink, request: SyncRequest, feed: Feed | null, copy: Keyspace | null): Promise<void> {
-    const { random } = this.#node.ports;
-    const id = feed?.id ?? random.hex(ID_DIGITS);
+  /** It doesn't get the copy, which would stay in memory as long as it runs. */
+  async #send(link: ReplicaLink, request: SyncRequest, answer: string, isFullCopy: boolean): Promise<void> {
     await link.open(request.takeOver);
     // It must get no empty lines, which it would count as part of the stream.
-    if (!copy) link.state = 'online';
-    if (request.resume) await link.sendLine(copy ? `+FULLRESYNC ${id} ${link.offset}` : `+CONTINUE ${id}`);
-    if (copy) await link.sendCopy(copy, request.content, request.knowsEndMark ? random.hex(ID_DIGITS) : null);
+    if (!isFullCopy) link.state = 'online';
+    if (request.resume) await link.sendLine(answer);
+    if (isFullCopy) await link.sendCopy(request.knowsEndMark);
+    await link.sendCommands();
   }
 
   #check(): void {
@@ -162,8 +194,9 @@ export class Replicas {
     const feed = this.#feed;
     for (const [refuse, member] of this.#waiting) if (!this.#serves(member)) refuse();
     for (const [link, { isAllowed }] of this.#links) {
-      if (isAllowed()) link.check();
-      else link.close('its user has lost the permission');
+      if (!isAllowed()) link.close('its user has lost the permission');
+      else if (this.#spooledBytes > 0 && this.#node.serving?.diskWatch.isFull) link.close('the disk is full');
+      else link.check();
     }
     if (feed && !this.#serves(feed.member)) feed.end('the member is not ready');
     else if (feed && feed.readers.size > 0) {
@@ -174,8 +207,4 @@ export class Replicas {
     const isUsed = this.#feed !== null || this.#links.size + this.#waiting.size > 0;
     this.#cancelCheck = isUsed ? clock.schedule(PING_MS, () => this.#check()) : null;
   }
-}
-
-function closerOf(link: ReplicaLink): (error: unknown) => void {
-  return (error) => link.close(errorMessage(error));
 }

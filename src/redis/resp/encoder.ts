@@ -7,7 +7,7 @@ import { copyBytes, SHARED_BYTES_MIN } from '../../base/bytes.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
 import { decimalText, doubleText } from '../../base/double-text.ts';
-import { isPaired, itemsOf } from '../../base/reply.ts';
+import { bytesIn, isPaired, itemsOf } from '../../base/reply.ts';
 import type { LazyReply, Reply } from '../../base/reply.ts';
 import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
 import { BLOCK_BYTES } from '../../base/block-pool.ts';
@@ -153,6 +153,10 @@ export class ReplyEncoder implements ReplySink {
   /** Encodes a lazy reply. Only for an encoder that has no other use. */
   *#stream(reply: LazyReply, protocol: RespVersion): Generator<BytePart, void, undefined> {
     const { shape, length: count } = reply;
+    if (shape === 'bulk') {
+      yield* this.#streamString(reply);
+      return;
+    }
     if (protocol === 2) this.#count(ASTERISK, isPaired(reply) ? 2 * count : count);
     else this.#number(shape === 'map' ? '%' : shape === 'set' ? '~' : '*', count);
     let position = 0;
@@ -165,6 +169,27 @@ export class ReplyEncoder implements ReplySink {
       if (this.length >= LAZY_PIECE_BYTES) yield* this.#takePieces();
     }
     yield* this.#takePieces();
+  }
+
+  *#streamString(reply: LazyReply): Generator<BytePart, void, undefined> {
+    this.#makeRoom(SHARED_BYTES_MIN);
+    this.#count(DOLLAR, reply.length);
+    for (const piece of itemsOf(reply)) {
+      const bytes = bytesIn(piece);
+      if (this.#length + bytes.length + NUMBER_BYTES_MAX > SHARED_BYTES_MIN) {
+        yield* this.#takePieces();
+        this.#makeRoom(SHARED_BYTES_MIN);
+      }
+      this.#raw(bytes);
+    }
+    this.#reserve(2);
+    this.#endLine();
+    yield* this.#takePieces();
+  }
+
+  /** Appends encoded bytes that other encoders have, too. */
+  share(part: BytePart): void {
+    this.#refer(part, part.bytes.length);
   }
 
   #takeBuffer(): Buffer {

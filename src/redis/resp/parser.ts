@@ -9,6 +9,8 @@ import type { Result } from '../../base/result.ts';
 import { splitInline } from '../../base/inline.ts';
 import { Words } from '../../base/words.ts';
 import { afterLength, WHOLE_BYTES_MAX, wholeArgumentAt, wholeCommandAt } from './whole-command.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
+import type { Verdict } from '../../base/memory/claims.ts';
 
 const MIB = 1024 * 1024;
 
@@ -28,7 +30,11 @@ const ARGUMENT_ENCODING_BYTES = 16;
 /** What a CommandRoom is asked for each argument, in addition to its bytes. That is half of its objects, because a room leaves as much again. */
 export const ARGUMENT_ROOM_BYTES = 88;
 /** A command may use this much without asking. */
-export const FREE_COMMAND_BYTES = MIB;
+export const FREE_COMMAND_BYTES = 64 * 1024;
+/** The same while the memory is short. */
+const SCARCE_COMMAND_BYTES = 4 * 1024;
+/** Asked for in addition, so that the options after a long value needn't wait again. */
+export const SPARE_ROOM_BYTES = 4 * 1024;
 /** With a CommandRoom, a longer argument has a buffer of its own, which is two bytes longer. Nothing changes or frees it later. */
 export const SHORT_ARGUMENT_BYTES_MAX = MIB;
 /** Length of an inline command, or of a line that announces a length. */
@@ -53,9 +59,11 @@ export type RespArguments = Buffer[];
 
 /** The memory for long commands while they arrive. */
 export interface CommandRoom {
-  /** False if there is no room, and then nothing is reserved. */
-  reserve(bytes: number): boolean;
-  release(bytes: number): void;
+  readonly isShort?: boolean;
+  /** False if there is no room, and then nothing is reserved. After `wait`, the parser stops, and asks again in each call. */
+  reserve(bytes: number): Verdict;
+  /** Gives back all that was reserved. */
+  release(): void;
 }
 
 /**
@@ -70,6 +78,9 @@ export class RespParser {
   /** The room of the current command, and what it has granted. */
   #room: CommandRoom | null = null;
   #reservedBytes = 0;
+  #freeBytes = FREE_COMMAND_BYTES;
+  /** What the room hasn't granted yet. */
+  #wantedBytes = 0;
   readonly #chunks: Buffer[] = [];
   #chunk: Buffer = EMPTY;
   #at = 0;
@@ -133,7 +144,7 @@ export class RespParser {
     for (;;) {
       const command = this.#refusal === null ? this.#advance() : null;
       if (command !== null) return command;
-      if (!this.#beginNext()) return null;
+      if (this.#wantedBytes > 0 || !this.#beginNext()) return null;
     }
   }
 
@@ -225,35 +236,51 @@ export class RespParser {
   #forgetArguments(): void {
     this.#arguments = [];
     this.#frameBytes = 0;
-    const reservedBytes = this.#reservedBytes;
-    this.#reservedBytes = 0;
-    if (reservedBytes > 0) this.#room?.release(reservedBytes);
+    const hasAsked = this.#reservedBytes + this.#wantedBytes > 0;
+    this.#reservedBytes = this.#wantedBytes = 0;
+    if (hasAsked) this.#room?.release();
   }
 
   /** Asks for room for one more argument. Without room, the command is discarded. */
-  #reserve(room: CommandRoom, length: number): void {
+  #reserve(length: number): void {
     if (this.#hasDropped) return;
     const bytes = this.#frameBytes + length;
     const count = this.#arguments.length + 1;
-    const lackingBytes = bytes + count * ARGUMENT_ROOM_BYTES - FREE_COMMAND_BYTES - this.#reservedBytes;
+    const isScarce = bytes > SCARCE_COMMAND_BYTES && this.#room?.isShort === true;
+    if (this.#reservedBytes === 0) this.#freeBytes = isScarce ? SCARCE_COMMAND_BYTES : FREE_COMMAND_BYTES;
+    const lackingBytes = bytes + count * ARGUMENT_ROOM_BYTES - this.#freeBytes - this.#reservedBytes;
     if (lackingBytes <= 0) return;
     if (bytes + count * ARGUMENT_ENCODING_BYTES > COMMAND_BYTES_MAX)
       this.#refuse(`a command takes more than ${COMMAND_BYTES_MAX} bytes`);
-    else if (room.reserve(lackingBytes)) this.#reservedBytes += lackingBytes;
     else {
+      this.#wantedBytes = lackingBytes + SPARE_ROOM_BYTES;
+      this.#obtain();
+    }
+  }
+
+  /** False while the command has to wait for room. */
+  #obtain(): boolean {
+    const verdict = this.#room?.reserve(this.#wantedBytes);
+    if (verdict === 'wait') return false;
+    if (verdict === true) {
+      this.#reservedBytes += this.#wantedBytes;
+      this.#wantedBytes = 0;
+    } else {
       this.#hasDropped = true;
       this.#forgetArguments();
     }
+    return true;
   }
 
   /** Null if the argument is incomplete or invalid. */
   #argument(): Buffer | null {
+    if (this.#wantedBytes > 0 && !this.#obtain()) return null;
     if (this.#bulkLength >= 0) return this.#bulk(this.#bulkLength);
     // Reading length and bytes in one step saves a view for each length. It skips the limits, so none of them may be near.
     const hasRoom = this.#room !== null || this.#frameBytes + this.#overheadBytes + WHOLE_BYTES_MAX <= FRAME_BYTES_MAX;
     const whole = hasRoom && this.#carried === 0 && this.authenticated ? this.#wholeArgument() : null;
-    if (whole === null) return this.#beginBulk() ? this.#bulk(this.#bulkLength) : null;
-    if (this.#room) this.#reserve(this.#room, whole.length);
+    if (whole === null) return this.#beginBulk() && this.#wantedBytes === 0 ? this.#bulk(this.#bulkLength) : null;
+    if (this.#room) this.#reserve(whole.length);
     if (this.#refusal !== null) return null;
     if (!this.#isDiscarding) this.#frameBytes += whole.length;
     return whole;
@@ -294,7 +321,7 @@ export class RespParser {
     else if (!this.authenticated && length > UNAUTHENTICATED_BULK_BYTES_MAX) this.#refuse('unauthenticated bulk length');
     else if (this.#room) {
       this.#bulkLength = length;
-      this.#reserve(this.#room, length);
+      this.#reserve(length);
     } else if (length > BULK_BYTES_MAX) this.#bulkLength = length;
     else if (this.#frameBytes + length + this.#overheadBytes > FRAME_BYTES_MAX)
       this.#refuse(`a command takes more than ${FRAME_BYTES_MAX} bytes`);
@@ -344,8 +371,11 @@ export class RespParser {
     if (this.#room ? this.#hasDropped : length > BULK_BYTES_MAX) return this.#drop(length);
     const wanted = length + 2;
     const isLong = this.#room !== null && length > SHORT_ARGUMENT_BYTES_MAX;
-    if (isLong && this.#carry.length === 0) this.#carry = Buffer.allocUnsafeSlow(wanted);
     const available = this.#chunk.length - this.#at;
+    if (this.#reservedBytes > 0 && this.#carry.length === 0 && (isLong || available < wanted)) {
+      willAllocate(wanted);
+      this.#carry = Buffer.allocUnsafeSlow(wanted);
+    }
     if (!isLong && this.#carried === 0 && available >= wanted) {
       const from = this.#at;
       this.#at += wanted;

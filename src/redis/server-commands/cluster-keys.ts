@@ -1,7 +1,7 @@
 /** CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT, and CLUSTERSCAN. They are built on SCAN, whose cursor runs through the slots in order. */
 import { present } from '../../base/assert.ts';
 import { asBuffer } from '../../base/bytes.ts';
-import { arrayReply, bulkReply, errorReply, integerReply } from '../../base/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, materialize } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { SLOTS } from '../../base/slots.ts';
 import type { Outcome } from '../../member/calls/command-service.ts';
@@ -41,7 +41,7 @@ async function scan(
   if (command.type !== 'command') return command.reply;
   const cluster = present(environment.service.cluster, 'only cluster clients get here');
   const reply = outcomeReply(await new Promise<Outcome>((done) => cluster.readAllShards(command, done)));
-  const [position, found] = reply.type === 'array' ? reply.items : [];
+  const [position, found] = reply.type === 'array' ? reply.items.map(materialize) : [];
   if (position?.type !== 'bulk' || found?.type !== 'array') return reply;
   const next = Number(asBuffer(position.bytes).toString());
   const keys = found.items.flatMap((key) => (key.type === 'bulk' ? [asBuffer(key.bytes)] : []));

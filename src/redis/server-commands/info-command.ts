@@ -17,6 +17,7 @@ import type { Handler } from './local-command.ts';
 import { localCommand } from './local-command.ts';
 import { saveFields } from './save-commands.ts';
 import { replicationOffsetOf, roleFields } from './role-command.ts';
+import { budgetFields } from './memory-command.ts';
 
 type Field = readonly [name: string, value: string | number];
 type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => readonly Field[];
@@ -79,7 +80,7 @@ function withHuman(name: string, bytes: number): readonly Field[] {
 }
 
 /** Alerts divide `used_memory` by `maxmemory`, so both count only the data. The peak and the fragmentation describe the process. */
-function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
+function memoryFields({ registry: { memory } }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const { heapUsed, external, rss } = process.memoryUsage();
   const allocated = heapUsed + external;
   const dataBytes = facts?.dataBytes ?? 0;
@@ -95,6 +96,7 @@ function memoryFields(_environment: SessionEnvironment, facts: NodeFacts | null)
     ['maxmemory_policy', facts?.evictionPolicy ?? 'noeviction'],
     ['mem_fragmentation_ratio', (rss / allocated).toFixed(2)],
     ['mem_fragmentation_bytes', rss - allocated],
+    ...budgetFields(memory).map(([name, bytes]): Field => [`mem_budget_${name}`, bytes]),
   ];
 }
 

@@ -4,8 +4,16 @@ import type { Reply } from '../../base/reply.ts';
 import { ADMIN_FLAGS, container } from './local-command.ts';
 import type { Handler } from './local-command.ts';
 import { MEMORY } from '../commands/memory.ts';
+import { MEMORY_PARTS } from '../../base/memory/budget.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
-/** The fields of Redis that exist here. */
+/** The pool of the memory budget, and what it is used for, in bytes. */
+export function budgetFields(memory: MemoryBudget): readonly (readonly [name: string, bytes: number])[] {
+  const report = memory.report();
+  return [['pool', report.poolBytes], ...MEMORY_PARTS.map((part) => [part, report[part]] as const), ['free', report.free]];
+}
+
+/** The fields of Redis that exist here, and ours. */
 const statistics: Handler = ({ environment }): Reply => {
   const { heapUsed, external, rss } = process.memoryUsage();
   const total = heapUsed + external;
@@ -27,6 +35,7 @@ const statistics: Handler = ({ environment }): Reply => {
     ['peak.percentage', double((total / peak) * 100)],
     ['fragmentation', double(rss / total)],
     ['fragmentation.bytes', integerReply(rss - total)],
+    ...budgetFields(environment.registry.memory).map(([name, bytes]) => [`budget.${name}`, integerReply(bytes)] as const),
   ];
   return { type: 'map', entries: fields.map(([name, value]) => [bulkReply(name), value] as const) };
 };

@@ -26,8 +26,7 @@ const SUBSCRIPTIONS_MAX = 65_536;
 const TOO_MANY = errorReply(`ERR a connection can have at most ${SUBSCRIPTIONS_MAX} subscriptions`);
 const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
-const noRoom = (bytesMax: number): Reply =>
-  errorReply(`OOM the subscriptions of this member would exceed ${bytesMax} bytes; unsubscribe, or raise limits.dataBytesMax`);
+const NO_ROOM = errorReply('ERR this member has no memory for further subscriptions; unsubscribe, or raise the memory limit');
 
 const PREFIXES: Readonly<Record<SubscriptionKind, string>> = { channel: '', pattern: 'p', shard: 's' };
 
@@ -48,26 +47,28 @@ export const subscriptionCommands: ReadonlyMap<string, SubscriptionCommand> = ne
 /** With more messages waiting behind it, a change of subscriptions is confirmed without the leader's answer. */
 const HELD_BYTES_MAX = 256 * 1024;
 
+/** Sends a message to the client. @param subscribers how many get the same one */
+type Push = (reply: Reply, subscribers?: number) => void;
+
 export class SessionChannels {
   readonly #client: ClientState;
   readonly #service: CommandService;
   readonly #registry: ClientRegistry;
-  readonly #push: (reply: Reply) => void;
+  readonly #push: Push;
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
   #isClosed = false;
   /** While a change of subscriptions waits for the leader: the messages that must follow its replies. */
   #unconfirmed: { readonly messages: Reply[]; bytes: number; readonly confirm: () => void } | null = null;
 
-  /** @param push sends a message to the client */
-  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: (reply: Reply) => void) {
+  constructor(client: ClientState, { service, registry }: SessionEnvironment, calls: OrderedCalls, push: Push) {
     this.#client = client;
     this.#service = service;
     this.#registry = registry;
     this.#push = push;
     this.#calls = calls;
     this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
-      push: (items) => this.#deliver({ type: 'push', items }),
+      push: (items, subscribers) => this.#deliver({ type: 'push', items }, subscribers),
       isClusterClient: service.cluster !== null,
     });
   }
@@ -116,9 +117,9 @@ export class SessionChannels {
     });
   }
 
-  #deliver(message: Reply): void {
+  #deliver(message: Reply, subscribers: number): void {
     const waiting = this.#unconfirmed;
-    if (!waiting) this.#push(message);
+    if (!waiting) this.#push(message, subscribers);
     else {
       waiting.messages.push(message);
       waiting.bytes += replyBytes(message);
@@ -257,7 +258,7 @@ class SessionSubscriptions {
     if (names.some(({ length }) => length > CHANNEL_BYTES_MAX)) return [CHANNEL_TOO_LONG];
     const own = this.#client.subscriptions[kind];
     const added = new Set(names.map((name) => name.toString('latin1')).filter((text) => !own.has(text)));
-    if (!this.#subscriptions.hasRoomFor(kind, added)) return [noRoom(this.#subscriptions.bytesMax)];
+    if (!this.#subscriptions.hasRoomFor(kind, added)) return [NO_ROOM];
     return names.map((name) => {
       const text = name.toString('latin1');
       if (!own.has(text)) this.#subscriptions.add(kind, name, this.#subscriber);

@@ -11,7 +11,7 @@ import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { localAddressOf, localHostOf, remoteAddressOf } from '../../system/socket-addresses.ts';
 import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
-import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
+import { CROWDED_STALLED_CLIENT_MS, STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
 import { logInByCertificate } from './authentication.ts';
 import { admit } from './certificates.ts';
@@ -25,6 +25,10 @@ import { UnauthenticatedClients } from '../../net/strangers.ts';
 import type { UnauthenticatedClient } from '../../net/strangers.ts';
 import { UNREAD_CHECK_MS } from './unread-replies.ts';
 import type { TlsGate } from '../../net/tls/gate.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+import type { Holder } from '../../base/memory/holders.ts';
+import { connectionBytes } from '../../net/connection-memory.ts';
 
 const KEEP_ALIVE_MS = 300_000;
 const LISTEN_BACKLOG = 511;
@@ -39,6 +43,7 @@ const REJECTED_CONNECTIONS_MAX = 128;
 /** Its callbacks cost less than `queueMicrotask`. */
 const RESOLVED = Promise.resolve();
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+const NO_MEMORY_FOR_CLIENT = '-ERR max number of clients reached: this member has no memory for more\r\n';
 
 /** Events for logs and metrics; they never contain secrets or values (rule S19). */
 export interface ClientServerEvents {
@@ -63,6 +68,7 @@ export interface ClientServerOptions {
   readonly passwords: () => readonly string[] | null;
   readonly limits: Pick<NodeLimits, 'clientsMax' | 'clientUnreadBytesMax' | 'unreadBytesMax' | 'requestBytesMax'>;
   readonly events: ClientServerEvents;
+  readonly memory?: MemoryBudget;
   readonly expectWork?: SessionEnvironment['expectWork'];
   readonly copies?: SessionEnvironment['copies'];
   readonly tlsGate?: TlsGate | undefined;
@@ -79,6 +85,7 @@ export class ClientServer {
   readonly #connections = new Set<Connection>();
   readonly #unauthenticated: UnauthenticatedClients;
   readonly #inputTurns: InputTurns;
+  readonly #stopHolding: () => void;
   #cancelCheck: () => void = () => undefined;
   #unflushed: Connection[] = [];
   #rejected = 0;
@@ -87,7 +94,8 @@ export class ClientServer {
 
   constructor(options: ClientServerOptions) {
     this.#options = options;
-    this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax, options.idOffset);
+    this.registry = new ClientRegistry(options.clock, options.limits.unreadBytesMax, options.idOffset, options.memory);
+    this.#stopHolding = this.registry.memory.holders.addClients(() => this.#connections);
     this.#unauthenticated = new UnauthenticatedClients(options.clock, options.limits.clientsMax);
     this.#inputTurns = new InputTurns(options.clock);
     this.#environment = {
@@ -163,6 +171,7 @@ export class ClientServer {
     cancelDrain();
     cancel();
     this.#cancelCheck();
+    this.#stopHolding();
     await stopped;
   }
 
@@ -210,6 +219,10 @@ export class ClientServer {
       this.registry.connectionsRefused += 1;
       this.#options.events.disconnected(address, 'too-many-clients');
       this.#reject(socket, TOO_MANY_CLIENTS);
+    } else if (!this.registry.memory.hasRoomToKeep(connectionBytes(socket)) && !this.#unauthenticated.refuseOldest()) {
+      this.registry.connectionsRefused += 1;
+      this.#options.events.disconnected(address, 'memory');
+      this.#reject(socket, NO_MEMORY_FOR_CLIENT);
     } else {
       const { cluster, replica } = this.#options;
       const environment: SessionEnvironment = {
@@ -269,7 +282,7 @@ interface ConnectionEvents {
 }
 
 /** A socket and its session. */
-class Connection implements UnauthenticatedClient {
+class Connection implements UnauthenticatedClient, Holder {
   readonly #socket: Socket;
   readonly #events: ConnectionEvents;
   readonly #registry: ClientRegistry;
@@ -279,8 +292,11 @@ class Connection implements UnauthenticatedClient {
   #ended = false;
   #isReading = true;
   readonly #turns: InputTurns;
-  /** Pieces of input that wait for their turn. */
-  #waitingPieces = 0;
+  /** Input that waits for its turn. */
+  #waitingPieces: Buffer[] = [];
+  #waitingBytes = 0;
+  /** What the budget counts for the connection itself. */
+  #ownBytes: number;
   #isThrottled = false;
   #drainsAfterTransaction = false;
   #isAuthenticated: boolean;
@@ -301,6 +317,7 @@ class Connection implements UnauthenticatedClient {
     this.#socket = socket;
     this.#output = new SocketOutput(socket, environment.registry, () => this.#resume(), {
       clock,
+      holders: environment.registry.memory.holders,
       stalled: () => this.#session.client.disconnectSlowReader(),
     });
     this.#events = events;
@@ -314,15 +331,24 @@ class Connection implements UnauthenticatedClient {
     this.#session = new ClientSession(client, environment, {
       ready: () => events.ready(),
       unreadBytes: () => this.#output.unreadBytes,
+      resumed: () => this.#updateFlowControl(),
       disconnect: (reason) => {
         if (reason === 'slow-reader') registry.slowReadersDisconnected += 1;
         events.disconnected(reason);
         socket.destroy();
+        this.#giveMemory();
       },
     });
+    client.flush = () => this.flush();
+    this.#ownBytes = connectionBytes(socket);
+    registry.memory.add('connections', this.#ownBytes);
     const input = new KeptInput();
     // Commands keep views of their input until they are answered.
-    readBorrowed(socket, (bytes) => this.#receive(input.keep(bytes)));
+    readBorrowed(
+      socket,
+      (bytes) => this.#receive(input.keep(bytes)),
+      () => registry.memory.isShort && !this.#session.awaitsLongCommand,
+    );
     socket.on('drain', () => this.#resume());
     socket.on('end', () => turns.run(() => this.#session.finishInput()));
     // A reset or broken pipe means that the client is gone; `close` follows every error.
@@ -330,6 +356,7 @@ class Connection implements UnauthenticatedClient {
     socket.on('close', () => {
       this.#session.disconnect();
       this.#cancelInputCheck?.();
+      this.#giveMemory();
       registry.close(client);
       events.closed();
     });
@@ -337,6 +364,26 @@ class Connection implements UnauthenticatedClient {
 
   get isAuthenticated(): boolean {
     return this.#isAuthenticated;
+  }
+
+  get bytes(): number {
+    return this.#ownBytes === 0 ? 0 : this.#ownBytes + this.#waitingBytes + this.#session.heldBytes;
+  }
+
+  end(): void {
+    this.#session.evict();
+  }
+
+  #giveMemory(): void {
+    this.#registry.memory.add('connections', -this.#ownBytes);
+    this.#ownBytes = 0;
+    this.#countWaiting(-this.#waitingBytes);
+    this.#waitingPieces = [];
+  }
+
+  #countWaiting(bytes: number): void {
+    this.#waitingBytes += bytes;
+    this.#registry.memory.add('requests', bytes);
   }
 
   /** Disconnects a client that did not authenticate in time, or to make room for others. */
@@ -393,19 +440,34 @@ class Connection implements UnauthenticatedClient {
   }
 
   #receive(piece: Buffer): void {
-    this.#waitingPieces += 1;
     this.#receivedBytes += piece.length;
-    this.#turns.run(() => {
-      this.#waitingPieces -= 1;
-      if (this.#divertInput) this.#divertInput(piece);
-      else this.#session.receive(piece);
-      this.#updateFlowControl();
-    });
+    willAllocate(piece.length);
+    if (this.#turns.isSpent) {
+      this.#waitingPieces.push(piece);
+      this.#countWaiting(piece.length);
+      this.#turns.run(() => this.#takeWaiting());
+    } else this.#turns.run(() => this.#take(piece));
+    // Node.js reads from all sockets before it runs any timer.
+    const { holders } = this.#registry.memory;
+    if (holders.isUrgent) holders.relieve();
     // Most clients send nothing after a short piece, so they need no system calls to pause and resume.
-    const sendsMore = piece.length >= PIECE_BYTES_MAX || this.#waitingPieces > 1;
+    const sendsMore = piece.length >= PIECE_BYTES_MAX || this.#waitingPieces.length > 1;
     if (!sendsMore || !this.#turns.isSpent || this.#isThrottled) return;
     this.#setThrottled(true);
     this.#turns.run(() => this.#setThrottled(false));
+  }
+
+  #takeWaiting(): void {
+    const piece = this.#waitingPieces.shift();
+    if (!piece) return;
+    this.#countWaiting(-piece.length);
+    this.#take(piece);
+  }
+
+  #take(piece: Buffer): void {
+    if (this.#divertInput) this.#divertInput(piece);
+    else this.#session.receive(piece);
+    this.#updateFlowControl();
   }
 
   #setThrottled(isThrottled: boolean): void {
@@ -415,15 +477,21 @@ class Connection implements UnauthenticatedClient {
 
   /** A client that stops in the middle of a long command would keep its memory from all others. */
   #watchInput(): void {
-    const isArriving = this.#session.awaitsLongCommand;
+    const isArriving = this.#session.awaitsLongCommand && !this.#session.awaitsRoom;
     if (isArriving === (this.#cancelInputCheck !== null)) return;
     this.#cancelInputCheck?.();
     this.#cancelInputCheck = null;
-    if (!isArriving) return;
-    const bytesBefore = this.#receivedBytes;
-    this.#cancelInputCheck = this.#clock.schedule(STALLED_CLIENT_MS, () => {
-      this.#cancelInputCheck = null;
-      if (this.#receivedBytes - bytesBefore >= STALLED_CLIENT_BYTES) this.#watchInput();
+    if (isArriving) this.#checkInput(this.#receivedBytes, CROWDED_STALLED_CLIENT_MS);
+  }
+
+  #checkInput(bytesBefore: number, passedMs: number): void {
+    this.#cancelInputCheck = this.#clock.schedule(CROWDED_STALLED_CLIENT_MS, () => {
+      const isSlow = this.#receivedBytes - bytesBefore < (STALLED_CLIENT_BYTES * passedMs) / STALLED_CLIENT_MS;
+      // It isn't read while its earlier commands wait. That is its own fault if it doesn't read their replies.
+      const isHeldUp = !this.#isReading && this.#output.unreadBytes === 0;
+      if (!isSlow || isHeldUp) this.#checkInput(this.#receivedBytes, CROWDED_STALLED_CLIENT_MS);
+      else if (passedMs < STALLED_CLIENT_MS && this.#registry.memory.claims.waiting === 0)
+        this.#checkInput(bytesBefore, passedMs + CROWDED_STALLED_CLIENT_MS);
       else {
         this.#events.disconnected('slow-sender');
         this.#socket.destroy();

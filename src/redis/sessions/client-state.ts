@@ -21,6 +21,7 @@ import type { Tracker } from '../tracking/tracker.ts';
 import { TrackingTable } from '../tracking/tracking-table.ts';
 import { ClientPause } from './client-pause.ts';
 import { BlockPool } from '../../base/block-pool.ts';
+import { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** Each caller of PUBSUB needs a reply of its own, which takes milliseconds if there are many names. */
 const CHANNEL_LISTING_CALLERS_MAX = 8;
@@ -76,6 +77,8 @@ export interface ClientState {
   /** Received bytes that are not yet part of a command, and reply bytes that the client has not read yet. */
   heldBytes: () => number;
   unreadBytes: () => number;
+  /** Passes its output to the socket now. */
+  flush: () => void;
   /** Closes the connection immediately because of its unread bytes. */
   disconnectSlowReader: () => void;
   /** Closes the connection: immediately, or after the reply if the client killed itself. Null: a client of another member. */
@@ -118,6 +121,7 @@ export class ClientRegistry {
   /** The clients that run MONITOR, and how to send them a line. */
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
+  readonly memory: MemoryBudget;
   readonly unread: UnreadReplies;
   readonly blocks = new BlockPool(REPLY_BLOCKS_MAX);
   #users: ReadonlyMap<string, User> = new Map();
@@ -126,8 +130,6 @@ export class ClientRegistry {
   commandsBegun = 0;
   /** Size of the commands that wait for EXEC, over all connections. */
   queuedBytes = 0;
-  /** Long commands that haven't arrived completely. */
-  arrivingBytes = 0;
   connectionsRefused = 0;
   protocolErrors = 0;
   slowReadersDisconnected = 0;
@@ -135,13 +137,14 @@ export class ClientRegistry {
   bytesSent = 0;
 
   /** @param idOffset distinguishes the IDs from those of other members */
-  constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0) {
+  constructor(clock: Clock, unreadBytesMax = Infinity, idOffset = 0, memory = MemoryBudget.unlimited(clock)) {
+    this.memory = memory;
     this.identity = `${idOffset}/${clock.wallMs()}`;
     this.#lastId = idOffset;
     this.clock = clock;
     this.pause = new ClientPause(clock);
     this.redirects = new Redirects(this, clock);
-    this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax);
+    this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax, memory);
     this.#startedAtMs = clock.monotonicMs();
     const rate = (): RecentRate => new RecentRate(this.#startedAtMs);
     this.rates = { commands: rate(), received: rate(), sent: rate() };
@@ -217,6 +220,7 @@ export class ClientRegistry {
       unblock: null,
       heldBytes: () => 0,
       unreadBytes: () => 0,
+      flush: () => undefined,
       disconnectSlowReader: () => undefined,
       kill: () => undefined,
     };
@@ -226,7 +230,7 @@ export class ClientRegistry {
 
   /** The table may use half as much memory as the subscriptions. */
   trackingWith({ keyChanges, bytesMax }: Subscriptions): TrackingTable {
-    return (this.tracking ??= new TrackingTable(keyChanges, bytesMax / 2));
+    return (this.tracking ??= new TrackingTable(keyChanges, bytesMax / 2, this.memory));
   }
 
   /** CONFIG RESETSTAT. */

@@ -1,44 +1,51 @@
-/** Limits the memory of long commands while they arrive, for all connections together (rule S17). */
-import { errorReply } from '../../base/reply.ts';
-import type { SessionEnvironment } from '../server-commands/local-command.ts';
+/** The memory that one connection takes from the budget (rule S17). */
+import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
+import { Claim } from '../../base/memory/claims.ts';
+import type { Verdict } from '../../base/memory/claims.ts';
+import type { CommandRoom } from '../resp/parser.ts';
 
-/** Every connection may always send a command of this size. */
-const GRANTED_BYTES = 32 * 1024 * 1024;
+export class InputRoom implements CommandRoom {
+  readonly #budget: MemoryBudget;
+  readonly #claim: Claim;
+  #countedBytes = 0;
 
-export const NO_ROOM_FOR_COMMAND = errorReply(
-  'OOM this member has no memory for a command of this size; nothing was changed; send less at a time, or raise the memory limit',
-);
-
-/** The share of one connection. */
-export class InputRoom {
-  readonly #environment: SessionEnvironment;
-  #bytes = 0;
-
-  constructor(environment: SessionEnvironment) {
-    this.#environment = environment;
+  /** @param resume called when a long command needn't wait any longer */
+  constructor(budget: MemoryBudget, resume: () => void) {
+    this.#budget = budget;
+    this.#claim = new Claim(1 + COPIES_PER_REQUEST, resume);
   }
 
+  /** Whether memory is reserved for a long command that hasn't arrived completely. */
   get isUsed(): boolean {
-    return this.#bytes > 0;
+    return this.#claim.bytes > 0;
   }
 
-  reserve(bytes: number): boolean {
-    const { registry } = this.#environment;
-    if (this.#bytes + bytes > GRANTED_BYTES && registry.arrivingBytes + bytes > this.#sharedBytes) return false;
-    this.#bytes += bytes;
-    registry.arrivingBytes += bytes;
-    return true;
+  get isShort(): boolean {
+    return this.#budget.isShort;
   }
 
-  release(bytes: number): void {
-    this.#bytes -= bytes;
-    this.#environment.registry.arrivingBytes -= bytes;
+  get isWaiting(): boolean {
+    return this.#claim.wantedBytes > 0;
   }
 
-  /** Half of what the data leaves free, because the log needs the bytes again. */
-  get #sharedBytes(): number {
-    const { service, limits } = this.#environment;
-    const facts = service.isOverloaded() ? null : service.facts();
-    return facts ? Math.max(limits.requestBytesMax, (facts.dataBytesMax - facts.dataBytes) / 2) : 0;
+  /** What the connection holds without having asked for it. */
+  get countedBytes(): number {
+    return this.#countedBytes;
+  }
+
+  reserve(bytes: number): Verdict {
+    return this.#budget.claims.grow(this.#claim, bytes);
+  }
+
+  release(): void {
+    this.#budget.claims.release(this.#claim);
+  }
+
+  /** @param heldBytes all input of the connection that no call counts */
+  count(heldBytes: number): void {
+    const bytes = Math.max(0, heldBytes - this.#claim.bytes);
+    if (bytes !== this.#countedBytes) this.#budget.add('requests', bytes - this.#countedBytes);
+    this.#countedBytes = bytes;
   }
 }

@@ -18,6 +18,10 @@ import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import { Transaction, WatchSet, QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
 import { commandBytes } from '../../store/command.ts';
 import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
+import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
+
+/** A transaction of this size needs no free memory. */
+const GRANTED_BYTES = 256 * 1024;
 
 export const QUEUED: Reply = { type: 'simple', text: 'QUEUED' };
 const WRONG_EXEC = errorReply("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
@@ -56,6 +60,8 @@ export class SessionTransactions {
   readonly #calls: OrderedCalls;
   readonly #watches = new WatchSet();
   #transaction: Transaction | null = null;
+  /** What the budget counts for the watched keys. */
+  #watchedBytes = 0;
 
   constructor(client: ClientState, environment: SessionEnvironment, calls: OrderedCalls) {
     this.#client = client;
@@ -83,6 +89,7 @@ export class SessionTransactions {
     if (!this.#transaction) return;
     this.#environment.registry.queuedBytes -= this.#transaction.bytes;
     this.#transaction.abort();
+    this.#client.queuedBytes = 0;
   }
 
   /** Ends the transaction and removes all watches. */
@@ -163,7 +170,8 @@ export class SessionTransactions {
     const before = transaction.bytes;
     const taken = take(transaction);
     registry.queuedBytes += transaction.bytes - before;
-    if (taken && registry.queuedBytes <= limits.requestBytesMax) {
+    const hasRoom = transaction.bytes <= GRANTED_BYTES || transaction.bytes <= this.#bytesMax(transaction);
+    if (taken && hasRoom && registry.queuedBytes <= limits.requestBytesMax) {
       this.#client.queuedCommands = transaction.length;
       this.#client.queuedBytes = transaction.bytes;
       this.#calls.answer(QUEUED);
@@ -173,8 +181,25 @@ export class SessionTransactions {
     }
   }
 
+  /** When it runs, it is copied as any request is. */
+  #bytesMax({ bytes }: Transaction): number {
+    const { freeBytes, spareBytes, othersSpareBytes } = this.#environment.registry.memory;
+    return Math.min(bytes + freeBytes, Math.min(spareBytes, othersSpareBytes) / (1 + COPIES_PER_REQUEST));
+  }
+
+  get watchedBytes(): number {
+    return this.#watchedBytes;
+  }
+
+  #countWatches(): void {
+    const { memoryBytes } = this.#watches;
+    this.#environment.registry.memory.add('connections', memoryBytes - this.#watchedBytes);
+    this.#watchedBytes = memoryBytes;
+  }
+
   #forgetWatches(): void {
     this.#watches.clear();
+    this.#countWatches();
     this.#client.watchedKeys = 0;
   }
 
@@ -205,6 +230,7 @@ export class SessionTransactions {
       this.#watches.add(key, Number(touch.value));
     }
     this.#client.watchedKeys = this.#watches.size;
+    this.#countWatches();
     return OK;
   }
 

@@ -32,9 +32,12 @@ const UNREAD_FRACTION = 0.5;
 /** Input of commands that have not started. Above the limit, reading pauses. */
 export const HELD_BYTES_MAX = 256 * 1024;
 
+/** The same while the memory is short. */
+export const SHORT_HELD_BYTES_MAX = 16 * 1024;
+
 export class PipelineWindow {
   readonly #limits: SessionLimits;
-  readonly #isCrowded: () => boolean;
+  readonly #isCrowded: (messageBytes: number) => boolean;
   /** `write` while the open commands, including reads among them, are answered in the order of the log. */
   #phase: Phase = 'alone';
   #outstanding = 0;
@@ -44,13 +47,18 @@ export class PipelineWindow {
   #expectedBytes = EXPECTED_BYTES_FIRST;
 
   /** @param isCrowded true while the member is at its limit of open commands: then each connection may have only one */
-  constructor(limits: SessionLimits, isCrowded: () => boolean) {
+  constructor(limits: SessionLimits, isCrowded: (messageBytes: number) => boolean) {
     this.#limits = limits;
     this.#isCrowded = isCrowded;
   }
 
   get isEmpty(): boolean {
     return this.#outstanding === 0;
+  }
+
+  /** The size of the open commands if they are messages, which no call counts. */
+  get messageBytes(): number {
+    return this.#phase === 'message' ? this.#outstandingBytes : 0;
   }
 
   /** True if a read that starts now joins open writes. */
@@ -63,7 +71,7 @@ export class PipelineWindow {
     if (this.#outstanding === 0) return true;
     const joinsWrites = phase === 'read' && this.hasWrites;
     if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return false;
-    if (this.#isCrowded()) return false;
+    if (this.#isCrowded(this.messageBytes)) return false;
     const { commandsInFlightMax, pipelineBytesMax, clientUnreadBytesMax } = this.#limits;
     if (this.#outstanding >= commandsInFlightMax) return false;
     if (this.#outstandingBytes + bytes > pipelineBytesMax) return false;

@@ -10,7 +10,6 @@ import { CROWDED } from '../../member/calls/command-service.ts';
 import type { OutcomeCallback } from '../../member/calls/command-service.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { keepCommand } from './packed-command.ts';
-import { LONG_REPLY_BYTES } from './unread-replies.ts';
 
 /** No further command starts while the client has this many unread bytes. */
 const UNREAD_BYTES_SOFT_MAX = 1024 * 1024;
@@ -94,8 +93,9 @@ export class SessionReads {
 
   #replyBytesMax(isReserved: boolean): number {
     if (this.#isClosed || this.#postponed.length > 0) return 0;
-    if (isReserved || this.#hasRoom || !(this.isBehind || this.#environment.registry.unread.isCrowded)) return STREAMED;
+    const { unread } = this.#environment.registry;
+    if (isReserved || this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
-    return Math.max(0, Math.min(LONG_REPLY_BYTES, clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
+    return Math.max(0, Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
   }
 }

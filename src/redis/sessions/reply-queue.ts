@@ -7,7 +7,7 @@ import { freeMemory } from '../../base/free-memory.ts';
 import type { Reply } from '../../base/reply.ts';
 import { ReplyEncoder } from '../resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../resp/encoder.ts';
-import { UnreadValues } from './unread-replies.ts';
+import type { BytePart } from '../../base/bytes.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
@@ -29,7 +29,6 @@ export interface ReplySlot {
 }
 
 export class ReplyQueue {
-  readonly values = new UnreadValues();
   readonly #encoder = new ReplyEncoder();
   /** The commands whose reply is not encoded yet, as a linked list. */
   #first: ReplySlot | null = null;
@@ -106,15 +105,18 @@ export class ReplyQueue {
 
   /** Encodes the reply of a command, for this queue or for a batch. */
   writeTo(encoder: ReplyEncoder, reply: Reply, protocol: ReplyProtocol): void {
-    const bytesBefore = encoder.length;
     if (protocol !== null) encoder.write(reply, protocol);
     else if (reply.type === 'array') reply.memory?.forEach(freeMemory);
-    this.values.add(reply, encoder.length - bytesBefore);
   }
 
   /** Sends a message to a subscriber now. It doesn't wait for the replies of earlier commands. */
   push(reply: Reply, protocol: RespVersion): void {
     this.#encoder.write(reply, protocol);
+  }
+
+  /** The same for a message that is encoded already, and that other subscribers get, too. */
+  pushShared(message: BytePart): void {
+    this.#encoder.share(message);
   }
 
   /** See ReplyEncoder. */

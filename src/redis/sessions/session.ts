@@ -24,7 +24,7 @@ import { catalogue, sessionCommand } from '../server-commands/local-commands.ts'
 import type { SessionCommand } from '../server-commands/local-commands.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { keepCommand } from './packed-command.ts';
-import { HELD_BYTES_MAX, PipelineWindow, phaseOf } from './pipeline-window.ts';
+import { HELD_BYTES_MAX, PipelineWindow, phaseOf, SHORT_HELD_BYTES_MAX } from './pipeline-window.ts';
 import type { Phase } from './pipeline-window.ts';
 import { ReplyQueue } from './reply-queue.ts';
 import type { ReplySlot } from './reply-queue.ts';
@@ -33,10 +33,10 @@ import { SessionReads } from './reads.ts';
 import { SessionTransactions, QUEUED } from './multi.ts';
 import type { OrderedCalls } from './multi.ts';
 import { SessionWaits } from './waits.ts';
-import { copiedBytesMax, countedBytes, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
+import { copiedBytesMax, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
 import { DirectCalls } from './direct-calls.ts';
 import type { ReplyPlace } from './direct-calls.ts';
-import { InputRoom, NO_ROOM_FOR_COMMAND } from './input-room.ts';
+import { InputRoom } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { Control } from '../server-commands/control-commands.ts';
 import { textOf } from '../../store/arguments.ts';
@@ -44,16 +44,25 @@ import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { RefusedCommand } from '../command-table.ts';
 import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
-import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import { NO_MEMORY_FOR_COMMAND, REPLY_TOO_LONG } from '../../store/errors.ts';
 import { isNotServed } from '../../store/shard/refusals.ts';
 import { InPlaceCommands } from './in-place.ts';
+import { SHARED_MESSAGE_BYTES_MIN, sharedMessage, SharedMessages } from './shared-messages.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
 
 const READING = Buffer.from('evalsha_ro');
 
 /** Reads with longer replies go through reads.ts, which first reserves memory for them. */
 const DIRECT_READ_BYTES_MAX = 256 * 1024;
 
-export type DisconnectReason = 'slow-reader' | 'slow-sender' | 'not-redis' | 'killed' | 'unauthenticated' | 'access-revoked';
+export type DisconnectReason =
+  | 'slow-reader'
+  | 'slow-sender'
+  | 'not-redis'
+  | 'killed'
+  | 'unauthenticated'
+  | 'access-revoked'
+  | 'memory';
 
 /** The connection, as a session uses it. */
 interface SessionTransport {
@@ -61,12 +70,16 @@ interface SessionTransport {
   ready(): void;
   /** Output that was taken but not yet read by the client, in bytes. */
   unreadBytes(): number;
+  /** The session may want input again. */
+  resumed?(): void;
   /** Closes the connection immediately; output that was not taken yet is lost. */
   disconnect(reason: DisconnectReason): void;
 }
 
 /** Web pages can make browsers send HTTP to this port. Like Redis, we disconnect, so that the body is not run as commands. */
 const notRedis = new Set(['post', 'host:']);
+
+const SUBSCRIPTION_BYTES_MIN = 80;
 
 const NO_PUBSUB = errorReply('ERR PUBSUB asks all members, which a transaction cannot wait for; run it outside MULTI');
 const NO_MONITOR = errorReply("ERR MONITOR isn't allowed for DENY BLOCKING client");
@@ -83,6 +96,7 @@ export class ClientSession {
   readonly #parser = new RespParser();
   readonly #room: InputRoom;
   readonly #replies = new ReplyQueue();
+  readonly #shared: SharedMessages;
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
   readonly #direct: DirectCalls;
@@ -99,6 +113,8 @@ export class ClientSession {
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
   #receivedBytes = 0;
+  /** Of the output that was not taken yet. */
+  #countedOutputBytes = 0;
   #inputFinished = false;
   #draining = false;
   #disconnected = false;
@@ -116,8 +132,13 @@ export class ClientSession {
     this.#environment = environment;
     this.#carrier = carrier;
     this.#context = { client, environment };
+    this.#shared = new SharedMessages(environment.registry.unread);
     this.#reporter = new CommandReporter(client, environment.registry);
-    this.#window = new PipelineWindow(environment.limits, () => environment.service.isOverloaded());
+    this.#window = new PipelineWindow(
+      environment.limits,
+      (messageBytes) =>
+        environment.service.isOverloaded() || (messageBytes > SHORT_HELD_BYTES_MAX && environment.registry.memory.isShort),
+    );
     const calls: OrderedCalls = {
       answer: (reply) => this.#answerControl(reply),
       inOrder: (...call) => this.#inOrder(...call),
@@ -145,7 +166,7 @@ export class ClientSession {
       isPlain: () => !this.#transactions.isOpen && !this.#channels.isSubscribed,
     });
     this.#transactions = new SessionTransactions(client, environment, calls);
-    this.#channels = new SessionChannels(client, environment, calls, (reply) => this.#push(reply));
+    this.#channels = new SessionChannels(client, environment, calls, (reply, subscribers) => this.#push(reply, subscribers));
     this.#waits = new SessionWaits(client, environment.service, calls);
     this.#reads = new SessionReads(client, environment);
     this.#access = new SessionAccess(this.#context, {
@@ -154,7 +175,7 @@ export class ClientSession {
       disconnect: () => this.#cutOff('access-revoked'),
     });
     this.#parser.authenticated = client.authenticated;
-    this.#parser.room = this.#room = new InputRoom(environment);
+    this.#parser.room = this.#room = new InputRoom(environment.registry.memory, () => this.#onRoom());
     client.push = (message) => this.#push(message);
     client.isWriting = () => this.#held?.phase === 'write' || this.#direct.hasWrites || this.#waits.hasOpenWrites;
     client.heldBytes = () => this.#parser.heldBytes;
@@ -168,7 +189,30 @@ export class ClientSession {
 
   /** False if reading should pause because earlier input is unprocessed. */
   get wantsInput(): boolean {
-    return !this.#ending && !(this.#parser.heldBytes >= HELD_BYTES_MAX && (this.#held !== null || this.#isStopped));
+    if (this.#ending || this.#room.isWaiting) return false;
+    const { heldBytes } = this.#parser;
+    if (heldBytes < SHORT_HELD_BYTES_MAX || (this.#held === null && !this.#isStopped)) return true;
+    return heldBytes < HELD_BYTES_MAX && (this.#waits.isWaiting || !this.#environment.registry.memory.isShort);
+  }
+
+  /** The memory that ending the connection would free, apart from that of the connection itself. */
+  get heldBytes(): number {
+    const subscriptions = Object.values(this.client.subscriptions).reduce((sum, { size }) => sum + size, 0);
+    return this.#room.countedBytes + this.#unreadBytes + this.#transactions.watchedBytes + subscriptions * SUBSCRIPTION_BYTES_MIN;
+  }
+
+  get awaitsRoom(): boolean {
+    return this.#room.isWaiting;
+  }
+
+  #onRoom(): void {
+    this.resume();
+    this.#carrier.resumed?.();
+  }
+
+  /** Ends the connection, because the member needs its memory. */
+  evict(): void {
+    this.#cutOff('memory');
   }
 
   /** Whether memory is reserved for a long command that hasn't arrived completely. */
@@ -203,6 +247,7 @@ export class ClientSession {
   /** Returns the output to send now; may be empty. Long and lazy replies, and what comes before them, go to the sink if there is one. */
   takeOutput(sink?: OutputSink): Buffer {
     this.#signalled = false;
+    this.#countedOutputBytes = this.#direct.replyBytes;
     const output = this.#replies.take(sink);
     this.#environment.registry.bytesSent += output.length;
     return output;
@@ -216,7 +261,16 @@ export class ClientSession {
     if (this.#waits.isWaiting && !this.wantsInput) this.#waits.endBlocking();
     this.#reads.resume();
     this.#advancing = false;
+    if (!this.#disconnected)
+      this.#room.count(this.#parser.heldBytes + (this.#held?.bytes ?? 0) + this.client.queuedBytes + this.#window.messageBytes);
+    this.#countOutput();
     this.#signal();
+  }
+
+  #countOutput(): void {
+    const addedBytes = this.#replies.encodedBytes + this.#direct.replyBytes - this.#countedOutputBytes;
+    this.#countedOutputBytes += addedBytes;
+    if (addedBytes > 0) this.#environment.registry.unread.onAdded(addedBytes);
   }
 
   /** Ignores further input, answers the commands already received, and ends the session. */
@@ -233,8 +287,10 @@ export class ClientSession {
     this.#cancelPause?.();
     this.client.tracker?.stop();
     this.#parser.close();
+    this.#room.count(0);
     this.#replies.discard();
     this.#direct.discardReplies();
+    this.#shared.countOf(0);
     this.#transactions.leave();
     this.#channels.close();
     this.#waits.cancel();
@@ -243,17 +299,33 @@ export class ClientSession {
   }
 
   /** Sends a reply that belongs to no command. */
-  #push(reply: Reply): void {
-    if (this.#disconnected || (reply.type !== 'push' && this.client.replies === 'off')) return;
-    if (this.#unreadBytes > this.#environment.limits.clientUnreadBytesMax) this.#cutOff('slow-reader');
-    else if (this.#environment.registry.unread.makeRoomForMessage(this.client, replyBytes(reply))) {
-      this.#replies.push(reply, this.client.protocol);
-      this.#signal();
+  #push(reply: Reply, subscribers = 1): void {
+    const { client } = this;
+    if (this.#disconnected || (reply.type !== 'push' && client.replies === 'off')) return;
+    const { limits, registry } = this.#environment;
+    if (this.#outputBytes > limits.clientUnreadBytesMax) {
+      this.#cutOff('slow-reader');
+      return;
     }
+    const bytes = replyBytes(reply);
+    const isShared = reply.type === 'push' && subscribers > 1 && bytes >= SHARED_MESSAGE_BYTES_MIN;
+    const shared = isShared ? sharedMessage(reply.items, client.protocol, subscribers) : null;
+    const ownBytes = shared?.shareBytes ?? bytes;
+    if (!registry.unread.makeRoomForMessage(client, ownBytes)) return;
+    willAllocate(ownBytes);
+    if (shared) {
+      this.#replies.pushShared(shared.part);
+      this.#shared.add(shared);
+    } else this.#replies.push(reply, client.protocol);
+    this.#signal();
+  }
+
+  get #outputBytes(): number {
+    return this.#replies.encodedBytes + this.#carrier.unreadBytes() + this.#direct.replyBytes;
   }
 
   get #unreadBytes(): number {
-    return this.#replies.values.countOf(this.#replies.encodedBytes + this.#carrier.unreadBytes() + this.#direct.replyBytes);
+    return this.#shared.countOf(this.#outputBytes);
   }
 
   #advance(): void {
@@ -271,10 +343,10 @@ export class ClientSession {
         this.#environment.registry.protocolErrors += 1;
         this.#endWith(errorReply(`ERR ${this.#parser.refusal}`));
       } else if (words === null) {
-        this.#ending = this.#inputFinished;
+        this.#ending = this.#inputFinished && !this.#room.isWaiting;
         return;
       } else if (this.#access.exceedsUnauthenticatedLimit()) this.#endWith(TOO_MANY_UNAUTHENTICATED);
-      else if (this.#parser.isIncomplete) this.#reject(NO_ROOM_FOR_COMMAND, null);
+      else if (this.#parser.isIncomplete) this.#reject(NO_MEMORY_FOR_COMMAND, null);
       else if (words.length > 0) this.#execute(words); // As in Redis, an empty command has no reply.
     }
   }
@@ -450,7 +522,7 @@ export class ClientSession {
     const length = replyBytes(reply);
     const batch = this.#direct.batchFor(leader, this.#protocol);
     this.#direct.add(batch, this.#reporter.runOf(command, bytes, reply, length));
-    if (length < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, countedBytes(reply, length)))
+    if (length < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, length))
       this.#replies.writeTo(batch.output, reply, this.#protocol);
     return true;
   }
@@ -549,7 +621,7 @@ export class ClientSession {
   #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
     report(reply, isRefused, bytes);
     if (this.#disconnected || this.#cutsOffSlowReader()) return;
-    if (bytes < LONG_REPLY_BYTES || this.#environment.registry.unread.makeRoom(this.client, countedBytes(reply, bytes)))
+    if (bytes < LONG_REPLY_BYTES || this.#environment.registry.unread.makeRoom(this.client, bytes))
       this.#replies.fill(slot, reply);
   }
 
@@ -557,7 +629,7 @@ export class ClientSession {
   #cutsOffSlowReader(): boolean {
     const { clientUnreadBytesMax } = this.#environment.limits;
     const sentBytes = this.#replies.encodedBytes + this.#carrier.unreadBytes();
-    if (sentBytes - this.#replies.values.uncountedBytes <= clientUnreadBytesMax) return false;
+    if (sentBytes <= clientUnreadBytesMax) return false;
     this.#cutOff('slow-reader');
     return true;
   }

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import type { Holders } from '../../base/memory/holders.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
@@ -20,6 +20,7 @@ const DRAIN_BYTES_MIN = 16 * 1024;
 /** Ends a client that keeps old data in memory by not reading it. */
 export interface StallWatch {
   readonly clock: Clock;
+  readonly holders?: Holders;
   stalled(): void;
 }
 
@@ -35,8 +36,10 @@ export class SocketOutput implements OutputSink {
   readonly #onSent: () => void;
   readonly #watch: StallWatch | undefined;
   #finish: () => void = () => undefined;
-  /** How many of `#long` hold more memory than the limits for unread replies count. */
-  #uncounted = 0;
+  #willNotify = false;
+  /** How many of `#long` are lazy. They keep old data in memory, which the limits for unread replies don't count. */
+  #lazy = 0;
+  #releaseCopy: (() => void) | undefined;
 
   /**
    * @param counters counts what arrives as an OutputSink; the session counts the output that it returns
@@ -68,11 +71,17 @@ export class SocketOutput implements OutputSink {
     if (written < length) this.#stream(Buffer.from(bytes.subarray(written, length)));
   }
 
-  #writePlainly(bytes: Buffer, length: number): number {
+  #writePlainly(bytes: Uint8Array, length: number, drainBytesMin = DRAIN_BYTES_MIN): number {
     if (this.#waitingBytes > 0) return 0;
     const written = this.#plain.write(bytes, length);
     // The stream would emit `drain` after that much.
-    if (written > 0 && length >= DRAIN_BYTES_MIN) process.nextTick(this.#onSent);
+    if (written > 0 && length >= drainBytesMin && !this.#willNotify) {
+      this.#willNotify = true;
+      process.nextTick(() => {
+        this.#willNotify = false;
+        this.#onSent();
+      });
+    }
     return written;
   }
 
@@ -82,10 +91,14 @@ export class SocketOutput implements OutputSink {
     else this.#enqueue({ bytes, isShared: false }, bytes.length);
   }
 
-  /** Even a short part is queued: together they are long output, and the session waits for `onSent`. */
+  /** Even a short part is queued, unless the socket takes it at once: together they are long output, and the session waits for `onSent`. */
   sendPart(part: BytePart): void {
-    this.#counters.bytesSent += part.bytes.length;
-    this.#enqueue(part, part.bytes.length);
+    const { bytes, isShared } = part;
+    this.#counters.bytesSent += bytes.length;
+    const written = bytes.length <= PART_BYTES ? this.#writePlainly(bytes, bytes.length, 0) : 0;
+    if (written < bytes.length)
+      this.#enqueue(written === 0 ? part : { bytes: bytes.subarray(written), isShared }, bytes.length - written);
+    else if (!isShared) freeMemory(bytes);
   }
 
   sendLazy(pieces: Iterable<BytePart>): void {
@@ -95,8 +108,15 @@ export class SocketOutput implements OutputSink {
   #enqueue(output: BytePart | Iterable<BytePart>, bytes: number): void {
     this.#isEmpty = false;
     this.#waitingBytes += bytes;
-    if (isUncounted(output)) this.#uncounted += 1;
+    if (!('bytes' in output)) this.#countLazy(1);
     if (this.#long.push(output) === 1) void this.#sendParts();
+  }
+
+  #countLazy(change: number): void {
+    if (this.#lazy === 0)
+      this.#releaseCopy = this.#watch?.holders?.addCopy({ kind: 'reader', end: () => this.#watch?.stalled() });
+    this.#lazy += change;
+    if (this.#lazy === 0) this.#releaseCopy?.();
   }
 
   /** Calls `done` when everything has been passed to the socket. */
@@ -107,9 +127,12 @@ export class SocketOutput implements OutputSink {
 
   async #sendParts(): Promise<void> {
     for (let [output] = this.#long; output; [output] = this.#long) {
-      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) return;
+      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) {
+        this.#releaseCopy?.();
+        return;
+      }
       this.#long.shift();
-      if (isUncounted(output)) this.#uncounted -= 1;
+      if (!('bytes' in output)) this.#countLazy(-1);
     }
     this.#finish();
     this.#onSent();
@@ -150,10 +173,6 @@ export class SocketOutput implements OutputSink {
   }
 
   #onStalled(): void {
-    if (this.#uncounted > 0) this.#watch?.stalled();
+    if (this.#lazy > 0) this.#watch?.stalled();
   }
-}
-
-function isUncounted(output: BytePart | Iterable<BytePart>): boolean {
-  return !('bytes' in output) || (output.isShared && output.bytes.length > LONG_ARGUMENT_BYTES_MIN);
 }

@@ -18,6 +18,7 @@ import { replyBytes } from '../../base/reply-size.ts';
 export const QUEUED_COMMANDS_MAX = 65_536;
 export const WATCHED_KEYS_MAX = 65_536;
 export const WATCHED_BYTES_MAX = 1024 * 1024;
+const WATCHED_KEY_OVERHEAD_BYTES = 256;
 
 /** Limit for the replies of session commands in one transaction: COMMAND returns 16 KiB, and 65,536 of them could be queued. */
 export const LOCAL_REPLY_BYTES_MAX = 4 * 1024 * 1024;
@@ -171,6 +172,10 @@ export class WatchSet {
 
   get size(): number {
     return this.#keys.size;
+  }
+
+  get memoryBytes(): number {
+    return 2 * this.#bytes + this.#keys.size * WATCHED_KEY_OVERHEAD_BYTES;
   }
 
   get epoch(): number {

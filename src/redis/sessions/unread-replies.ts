@@ -1,15 +1,15 @@
 /**
- * Limits the total size of unread replies across all clients, because a pod that exceeds its memory limit is killed. Reads with long
+ * Keeps the unread replies of all clients within what the memory budget has free, and within their own limit. Reads with long
  * replies wait until others have been read (reads.ts), and so do commands with many keys. If that takes too long, the clients
  * with the most unread bytes are disconnected.
  */
 import type { Command } from '../../store/command.ts';
-import { COMPACT_VALUE_BYTES_MAX, LONG_ARGUMENT_BYTES_MIN, REPLY_BYTES_MAX, REPLY_BYTES_OVERHEAD } from '../../store/limits.ts';
+import { COMPACT_VALUE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_BYTES_OVERHEAD } from '../../store/limits.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Reply } from '../../base/reply.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { ClientState } from './client-state.ts';
 
-/** Shorter replies never wait. They add up slowly, so `check` is enough for them. */
+/** Shorter replies only wait near the limit. They are counted whenever they have added up to this much. */
 export const LONG_REPLY_BYTES = 1024 * 1024;
 /** A command that copies many values starts only while the total is below this share of the limit: its garbage needs memory, too. */
 const COPIES_FRACTION = 1 / 8;
@@ -21,6 +21,12 @@ export const UNREAD_CHECK_MS = 100;
 export const UNREAD_STALL_MS = 1000;
 /** The same while clients read slowly. */
 const WAIT_MS_MAX = 10_000;
+/** Above this share of the limit, a client may have only that much unread before its reads wait. */
+const SCARCE_FRACTION = 2 / 3;
+const SCARCE_CLIENT_BYTES = 16 * 1024;
+
+/** Replies always get this share of the memory pool. */
+const GRANTED_SHARE = 1 / 3;
 
 interface Waiting {
   /** It may proceed once the total is not above this. */
@@ -29,16 +35,25 @@ interface Waiting {
 }
 
 export class UnreadReplies {
+  /** See shared-messages.ts. */
+  leftMessageBytes = 0;
   readonly #clients: ReadonlyMap<number, ClientState>;
   readonly #clock: Clock;
-  readonly #bytesMax: number;
+  readonly #memory: MemoryBudget;
+  readonly #configuredBytes: number;
+  /** It follows the budget with each count. */
+  #bytesMax = 0;
   /** A read with a long reply may start while the total is not above this. Its elements are copied, then encoded. */
-  readonly #longReplyTotalMax: number;
+  #longReplyTotalMax = 0;
+  /** What the budget was last told. */
+  #countedBytes = 0;
   readonly #waiting: Waiting[] = [];
   /** What the open commands may still copy. */
   #reservedBytes = 0;
   /** At least the current total, except for short replies since the last count. Counting all clients for each command would be slow. */
   #totalMax = 0;
+  /** Those short replies. */
+  #addedBytes = 0;
   #isFull = false;
   #checkedAtMs = 0;
   #totalBefore = 0;
@@ -46,9 +61,20 @@ export class UnreadReplies {
   #waitedMs = 0;
   #stalledMs = 0;
 
-  constructor(clients: ReadonlyMap<number, ClientState>, clock: Clock, bytesMax: number) {
+  constructor(clients: ReadonlyMap<number, ClientState>, clock: Clock, bytesMax: number, memory: MemoryBudget) {
     this.#clients = clients;
     this.#clock = clock;
+    this.#configuredBytes = bytesMax;
+    this.#memory = memory;
+    this.#count(0);
+  }
+
+  #count(unreadBytes: number): void {
+    const memory = this.#memory;
+    memory.add('replies', unreadBytes - this.#countedBytes);
+    this.#countedBytes = unreadBytes;
+    const freeBytes = unreadBytes + memory.freeBytes + memory.bytesOf('reserved');
+    const bytesMax = Math.min(this.#configuredBytes, Math.max(GRANTED_SHARE * memory.poolBytes, freeBytes));
     this.#bytesMax = bytesMax;
     this.#longReplyTotalMax = Math.max(bytesMax * COPIES_FRACTION, bytesMax - 2 * REPLY_BYTES_MAX);
   }
@@ -84,6 +110,22 @@ export class UnreadReplies {
     return this.#isFull;
   }
 
+  /** The longest reply that a read of this client may return without waiting for room. */
+  shortReplyBytesOf(client: ClientState): number {
+    const isScarce = this.#countedBytes > Math.max(this.#longReplyTotalMax, this.#bytesMax * SCARCE_FRACTION);
+    return isScarce ? Math.max(0, SCARCE_CLIENT_BYTES - client.unreadBytes()) : LONG_REPLY_BYTES;
+  }
+
+  /** Call this after a client has got more output. One turn can serve thousands of them. */
+  onAdded(bytes: number): void {
+    this.#addedBytes += bytes;
+    if (this.#addedBytes < LONG_REPLY_BYTES) return;
+    this.#total();
+    // A single reply may be longer than the limit (`makeRoom`).
+    if (bytes < LONG_REPLY_BYTES && this.#countedBytes > this.#bytesMax)
+      this.#disconnectMostUnread(this.#bytesMax + this.#reservedBytes);
+  }
+
   /** Calls `proceed` once there is room for a reply of any length. */
   whenRoom(proceed: () => void): void {
     if (this.#waiting.length === 0 && this.#total() <= this.#longReplyTotalMax) proceed();
@@ -104,11 +146,17 @@ export class UnreadReplies {
    */
   makeRoomForMessage(client: ClientState, bytes: number): boolean {
     const totalMax = this.#bytesMax + this.#reservedBytes - bytes;
-    const fits = this.#totalMax <= totalMax || this.#total() <= totalMax;
     const totalAfter = this.#bytesMax * AFTER_MESSAGES_FRACTION + this.#reservedBytes;
+    const fits = this.#totalMax <= totalMax || this.#total() <= totalMax || this.#totalAfterFlush() <= totalAfter;
     if (!fits && this.#disconnectMostUnread(totalAfter, client, bytes).includes(client)) return false;
     this.#totalMax += bytes;
     return true;
+  }
+
+  /** Output usually leaves at the end of the turn, but one turn can publish more than fits. */
+  #totalAfterFlush(): number {
+    for (const client of this.#clients.values()) client.flush();
+    return this.#total();
   }
 
   /** Call when a client has read its replies. */
@@ -155,10 +203,12 @@ export class UnreadReplies {
   }
 
   #total(): number {
-    let total = this.#reservedBytes;
-    for (const client of this.#clients.values()) total += client.unreadBytes();
-    this.#totalMax = total;
-    return total;
+    let unreadBytes = 0;
+    for (const client of this.#clients.values()) unreadBytes += client.unreadBytes();
+    unreadBytes += this.leftMessageBytes;
+    this.#addedBytes = 0;
+    this.#count(unreadBytes);
+    return (this.#totalMax = this.#reservedBytes + unreadBytes);
   }
 
   /** @param next a client that is about to get a reply of `nextBytes` */
@@ -169,54 +219,13 @@ export class UnreadReplies {
     const disconnected: ClientState[] = [];
     for (const client of readers.sort((left, right) => bytesOf(right) - bytesOf(left))) {
       if (total <= bytesMax) break;
-      total -= bytesOf(client);
+      total -= bytesOf(client) + this.leftMessageBytes;
       client.disconnectSlowReader();
+      total += this.leftMessageBytes;
       disconnected.push(client);
     }
     return disconnected;
   }
-}
-
-/**
- * Very long values are sent from the memory of the data. They only need their own if their key changes in the meantime, and
- * STALLED_CLIENT_MS limits for how long. A share of them counts, so that later commands wait for them, and progress is noticed.
- */
-const LONG_VALUE_SHARE = 1 / 16;
-
-/** The very long values in the replies that one client hasn't read. */
-export class UnreadValues {
-  #bytes = 0;
-
-  /** Call this for a reply that has been added to the output. @param bytes its size */
-  add(reply: Reply, bytes: number): void {
-    if (bytes > LONG_ARGUMENT_BYTES_MIN) this.#bytes += longValueBytes(reply);
-  }
-
-  get uncountedBytes(): number {
-    return Math.floor(this.#bytes * (1 - LONG_VALUE_SHARE));
-  }
-
-  /** How much counts of all that the client hasn't read. */
-  countOf(unreadBytes: number): number {
-    if (this.#bytes === 0) return unreadBytes;
-    this.#bytes = Math.min(this.#bytes, unreadBytes);
-    return discounted(unreadBytes, this.#bytes);
-  }
-}
-
-/** How much of a reply counts. @param bytes its size */
-export function countedBytes(reply: Reply, bytes: number): number {
-  return bytes > LONG_ARGUMENT_BYTES_MIN ? discounted(bytes, longValueBytes(reply)) : bytes;
-}
-
-function discounted(bytes: number, longBytes: number): number {
-  return bytes - Math.floor(longBytes * (1 - LONG_VALUE_SHARE));
-}
-
-function longValueBytes(reply: Reply): number {
-  if (reply.type === 'bulk') return reply.bytes.length > LONG_ARGUMENT_BYTES_MIN ? reply.bytes.length : 0;
-  const parts = 'items' in reply ? reply.items : 'entries' in reply ? reply.entries.flat() : [];
-  return parts.reduce((sum, part) => sum + longValueBytes(part), 0);
 }
 
 export function readKeyCount({ action, keys }: Command): number {

@@ -22,6 +22,7 @@ import { MOVING_HOLD_MS } from '../../member/shards/limits.ts';
 import type { ShardRequest } from '../../member/shards/requests.ts';
 import type { ShardPart } from '../../member/shards/shard-part.ts';
 import type { LocalNode } from '../../member/shards/local-node.ts';
+import { materialize } from '../../base/reply.ts';
 
 /** Whether the operation has to run on every shard. */
 export function concernsAllShards(operation: Write): boolean {
@@ -182,7 +183,8 @@ function errorIn(replies: readonly Reply[]): Reply | undefined {
 }
 
 function itemsOf(reply: Reply): readonly Reply[] {
-  return reply.type === 'array' ? reply.items : [];
+  const whole = materialize(reply);
+  return whole.type === 'array' ? whole.items : [];
 }
 
 export function countOf(reply: Reply): number {

@@ -3,11 +3,15 @@ import type { ChangeListener, KeyChanges } from '../../member/key-changes.ts';
 import type { KeyNames } from '../../store/changed-keys.ts';
 import type { PendingNames } from './pending-names.ts';
 import type { Tracker } from './tracker.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** Approximate memory for a key and one of its clients, besides the name. */
 const ITEM_OVERHEAD_BYTES = 256;
 /** A full table invalidates its oldest keys down to this share of its limit. */
 const AFTER_FULL_FRACTION = 15 / 16;
+
+/** The table may have this size even if the member has no memory for it. */
+const GRANTED_BYTES = 1024 * 1024;
 
 const itemBytes = (name: string): number => name.length + ITEM_OVERHEAD_BYTES;
 
@@ -15,6 +19,7 @@ export class TrackingTable implements ChangeListener {
   /** The number of pairs of a key and a client. */
   items = 0;
   readonly #bytesMax: number;
+  readonly #memory: MemoryBudget | undefined;
   readonly #changes: KeyChanges;
   /** With the keys of each. */
   readonly #trackers = new Map<Tracker, Set<string>>();
@@ -26,7 +31,8 @@ export class TrackingTable implements ChangeListener {
   #plainClients = 0;
   #bytes = 0;
 
-  constructor(changes: KeyChanges, bytesMax: number) {
+  constructor(changes: KeyChanges, bytesMax: number, memory?: MemoryBudget) {
+    this.#memory = memory;
     this.#changes = changes;
     this.#bytesMax = bytesMax;
   }
@@ -68,7 +74,9 @@ export class TrackingTable implements ChangeListener {
     this.#byKey.set(name, (this.#byKey.get(name) ?? new Set()).add(tracker));
     this.items += 1;
     this.#bytes += itemBytes(name);
-    if (this.#bytes > this.#bytesMax) this.#makeRoom();
+    this.#memory?.add('connections', itemBytes(name));
+    if (this.#bytes > this.#bytesMax || (this.#bytes > GRANTED_BYTES && this.#memory?.hasRoomToKeep(0) === false))
+      this.#makeRoom();
   }
 
   forget(tracker: Tracker, name: string): void {
@@ -78,6 +86,7 @@ export class TrackingTable implements ChangeListener {
     if (trackers?.size === 0) this.#byKey.delete(name);
     this.items -= 1;
     this.#bytes -= itemBytes(name);
+    this.#memory?.add('connections', -itemBytes(name));
   }
 
   has(tracker: Tracker, name: string): boolean {
@@ -114,8 +123,9 @@ export class TrackingTable implements ChangeListener {
   }
 
   #makeRoom(): void {
+    const keptBytes = Math.min(this.#bytes, this.#bytesMax) * AFTER_FULL_FRACTION;
     for (const [name, trackers] of this.#byKey) {
-      if (this.#bytes <= this.#bytesMax * AFTER_FULL_FRACTION) return;
+      if (this.#bytes <= keptBytes) return;
       for (const tracker of trackers) tracker.invalidate([name]);
     }
   }

@@ -29,6 +29,7 @@ import { corsHeaders } from './cors.ts';
 import { isFormUpload, uploadForm } from './form-upload.ts';
 import { COPY_SOURCE } from './object-writes.ts';
 import { answerCall, operationOf } from './routes.ts';
+import { BLOCK_BYTES } from '../chunks/blocks.ts';
 
 /** Each holds up to about 1 MiB. Further requests wait, without reading their bodies. */
 export const S3_REQUESTS_MAX = 128;
@@ -37,6 +38,8 @@ const PRESIGNED_REQUESTS_MAX = 64;
 
 /** A shorter response fits into the buffer of the socket, so sending it never waits for the client. */
 const UNPACED_BYTES_MAX = 16 * 1024;
+/** What a request takes from the memory budget: the block that it reads, and the one that it writes. */
+const REQUEST_BYTES = 2 * BLOCK_BYTES;
 
 const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this server requires TLS; connect with https://' });
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
@@ -154,7 +157,10 @@ class S3Api {
 
   #run(exchange: Exchange, answer: () => Promise<Answer>): Promise<void> {
     return this.#running.run(async () => {
-      if (!exchange.response.destroyed) await this.#send(exchange, await answer());
+      const hasRun = await this.#parts.node.memory.claims.run(REQUEST_BYTES, async () => {
+        if (!exchange.response.destroyed) await this.#send(exchange, await answer());
+      });
+      if (!hasRun) throw new S3Error('ServiceUnavailable', 'this member has no memory for the request; try again later');
     });
   }
 

@@ -3,7 +3,7 @@ import { BufferView, MalformedBytesError } from '../../base/bytes.ts';
 import { copyBytes } from '../record.ts';
 
 /** Longer byte strings aren't copied until the entry is built, so they must not change before. */
-const COPIED_BYTES_MAX = 16 * 1024;
+const COPIED_BYTES_MAX = 16 * 1024 - 1;
 const BUFFER_BYTES_MAX = 256 * 1024;
 const NUMBER_BYTES_MAX = 8;
 const NO_BYTES = Buffer.alloc(0);
@@ -59,6 +59,13 @@ export class ChangeWriter {
 
   bytes(bytes: Buffer): this {
     return this.number(bytes.length).#raw(bytes);
+  }
+
+  /** The same for bytes that lie in several buffers. */
+  inPieces(length: number, pieces: Iterable<Buffer>): this {
+    this.number(length);
+    for (const piece of pieces) this.#raw(piece);
+    return this;
   }
 
   text(text: string): this {

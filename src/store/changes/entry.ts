@@ -11,6 +11,7 @@ import { applyChanges } from './apply.ts';
 import { ChangeReader, ChangeWriter } from './bytes.ts';
 import { BYTES_PER_ELEMENT } from '../pace.ts';
 import { allocatePayload } from '../../base/entry-memory.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
 
 /** The first byte of a payload. Lower ones are batches of commands (batch-codec.ts). */
 const WHOLE = 5;
@@ -52,6 +53,7 @@ export function sealEntry(keyspace: Keyspace, term: number, changes: ChangeWrite
     endEntry(keyspace, term, crc32(whole));
     return [whole];
   }
+  willAllocate(totalBytes);
   const pieces = [...header.pieces(), ...changes.pieces()];
   const checksum = pieces.reduce((sum, piece) => crc32(piece, sum), 0);
   endEntry(keyspace, term, checksum);
@@ -133,6 +135,7 @@ export function withPart(parts: Buffer[], part: Buffer): Buffer[] {
 export function joinParts(parts: Buffer[]): Buffer | null {
   const last = parts.at(-1);
   if (!last || endOf(last) !== readInteger(last, 1 + 4)) return null;
+  willAllocate(endOf(last));
   const entry = Buffer.allocUnsafeSlow(endOf(last));
   for (let part = parts.pop(); part; part = parts.pop()) part.copy(entry, offsetOf(part), PART_HEADER_BYTES);
   return entry;

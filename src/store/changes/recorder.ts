@@ -18,7 +18,7 @@ import type { Origin } from '../operation.ts';
 import type { Packed } from '../packed.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
 import type { ScriptKind } from '../scripts.ts';
-import { LargeValue, valueBytes } from '../value.ts';
+import { LargeValue } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { Waiter } from '../waiters.ts';
 import { ChangeWriter } from './bytes.ts';
@@ -45,7 +45,9 @@ export class ChangeRecorder {
     if (patches) {
       this.#begin(CHANGE.patch, key, deadlineMs).number(patches.length);
       for (const { offset, bytes } of patches) this.out.number(offset).bytes(bytes);
-    } else this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(valueBytes(value));
+    } else if (value instanceof LargeValue)
+      this.#begin(CHANGE.put, key, deadlineMs).byte(0).inPieces(value.length, value.pieces());
+    else this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(value);
   }
 
   /** The same as `put`, for a short string. */

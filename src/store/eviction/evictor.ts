@@ -3,14 +3,14 @@
  * memory beyond the limit, and as much is evicted right after it, in the same entry.
  */
 import type { Reply } from '../../base/reply.ts';
-import type { MemoryBudget } from '../budget.ts';
+import type { CommandBudget } from '../budget.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { EVICTIONS_PER_TICK_MAX, HEADROOM_SHARE } from '../limits.ts';
 import { Victims } from './victims.ts';
 
 export class Evictor {
   readonly #keyspace: Keyspace;
-  readonly #budget: MemoryBudget;
+  readonly #budget: CommandBudget;
   /** By how much the data exceeded the limit before the operation, because the limit was lowered. Only ticks reduce that. */
   #excessBytes = 0;
   /** The operation has failed because it needs this much, which is more than it may borrow. */
@@ -19,7 +19,7 @@ export class Evictor {
   #isInDebt = false;
   #victims: Victims | null = null;
 
-  constructor(keyspace: Keyspace, budget: MemoryBudget) {
+  constructor(keyspace: Keyspace, budget: CommandBudget) {
     this.#keyspace = keyspace;
     this.#budget = budget;
     keyspace.onStored = (key, hasDeadline) => this.#victims?.stored(key, hasDeadline);

@@ -12,13 +12,7 @@ import type { Reply } from '../../base/reply.ts';
 import type { Budget, Program } from '../budget.ts';
 import { REPLY_TOO_LONG } from '../errors.ts';
 import type { Keyspace } from '../keyspace.ts';
-import {
-  ARGUMENT_BYTES_OVERHEAD,
-  DATA_BYTES_PER_REPLY_ELEMENT,
-  HEADROOM_SHARE,
-  REPLY_BYTES_MAX,
-  REPLY_ELEMENTS_MIN,
-} from '../limits.ts';
+import { ARGUMENT_BYTES_OVERHEAD, HEADROOM_SHARE, REPLY_BYTES_MAX } from '../limits.ts';
 import { ReplyBudget } from '../reply-budget.ts';
 import {
   ANNOUNCED_BYTES_EXCEEDED,
@@ -38,6 +32,8 @@ import {
   SCRIPT_STEPS_TOTAL_MAX,
   VALUE_BYTES_MAX,
   WASTED_REPLIES_MAX,
+  DATA_BYTES_PER_REPLY_ELEMENT,
+  REPLY_ELEMENTS_MIN,
 } from './limits.ts';
 
 /** For building an element of the reply to a script's command. Only the entry is charged. */

@@ -91,3 +91,7 @@ export const BUDGET_ERRORS: ReadonlySet<Reply> = new Set([
   SCRIPT_STEPS_EXCEEDED,
   SCRIPT_WALK_TOO_LONG,
 ]);
+
+/** A reply may have one element for this much of the limit for data, and at least the minimum. */
+export const DATA_BYTES_PER_REPLY_ELEMENT = 400;
+export const REPLY_ELEMENTS_MIN = 512 * 1024;

@@ -154,6 +154,10 @@ class Writer extends View implements SpaceWriter {
     return this.#state.budget.hasRoom(bytes);
   }
 
+  get copiedBytesMax(): number {
+    return this.#state.budget.copiedBytesMax ?? Infinity;
+  }
+
   isShardOpen(shard: number): boolean {
     return this.#state.shard?.openShards.includes(shard) === true;
   }
@@ -205,14 +209,10 @@ class SpaceTable implements Table {
     }
   }
 
-  share(key: Buffer, value: Buffer): void {
-    this.set(key, value, true);
-  }
-
-  set(key: Buffer, value: Buffer, isShared = false): void {
+  set(key: Buffer, value: Buffer): void {
     assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
     const before = this.tree.bytes;
-    if (this.tree.set(ORDER, key, value, isShared)) this.#spaces.onNewRow?.(this.#space, this.#name, key);
+    if (this.tree.set(ORDER, key, value)) this.#spaces.onNewRow?.(this.#space, this.#name, key);
     this.#spaces.changes?.row(this.#space, this.#name, key, value);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
   }

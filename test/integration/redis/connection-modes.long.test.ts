@@ -287,6 +287,9 @@ describe('two shards', () => {
     expect(await client.call(`CLUSTER GETKEYSINSLOT ${slot} 2`)).toHaveLength(2);
     expect(await client.call(`CLUSTER REPLICAS ${String(await client.call('CLUSTER MYID'))}`)).toEqual([]);
     expect(await client.call('CLUSTER MEET host 1')).toMatch(/^-ERR CLUSTER MEET .*spec\.replicas/);
+    // A page this long arrives from another member as a lazy list.
+    await plain.call(`MSET ${Array.from({ length: 5000 }, (_, at) => `{c}${at} 1`).join(' ')}`);
+    expect((await scan(`SLOT ${slot} COUNT 9000`)).sort()).toEqual(['b', '{b}1', '{b}2']);
   });
 
   test('the keys of another shard are invalidated one by one, and all when that shard is lost', async () => {

@@ -3,6 +3,9 @@ import { describe, expect, test } from '@jest/globals';
 import { DEFAULT_MEMORY_LIMIT } from '../../../src/api/pod-template.ts';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
 import {
+  MALLOC_TUNABLES,
+  mostDataBytesOf,
+  sharesOf,
   dataBytesMaxOf,
   dataBytesMaxOfMemory,
   environmentOfMemory,
@@ -48,4 +51,15 @@ test('members that examples/local-three.sh starts get the memory settings of pod
   for (const [name, value] of Object.entries(environmentOfMemory('512Mi'))) {
     expect(script.replaceAll("'", '')).toContain(`${name}=${value}`);
   }
+});
+
+test('S17: the image and the example have the settings for the C library', () => {
+  for (const file of ['Dockerfile', 'examples/local-three.sh'])
+    expect(readFileSync(file, 'utf8')).toContain(`GLIBC_TUNABLES=${MALLOC_TUNABLES.GLIBC_TUNABLES}`);
+});
+
+test.each([512, 1024, 2048])('S17: the limits page has the shares of %d MiB', (mib) => {
+  const text = (bytes: number): string => `${Math.round(bytes / 2 ** 20).toLocaleString('en')} MiB`;
+  const row = `${text(mostDataBytesOf(mib * 2 ** 20))} | ${text(sharesOf(mib * 2 ** 20).poolBytes)} |`;
+  expect(readFileSync('docs/reference/limits.md', 'utf8')).toContain(row);
 });

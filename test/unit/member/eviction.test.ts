@@ -50,32 +50,6 @@ test('reads on a follower protect keys, also after a failover, and all members e
   expect(new Set(group.running().map((member) => group.servingOf(member).replica.state.counts.evictedKeys)).size).toBe(1);
 });
 
-test('S17: a cache that is short of memory is written slowly, but only during a snapshot', async () => {
-  let [snapshotWait, residentShare] = [Promise.resolve(), 0.5];
-  const hop = ({ path }: { readonly path: string }): Promise<void> =>
-    path.includes('snapshots/') ? snapshotWait : Promise.resolve();
-  const group = await NodeGroup.create(1, { dataBytesMax: 100_000 }, () => ({ hop }));
-  group.memory = { limitBytes: 12_800_000, residentBytes: () => residentShare * 12_800_000 };
-  await restartWith(group, { policy: 'allkeys-lru' });
-  const isSlow = async (): Promise<boolean> => {
-    await group.time.advance(200);
-    const startMs = group.time.monotonicMs();
-    for (let number = 0; number < 40; number += 1)
-      expect(await group.run(leaderOf(group), 'SET', `key${number}`, VALUE.repeat(10))).toBe('OK');
-    return group.time.monotonicMs() - startMs > 1500;
-  };
-  let resume = (): void => undefined;
-  await write(group, 'first', 1);
-  snapshotWait = new Promise((resolve) => (resume = resolve));
-  const snapshot = group.servingOf(leaderOf(group)).takeSnapshot();
-  expect(await isSlow()).toBe(false);
-  residentShare = 0.87;
-  expect(await isSlow()).toBe(true);
-  resume();
-  await snapshot;
-  expect(await isSlow()).toBe(false);
-});
-
 test('CONFIG SET survives a restart, and ends when the configuration changes', async () => {
   const group = await NodeGroup.create(3);
   const text = JSON.stringify({ policy: 'volatile-lfu', bytesMax: 50_000 });

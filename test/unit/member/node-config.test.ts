@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_SETTINGS } from '../../../src/api/node-settings.ts';
-import { nodeConfigFromEnvironment, parseNodeConfig } from '../../../src/member/node-config.ts';
+import { nodeConfigFromEnvironment, parseNodeConfig, withVolume } from '../../../src/member/node-config.ts';
 import { ALL_ADDRESSES } from '../../../src/base/address-book.ts';
 
 function linesOf(parsed: ReturnType<typeof parseNodeConfig>): readonly string[] {
@@ -14,6 +14,19 @@ peers: [{name: member-1, host: 127.0.0.1, port: 7946}]
 peerSecretFile: /etc/quorate/peer
 adminTokenFile: /etc/quorate/admin
 `;
+
+test.each([
+  ['a large volume', '', 100, 1311],
+  ['a volume that has room for less', '', 3.25, 1024],
+  ['a volume that is too small for 40%', '', 1, 819],
+  ['a limit that was chosen', 'limits: {dataBytesMax: 104857600}', 100, 100],
+  ['objects', 's3Port: 9000\nchunkPort: 7947', 100, 819],
+])('S17: the limit for data with 2Gi of memory and %s', (_name, more, volumeGib, dataMib) => {
+  const parsed = parseNodeConfig(`${whole.replace('7946}', '7946, chunkPort: 7947}')}memoryLimitBytes: ${2 ** 31}\n${more}`);
+  expect(parsed.ok ? Math.round(withVolume(parsed.value, volumeGib * 2 ** 30).limits.dataBytesMax / 2 ** 20) : parsed).toBe(
+    dataMib,
+  );
+});
 
 describe('the configuration file', () => {
   test('has a default for every optional setting', () => {

@@ -85,7 +85,7 @@ test('the archiver gets a template only after the members work with it, even if 
 
 test('a new standby gets its archiver only after it has stopped being an empty primary', async () => {
   let report: LinkReport = { state: 'Starting', role: 'Primary' };
-  model.stop();
+  await model.stop();
   model = newModel({ linkReport: async () => succeed(report) });
   const sites = { self: 'west', primary: 'east', peer: { address: 'orders-link.east.svc:7948' }, keySecret: 'site-key' };
   model.sync({ replicas: 1, backup, sites });

@@ -49,6 +49,16 @@ test('the memory grows only as far as the volumes have room for its data', async
   expect([model.status().autoscale, claimSize()]).toEqual([{ memory: '640Mi' }, '1Gi']);
 });
 
+test('the volumes of members that use more than 40% of their memory grow for that share', async () => {
+  model.run('one');
+  const podTemplate = { spec: { resources: { limits: { memory: '2Gi' } } } };
+  model.create({ replicas: 1, storage: { size: '4Gi' }, podTemplate, autoscale: { memoryMax: '3Gi', storageSizeMax: '20Gi' } });
+  await model.untilReconciled();
+  model.nodes.usage = { dataBytes: 1100 * MIB, dataBytesMax: 1280 * MIB };
+  await model.until('the memory has grown', () => memory() === '3Gi');
+  expect(model.status().autoscale).toEqual({ memory: '3Gi', storageSize: '6400Mi' });
+});
+
 test('full volumes grow up to their bound, and not again while they are being resized', async () => {
   await ready({ storageSizeMax: '2Gi' });
   model.nodes.usage = { diskTotalBytes: GIB, diskFreeBytes: 100 * MIB };

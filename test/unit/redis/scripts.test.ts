@@ -62,7 +62,7 @@ test('S17: a script or transaction is undone if its changes need too much memory
   driver.dataBytesMax = 16 * 1024 * 1024;
   driver.line('SETBIT source 8388607 1');
   const repeat = (...lines: string[]): string[] => new Array<string[]>(100).fill(lines).flat();
-  const tooMuch = /OOM the changes of this script or transaction exceed/;
+  const tooMuch = /ERR the changes of this script or transaction exceed/;
   expect(driver.exec({}, ...repeat('BITOP NOT target source'))).toMatch(tooMuch);
   expect(driver.exec({}, ...repeat('SETBIT k 8388607 1', 'DEL k'))).toMatch(tooMuch);
   expect(driver.exec({}, ...repeat('GET source', 'SETRANGE source 0 x'))).toMatch(/^-EXECABORT/);
@@ -80,7 +80,7 @@ test('a long key that needs more memory than is free gets an error that says so'
   const driver = new Driver();
   driver.dataBytesMax = 64 * 1024 * 1024;
   const long = Buffer.alloc(9 * 1024 * 1024);
-  expect(driver.run('SET', long, 'v')).toMatch(/^-OOM .* a key, field or member up to eight times/);
+  expect(driver.run('SET', long, 'v')).toMatch(/^-OOM a key, field or member .* up to eight times/);
   expect(driver.run('SET', 'k', long)).toBe('+OK');
 });
 

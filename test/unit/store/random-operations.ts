@@ -117,7 +117,13 @@ export class Operations {
 
 export function supervised(state: StateMachine): StateMachine {
   let questions = 0;
-  const idle = { onWork: () => undefined, shouldScriptPause: () => false, monotonicMs: () => 0, subscribersOf: () => 0 };
+  const idle = {
+    onWork: () => undefined,
+    shouldScriptPause: () => false,
+    monotonicMs: () => 0,
+    commandBytes: () => Infinity,
+    subscribersOf: () => 0,
+  };
   state.superviseBy({ ...idle, mayScriptContinue: () => (questions += 1) % 6 !== 0 }, DATA_BYTES_MAX);
   return state;
 }

@@ -14,6 +14,7 @@ import { commandOf } from '../../support/commands.ts';
 import { contentsOf } from '../../support/state-contents.ts';
 import { Driver, restore, show, snapshotOf, stateAt } from './driver.ts';
 import { DATA_BYTES_MAX, Operations, supervised } from './random-operations.ts';
+import { MemoryBudget } from '../../../src/base/memory/budget.ts';
 
 const EAST: PrimarySite = { history: 'h', epoch: 0, site: 'east', cluster: { id: 'a', generation: '1-0' } };
 const recordOf = (record: PrimarySite): Operation => ({
@@ -143,7 +144,7 @@ test('a slow script on a standby does not see expired keys', async () => {
   east.line('SET session 1 PX 100');
   const state = stateAt(2);
   applyAll(state, copyEntries(east.state.frozenKeys(), { link: state.drafts.committed.link, attempt: 7, timeMs: east.timeMs }));
-  const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000);
+  const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000, MemoryBudget.unlimited(systemClock));
   state.superviseBy(watchdog, DATA_BYTES_MAX);
   const script = commandOf('EVAL', "return redis.call('EXISTS', 'session')", '0');
   const slowlyAt = (nowMs: number) =>

@@ -13,7 +13,7 @@ import {
 import type { Batch, Operation } from '../../../src/store/operation.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { Tombstones } from '../../../src/store/tombstones.ts';
-import { valueBytes, valueOf, writeIntoValue } from '../../../src/store/value.ts';
+import { valueOf, valuePieces, writeIntoValue } from '../../../src/store/value.ts';
 import type { StringValue } from '../../../src/store/value.ts';
 import { commands } from '../../support/arbitrary.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
@@ -322,9 +322,11 @@ test('S17: APPEND leaves little spare room after a value, and uses it for the ne
   const owner = {};
   const bytes = Buffer.alloc(100_000);
   const append = (value: StringValue): StringValue => writeIntoValue(value, value.length, Buffer.from('x'), owner);
-  const [once, again] = [append(valueOf(bytes, owner)), append(append(valueOf(bytes, owner)))].map((value) => valueBytes(value));
-  expect(once?.buffer.byteLength).toBeLessThan(bytes.length * 1.2);
-  expect(again?.buffer.byteLength).toBe(once?.buffer.byteLength);
+  const memoryOf = (value: StringValue): number =>
+    [...valuePieces(value)].reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
+  const once = memoryOf(append(valueOf(bytes, owner)));
+  expect(once).toBeLessThan(bytes.length * 1.2);
+  expect(memoryOf(append(append(valueOf(bytes, owner))))).toBe(once);
 });
 
 describe('S17: how much one entry copies', () => {

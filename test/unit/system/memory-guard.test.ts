@@ -1,37 +1,71 @@
-import { expect, test } from '@jest/globals';
-import { guardMemory, processMemory } from '../../../src/system/memory-guard.ts';
+import { afterEach, expect, test } from '@jest/globals';
+import { sharesOf } from '../../../src/api/sizing.ts';
+import { willAllocate } from '../../../src/base/memory/allocations.ts';
+import { MemoryBudget } from '../../../src/base/memory/budget.ts';
+import { MemoryGuard, processMemory } from '../../../src/system/memory-guard.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 
-test('S17: garbage is collected only near the limit, and only after buffers have grown', async () => {
+const MIB = 1024 * 1024;
+const LIMIT = 512 * MIB;
+const SHARES = sharesOf(LIMIT);
+const GARBAGE = SHARES.garbageBytes;
+
+let guard: MemoryGuard | undefined;
+afterEach(() => guard?.stop());
+
+function guarded() {
   const time = new VirtualTime();
-  let [live, garbage, collections] = [100, 0, 0];
-  const stop = guardMemory(1000, time, {
-    residentBytes: () => live + garbage + 100,
-    bufferBytes: () => live + garbage,
-    collect: () => ([garbage, collections] = [0, collections + 1]),
+  const memory = { live: 0, garbage: 0, gaps: 0, collections: -1 };
+  guard = new MemoryGuard(SHARES, time, {
+    residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps,
+    usedBytes: () => memory.live + memory.garbage,
+    collect: (type) => {
+      if (type === 'major') Object.assign(memory, { garbage: 0, collections: memory.collections + 1 });
+    },
   });
-  const collectionsWith = async (liveBytes: number, garbageBytes: number): Promise<number> => {
-    [live, garbage] = [liveBytes, garbageBytes];
-    await time.advance(1000);
-    return collections;
+  const budget = (guard.budget = new MemoryBudget(SHARES, time));
+  const after = async (change: Partial<typeof memory>): Promise<number> => {
+    Object.assign(memory, change);
+    await time.advance(100);
+    return memory.collections;
   };
-  expect(await collectionsWith(100, 500)).toBe(0);
-  expect(await collectionsWith(700, 100)).toBe(1);
-  expect(await collectionsWith(700, 10)).toBe(1);
-  expect(await collectionsWith(700, 100)).toBe(2);
-  // Closer to the limit, less is enough, and what was deleted is collected after a while.
-  expect(await collectionsWith(700, 30)).toBe(3);
-  expect(await collectionsWith(750, 0)).toBe(4);
-  expect(await collectionsWith(100, 650)).toBe(4);
-  await time.advance(20_000);
-  expect(collections).toBe(5);
-  stop();
-  expect(await collectionsWith(700, 200)).toBe(5);
+  return { memory, budget, after };
+}
+
+test('S17: garbage may fill the memory for data, and beyond that only its own share', async () => {
+  const { after } = guarded();
+  expect(await after({ live: 10 * MIB, garbage: 150 * MIB })).toBe(0);
+  expect(await after({ live: SHARES.dataBytesMax })).toBe(1);
+  expect(await after({ garbage: GARBAGE - MIB })).toBe(1);
+  expect(await after({ garbage: GARBAGE + MIB })).toBe(2);
+  // Near the limit, less is enough.
+  expect(await after({ garbage: GARBAGE - MIB, gaps: 180 * MIB })).toBe(3);
+  guard?.stop();
+  expect(await after({ garbage: 4 * GARBAGE })).toBe(3);
+});
+
+test('S17: a long allocation is preceded by a collection, without waiting for a timer', async () => {
+  const { memory, after } = guarded();
+  const before = await after({ live: SHARES.dataBytesMax + MIB });
+  memory.garbage = GARBAGE - 3 * MIB;
+  willAllocate(2 * MIB);
+  expect(memory.collections).toBe(before);
+  willAllocate(4 * MIB);
+  expect(memory.collections).toBe(before + 1);
+});
+
+test('S17: what survives a collection without being counted is charged as copies, until it is freed', async () => {
+  const { budget, after } = guarded();
+  budget.dataBytes = SHARES.dataBytesMax;
+  await after({ live: SHARES.dataBytesMax + 52 * MIB });
+  expect(budget.bytesOf('copies')).toBe(40 * MIB);
+  await after({ live: SHARES.dataBytesMax });
+  expect(budget.bytesOf('copies')).toBe(0);
 });
 
 test('S17: a collection needs no option on the command line', async () => {
   const garbage = new WeakRef({});
   await new Promise((resolve) => setImmediate(resolve));
-  processMemory.collect();
+  processMemory().collect('major');
   expect(garbage.deref()).toBeUndefined();
 });

@@ -8,8 +8,10 @@ import {
   COMMAND_BYTES_MAX,
   DROPPED_BULK_BYTES_MAX,
   FRAME_BYTES_MAX,
+  FREE_COMMAND_BYTES,
   INLINE_BYTES_MAX,
   RespParser,
+  SPARE_ROOM_BYTES,
   UNAUTHENTICATED_ARGUMENTS_MAX,
   UNAUTHENTICATED_BULK_BYTES_MAX,
   UNAUTHENTICATED_INLINE_BYTES_MAX,
@@ -270,7 +272,7 @@ describe('with room for long commands', () => {
         room.most = Math.max(room.most, room.used);
         return true;
       },
-      release: (bytes) => (room.used -= bytes),
+      release: () => (room.used = 0),
     };
     return { parser, room };
   }
@@ -295,8 +297,25 @@ describe('with room for long commands', () => {
     const argument = Array.isArray(command) ? command[1] : undefined;
     expect([argument?.equals(value), argument?.byteOffset, argument?.buffer.byteLength]).toEqual([true, 0, value.length + 2]);
     expect(ping).toEqual(PING);
-    expect(room).toEqual({ used: 0, most: 39 * MIB + 4 + 2 * ARGUMENT_ROOM_BYTES });
+    expect(room).toEqual({ used: 0, most: 40 * MIB - FREE_COMMAND_BYTES + SPARE_ROOM_BYTES + 4 + 2 * ARGUMENT_ROOM_BYTES });
   });
+
+  test.each([1000, 65_536, 64 * MIB])(
+    'a command that has to wait for room is parsed afterwards, in chunks of %d bytes',
+    (chunkBytes) => {
+      const parser = new RespParser();
+      let questions = 0;
+      parser.room = { reserve: () => ((questions += 1) % 3 === 0 ? true : 'wait'), release: () => undefined };
+      const words = [60_000, 9000, 300_000, 5, 2 * MIB, 1].map((bytes, at) => Buffer.alloc(bytes, `${at}abc`));
+      const commands = commandsOf(parser, Buffer.concat([encode(words), encode(PING)]), chunkBytes);
+      for (let turn = 0; turn < 20; turn += 1) commands.push(...[parser.nextCommand()].filter((command) => command !== null));
+      expect(commands.map((command) => Buffer.concat(command as Buffer[]).toString())).toEqual([
+        Buffer.concat(words).toString(),
+        'PING',
+      ]);
+      expect(questions).toBeGreaterThanOrEqual(9);
+    },
+  );
 
   test('a command may have more than a million arguments', () => {
     const { parser, room } = parserWith(256 * MIB);

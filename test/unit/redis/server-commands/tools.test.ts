@@ -104,7 +104,7 @@ test('S17: subscriptions are rejected while they take too much memory', () => {
       .heard()
       .join();
   const replies = Array.from({ length: 1000 }, (_, at) => subscribe(at));
-  const accepted = replies.findIndex((reply) => reply.startsWith('-OOM the subscriptions of this member would exceed 33554432'));
+  const accepted = replies.findIndex((reply) => reply.startsWith('-ERR this member has no memory for further subscriptions'));
   expect(accepted).toBeGreaterThan(800);
   expect(subscribe(0)).toContain('psubscribe');
   client.say('PUNSUBSCRIBE').heard();

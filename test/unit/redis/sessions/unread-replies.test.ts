@@ -5,6 +5,7 @@ import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/sessions
 import { arrayReply, bulkReply } from '../../../../src/base/reply.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { Conversation, replied } from './scripted-service.ts';
+import { sharedMessage, SharedMessages } from '../../../../src/redis/sessions/shared-messages.ts';
 
 const MIB = 1024 * 1024;
 
@@ -52,6 +53,26 @@ test('reads with long replies run in order once others have been read', () => {
   get(third, 2 * MIB);
   expect(firstLine(third)).toBe(`$${2 * MIB}`);
   expect(clients.map(({ disconnected }) => disconnected)).toEqual([null, null, null]);
+});
+
+test('many short replies in one turn are counted, and make further reads wait', () => {
+  const { registry } = clientsWithRoomFor(8 * MIB);
+  const clients = Array.from({ length: 100 }, () => new Conversation({ registry }));
+  for (const client of clients) get(client, 200_000);
+  const unreadBytes = registry.all().reduce((sum, client) => sum + client.unreadBytes(), 0);
+  expect(unreadBytes).toBeGreaterThan(2 * MIB);
+  expect(unreadBytes).toBeLessThan(8 * MIB);
+  expect(clients.filter(({ disconnected }) => disconnected !== null)).toEqual([]);
+});
+
+test('a shared message counts once, and as a whole until its last subscriber has read it', () => {
+  const server = { leftMessageBytes: 0 };
+  const message = sharedMessage([bulkReply('x'.repeat(MIB))], 2, 50);
+  const subscribers = Array.from({ length: 50 }, () => new SharedMessages(server));
+  for (const subscriber of subscribers) subscriber.add(message);
+  const totalWith = (readers: number): number =>
+    subscribers.reduce((sum, each, at) => sum + each.countOf(at < readers ? MIB : 0), 0) + server.leftMessageBytes;
+  expect([50, 1, 0].map((readers) => Math.round((10 * totalWith(readers)) / MIB))).toEqual([10, 10, 0]);
 });
 
 test('if a read waits too long, the client with the most unread bytes is disconnected', async () => {

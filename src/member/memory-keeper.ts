@@ -1,0 +1,76 @@
+/**
+ * Keeps the memory budget informed of the data and the log, and tells the other members what this one can take (rule S17). A follower
+ * can't refuse an entry, so the leader has to respect the limits of all.
+ */
+import type { Clock } from '../base/clock.ts';
+import type { MemberId } from '../base/ids.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
+import type { CoreStatus } from '../consensus/core.ts';
+import type { MemoryFrame } from '../net/peer/frame.ts';
+import type { Replica } from './replica.ts';
+import type { ReplicaComponent } from './replica-component.ts';
+import type { SnapshotTaker } from './snapshots/taker.ts';
+
+/** A report is repeated this often, and counts for three times as long. */
+const REPORT_MS = 1000;
+
+export interface MemoryKeeperParts {
+  readonly replica: Replica;
+  readonly budget: MemoryBudget;
+  readonly clock: Clock;
+  readonly taker: Pick<SnapshotTaker, 'unreplayableBytes'>;
+  /** Whether the process has a memory limit. Without one, the others needn't care. */
+  readonly isLimited: boolean;
+}
+
+export class MemoryKeeper implements ReplicaComponent {
+  readonly #parts: MemoryKeeperParts;
+  readonly #reports = new Map<MemberId, MemoryFrame & { readonly atMs: number }>();
+  #told = { writeBytesPerSecondMax: Infinity, atMs: -Infinity };
+
+  constructor(parts: MemoryKeeperParts) {
+    this.#parts = parts;
+    this.settle(parts.replica.status);
+  }
+
+  settle({ logMemoryBytes }: CoreStatus): void {
+    const { budget, replica } = this.#parts;
+    budget.dataBytes = replica.state.dataBytes;
+    // The first parts of a long entry stay until its last one is applied.
+    budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes));
+  }
+
+  onReport(from: MemberId, report: MemoryFrame): void {
+    this.#reports.set(from, { ...report, atMs: this.#parts.clock.monotonicMs() });
+  }
+
+  onTick(nowMs: number): void {
+    const { budget, taker, isLimited } = this.#parts;
+    budget.holders.relieve();
+    const own = budget.holders.writeBytesPerSecondMax(taker.unreplayableBytes);
+    budget.writeBytesPerSecondMax = own;
+    budget.othersSpareBytes = Infinity;
+    for (const [id, report] of this.#reports) {
+      if (nowMs - report.atMs > 3 * REPORT_MS) this.#reports.delete(id);
+      budget.writeBytesPerSecondMax = Math.min(budget.writeBytesPerSecondMax, report.writeBytesPerSecondMax);
+      budget.othersSpareBytes = Math.min(budget.othersSpareBytes, report.spareBytes);
+    }
+    if (isLimited && (own !== this.#told.writeBytesPerSecondMax || nowMs - this.#told.atMs >= REPORT_MS)) this.#tell(own, nowMs);
+  }
+
+  #tell(writeBytesPerSecondMax: number, atMs: number): void {
+    const { network, status } = this.#parts.replica;
+    const frame = { type: 'memory', spareBytes: this.#parts.budget.spareBytes, writeBytesPerSecondMax } as const;
+    this.#told = { writeBytesPerSecondMax, atMs };
+    for (const member of status.configuration.members) if (member.id !== status.id) network.send(member, 'control', frame);
+  }
+
+  /** The member has closed its data. */
+  stop(): void {
+    const { budget } = this.#parts;
+    budget.dataBytes = 0;
+    budget.othersSpareBytes = Infinity;
+    budget.writeBytesPerSecondMax = Infinity;
+    budget.set('log', 0);
+  }
+}
