@@ -171,7 +171,7 @@ e2e-run: install node redis go python
 	$(ON_CLUSTER) kubectl --namespace quorate-system rollout restart deployment/quorate >/dev/null
 	$(ON_CLUSTER) kubectl --namespace quorate-system rollout status deployment/quorate --timeout=3m >/dev/null
 	$(ON_CLUSTER) $(JEST) --selectProjects $(E2E_TIER) $(if $(FILES),--testPathPatterns '$(FILES)') --runInBand $(call report,$(E2E_TIER))
-	$(if $(KUBECONFIG)$(filter endurance,$(E2E_TIER)),,\
+	$(if $(KUBECONFIG)$(filter endurance soak,$(E2E_TIER)),,\
 	  docker exec $(CLUSTER)-control-plane cat /var/log/kubernetes/audit.log | TIER=$(E2E_TIER) node test/e2e/golden-coverage.ts)
 
 # Records the answers of the API server in test/golden.

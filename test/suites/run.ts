@@ -46,4 +46,8 @@ await runNamed('suite', {
     about: 'an hour of restarts, kills and scaling under load on kind: ENDURANCE_ROUNDS=1',
     load: () => import('./endurance/run.ts'),
   },
+  soak: {
+    about: 'half an hour of workloads that strain the memory of full members on kind: SOAK_MINUTES=5 SOAK_SEED=2',
+    load: () => import('./soak/run.ts'),
+  },
 });
