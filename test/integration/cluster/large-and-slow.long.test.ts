@@ -87,11 +87,11 @@ test('a value beyond the limit for unread replies is stored and read twice in a 
   const reply = [`$${value.length}\r\n`, value, '\r\n'];
   await new RawClient(followers[0]).send(['SET', 'large', value]).receives('+OK\r\n');
   for (const member of [leader, followers[1]]) {
-    const client = new RawClient(member).send(['GET', 'large'], ['INCR', member.name], ['GET', 'large']);
-    await client.receives(...reply, ':1\r\n', ...reply);
+    const client = new RawClient(member).send(['GET', 'large'], ['GET', 'large'], ['INCR', member.name]);
+    await client.receives(...reply, ...reply, ':1\r\n');
   }
   const client = await clientOf(leader);
-  expect(describeOutcome(await client.call('SET', 'large', Buffer.alloc(80 * MIB)))).toMatch(/OOM .* nothing was changed/);
+  expect(describeOutcome(await client.call('SET', 'large', Buffer.alloc(90 * MIB)))).toMatch(/no memory .* nothing was changed/);
   expect(await client.ask('STRLEN', 'large')).toMatchObject({ value: value.length });
   await client.ask('FLUSHALL');
 });

@@ -49,7 +49,8 @@ function isSameShape(ours: Value, theirs: Value): boolean {
   if (ours.type === 'bulk' && theirs.type === 'bulk') return (ours.text === '') === (theirs.text === '');
   if (ours.type === 'map' && theirs.type === 'map') {
     const keys = new Set(theirs.entries.map(([key]) => canonical(key)));
-    return ours.entries.every(([key]) => keys.has(canonical(key)));
+    // MEMORY STATS also has the parts of our memory budget.
+    return ours.entries.every(([key]) => keys.has(canonical(key)) || (key.type === 'bulk' && key.text.startsWith('budget.')));
   }
   return true;
 }

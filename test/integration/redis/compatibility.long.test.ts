@@ -137,7 +137,7 @@ describe('information about the server', () => {
     expect(namesIn(listed)).toEqual([...namesIn(expected), 'lib-name', 'lib-ver']);
   });
 
-  test('INFO: fields have the same names as in Redis, except in our own section', async () => {
+  test('INFO: fields have the same names as in Redis, except for our own section and the memory budget', async () => {
     const [told, expected] = await both('INFO', 'everything');
     const known = new Set(textOf(expected).match(/^[a-z_]+(?=:)/gm));
     const [shared = ''] = textOf(told).split('# Quorate');
@@ -146,7 +146,8 @@ describe('information about the server', () => {
     );
     const since72 = ['total_blocking_keys', 'total_blocking_keys_on_nokey', 'client_output_buffer_limit_disconnections'];
     const ofValkey = ['pubsub_clients', 'watching_clients', 'paused_actions', 'paused_timeout_milliseconds'];
-    expect(others).toEqual(['quorate_version', ...ofValkey, ...since72]);
+    expect(others.filter((name) => !name.startsWith('mem_budget_'))).toEqual(['quorate_version', ...ofValkey, ...since72]);
+    expect(others).toContain('mem_budget_free');
   });
 });
 
