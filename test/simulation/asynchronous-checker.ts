@@ -18,6 +18,7 @@ import type { Value } from '../../src/store/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 import { CATALOG } from '../../src/catalog.ts';
+import { isCacheKey } from './cache.ts';
 
 /** An election timeout of 1 s on a slow clock, plus the interval between two ticks. */
 const STALE_MS = 1500;
@@ -153,8 +154,8 @@ export class AsynchronousChecker {
 
   /** The values that SET has stored. A new deadline keeps the value, and INCR adds one. */
   #valuesOf(entry: Entry): readonly string[] {
-    return this.#effectsOf(entry).flatMap(({ before, value }) =>
-      value === null || value === before || value === String(Number(before) + 1) ? [] : [value],
+    return this.#effectsOf(entry).flatMap(({ key, before, value }) =>
+      value === null || value === before || value === String(Number(before) + 1) || isCacheKey(key) ? [] : [value],
     );
   }
 

@@ -13,5 +13,5 @@ test('S17: all rules hold while members evict keys, run out of memory, and reloa
     for (const what of Object.keys(counters.counts)) seen.add(what);
   }
   const wanted = ['cache: values read', 'cache: evicted keys read', 'cache: requests waited for memory', 'reloaded snapshots'];
-  expect([...seen]).toEqual(expect.arrayContaining(wanted));
+  expect(wanted.filter((what) => !seen.has(what))).toEqual([]);
 });

@@ -14,13 +14,16 @@ const TIMEOUT_MS = 8000;
 const THINK_MS = 1500;
 const SHORTAGE_MS_MAX = 6000;
 /** On a page, on a shelf, in blocks, and long enough to ask for memory. */
-const VALUE_BYTES = [500, 3000, 20_000, 70_000];
+const VALUE_BYTES = [500, 3000, 20_000, 100_000];
 
 export interface CacheWorld {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly counters: { count(what: string): void };
 }
+
+/** No history has the writes of these keys. */
+export const isCacheKey = (key: string): boolean => key.startsWith('cache:');
 
 const keyOf = (number: number): string => `cache:${number}`;
 const valueOf = (number: number): string => ''.padEnd(VALUE_BYTES[number % VALUE_BYTES.length] ?? 0, `${number},`);
@@ -79,19 +82,19 @@ export class Cache {
     }
   }
 
-  /** The member has as little capacity as with data above its limit, and requests have reserved all of that. */
+  /** The member has as little capacity as with data above its limit, and requests take all of that. */
   async #causeShortages(): Promise<void> {
     const { network, counters } = this.#world;
     while (!this.#isStopped) {
       const memories = [this.#anyMachine(), this.#anyMachine()].flatMap((machine) => machine?.node?.memory ?? []);
       for (const memory of memories) {
         Object.defineProperty(memory, 'capacityBytes', { value: memory.poolBytes / 2 });
-        memory.add('reserved', memory.poolBytes);
+        memory.addRequest(memory.poolBytes / 4);
       }
       await network.scheduler.sleep(this.#random.fraction() * SHORTAGE_MS_MAX);
       for (const memory of memories) {
         if (memory.claims.waiting > 0) counters.count('cache: requests waited for memory');
-        memory.add('reserved', -memory.poolBytes);
+        memory.addRequest(-memory.poolBytes / 4);
       }
       await network.scheduler.sleep(this.#random.fraction() * SHORTAGE_MS_MAX);
     }

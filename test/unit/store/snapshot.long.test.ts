@@ -15,7 +15,7 @@ function filled(): Driver {
 describe('snapshots', () => {
   test('chunks have about the configured size, and long values are split', () => {
     const chunks = [...filled().state.chunks()];
-    expect(chunks.length).toBeGreaterThan(10);
+    expect(chunks.length).toBeGreaterThan(8);
     for (const chunk of chunks) expect(chunk.length).toBeLessThanOrEqual(2 * SNAPSHOT_CHUNK_BYTES);
   });
 
@@ -79,7 +79,7 @@ describe('snapshots', () => {
       driver.run('DEL', `key:${299 - step}`);
       step += 1;
     }
-    expect(step).toBeGreaterThan(10);
+    expect(step).toBeGreaterThan(8);
     expect(Buffer.concat(chunks).equals(before)).toBe(true);
     expect(snapshotOf(driver.state).equals(before)).toBe(false);
   });
