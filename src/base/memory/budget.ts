@@ -29,6 +29,7 @@ export const COPIES_PER_REQUEST = 2;
 
 /** With less of the pool free, each connection runs one command at a time. */
 const SHORT_SHARE = 1 / 4;
+const LAST_SHARE = 1 / 8;
 const MARGIN_SHARE = 1 / 6;
 const KEPT_FREE_SHARE = 1 / 3;
 /** One command may always use this share for its work and its reply, because commands run one after the other. */
@@ -94,14 +95,17 @@ export class MemoryBudget implements MemoryShares {
   }
 
   /** The capacity, as far as the process really has it. */
-  get #usableBytes(): number {
-    return Math.max(this.poolBytes / 2, this.capacityBytes + Math.min(0, 2 * this.untouchedBytes));
+  get usableBytes(): number {
+    const { poolBytes, untouchedBytes } = this;
+    // Gaps take shorter buffers, so half of the pool stays until the process is about to reach its limit.
+    const leastBytes = Math.max(LAST_SHARE * poolBytes, poolBytes / 2 + Math.min(0, 2 * untouchedBytes + poolBytes));
+    return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
   }
 
   /** What may still be taken; negative if the budget is overdrawn. */
   get freeBytes(): number {
     const borrowed = this.untouchedBytes - this.#parts.requests - this.#parts.reserved;
-    return Math.min(this.#usableBytes - this.#heldBytes, Math.max(this.poolBytes - this.#heldBytes, borrowed));
+    return Math.min(this.usableBytes - this.#heldBytes, Math.max(this.poolBytes - this.#heldBytes, borrowed));
   }
 
   get isShort(): boolean {
@@ -110,23 +114,23 @@ export class MemoryBudget implements MemoryShares {
 
   /** The capacity ends with two such margins: for what grows without asking while it is slowed, and until it is ended (holders.ts). */
   get marginBytes(): number {
-    return MARGIN_SHARE * Math.min(this.poolBytes, this.#usableBytes);
+    return MARGIN_SHARE * Math.min(this.poolBytes, this.usableBytes);
   }
 
   /** How far the memory in use reaches into the margins; negative if it doesn't. */
   get excessBytes(): number {
-    return this.#heldBytes - this.#parts.reserved - this.#usableBytes + 2 * this.marginBytes;
+    return this.#heldBytes - this.#parts.reserved - this.usableBytes + 2 * this.marginBytes;
   }
 
   /** What this member could spare for one request if that waited for all others to end. */
   get spareBytes(): number {
     const { connections } = this.#parts;
-    return Math.max(0, Math.min(this.#usableBytes - connections, Math.max(this.poolBytes - connections, this.untouchedBytes)));
+    return Math.max(0, Math.min(this.usableBytes - connections, Math.max(this.poolBytes - connections, this.untouchedBytes)));
   }
 
   /** What the command that runs now may use for its work, its changes and its reply. */
   get commandBytes(): number {
-    return Math.max(COMMAND_SHARE * Math.min(this.poolBytes, this.#usableBytes), Math.min(this.freeBytes, this.othersSpareBytes));
+    return Math.max(COMMAND_SHARE * Math.min(this.poolBytes, this.usableBytes), Math.min(this.freeBytes, this.othersSpareBytes));
   }
 
   /** For memory that a client keeps as long as it likes. Passing shortages don't count, but the log and requests always keep a share. */

@@ -66,11 +66,13 @@ export class Holders {
 
   /** @param excessBytes of something else that a transfer will end */
   writeBytesPerSecondMax(excessBytes = 0): number {
-    const { poolBytes, marginBytes } = this.#budget;
+    const { poolBytes, marginBytes, usableBytes } = this.#budget;
     const excess = Math.max(excessBytes, this.#budget.excessBytes);
     const sinceMs = excess > 0 ? this.#transferSinceMs : null;
     if (sinceMs === null) return Infinity;
-    const mustHold = this.#budget.excessBytes > 2 * marginBytes && this.#budget.bytesOf('copies') > HELD_COPIES_SHARE * poolBytes;
+    const mustHold =
+      this.#budget.excessBytes > 2 * marginBytes &&
+      this.#budget.bytesOf('copies') > Math.min(HELD_COPIES_SHARE * poolBytes, usableBytes);
     if (mustHold && this.#clock.monotonicMs() - sinceMs < HELD_TRANSFER_MS_MAX) return 0;
     return poolBytes * (excess <= marginBytes ? SLOWED_SHARE : STALLED_SHARE);
   }

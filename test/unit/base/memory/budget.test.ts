@@ -29,12 +29,14 @@ describe('S17: the pool', () => {
     expect(budget.freeBytes).toBe(120 * MIB);
   });
 
-  test('shrinks when the process is near its limit, at most to half', () => {
+  test('shrinks when the process is near its limit: to half, and at the very end to an eighth', () => {
     const { budget } = fullMember();
     budget.untouchedBytes = -10 * MIB;
     expect(budget.freeBytes).toBe(100 * MIB);
-    budget.untouchedBytes = -100 * MIB;
+    budget.untouchedBytes = -50 * MIB;
     expect(budget.freeBytes).toBe(60 * MIB);
+    budget.untouchedBytes = -100 * MIB;
+    expect(budget.freeBytes).toBe(15 * MIB);
   });
 
   test('gives a command what every member can spare, and never less than a third', () => {
