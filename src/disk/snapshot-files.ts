@@ -22,6 +22,8 @@ import type { SnapshotHeader } from './types.ts';
 const SUFFIX = '.snapshot';
 /** Small chunks are combined into writes of this size. */
 const WRITE_BYTES = 256 * 1024;
+/** Each write takes a turn of the event loop. With busy clients, short ones would keep a snapshot running for a minute. */
+const URGENT_WRITE_BYTES = 4 * 1024 * 1024;
 /** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
 const SYNC_BYTES = 1024 * 1024;
 
@@ -99,12 +101,20 @@ export class SnapshotFiles {
     return this.#unfinishedBytes;
   }
 
-  /** Empty chunks are omitted. A chunk may be overwritten once the next one is requested. @throws DiskError */
-  async write(header: SnapshotHeader, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredSnapshot> {
+  /**
+   * Empty chunks are omitted. A chunk may be overwritten once the next one is requested.
+   * @param isUrgent whether finishing soon matters more than short pauses
+   * @throws DiskError
+   */
+  async write(
+    header: SnapshotHeader,
+    chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    isUrgent: () => boolean = () => false,
+  ): Promise<StoredSnapshot> {
     const temporaryName = this.#temporaryName();
     const file = await this.#create(temporaryName);
     try {
-      const fileBytes = await writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes));
+      const fileBytes = await writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes), isUrgent);
       await file.datasync();
       return await this.#publish(temporaryName, header, fileBytes);
     } catch (error) {
@@ -300,8 +310,9 @@ async function writeAll(
   header: SnapshotHeader,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   progress: (bytes: number) => void,
+  isUrgent: () => boolean,
 ): Promise<number> {
-  const gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
+  let gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
   let gatheredBytes = 0;
   let offset = 0;
   const flush = async (): Promise<void> => {
@@ -309,11 +320,12 @@ async function writeAll(
     offset += gatheredBytes;
     progress(offset);
     gatheredBytes = 0;
+    if (gathered.length === WRITE_BYTES && isUrgent()) gathered = Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES);
   };
   for await (const piece of encodeSnapshot(header, chunks)) {
     for (let at = 0; at < piece.length;) {
-      if (gatheredBytes === WRITE_BYTES) await flush();
-      const part = piece.subarray(at, at + WRITE_BYTES - gatheredBytes);
+      if (gatheredBytes === gathered.length) await flush();
+      const part = piece.subarray(at, at + gathered.length - gatheredBytes);
       gathered.set(part, gatheredBytes);
       gatheredBytes += part.length;
       at += part.length;

@@ -7,6 +7,7 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from '../base/clock.ts';
 import { watchAllocations } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import { releaseGaps } from './gaps.ts';
 
 const CHECK_MS = 50;
 const CROWDED_CHECK_MS = 5;
@@ -14,6 +15,8 @@ const CROWDED_CHECK_MS = 5;
 const MEASURE_MS = 500;
 /** Near the limit, the garbage may be this share of the usual. */
 const TIGHT_GARBAGE_SHARE = 1 / 2;
+/** Releasing gaps is followed by a pause of this many times its duration. */
+const PAUSE_PER_RELEASE = 10;
 /** The compiled code, and the objects that a member needs for its work. */
 const WORKING_BYTES = 12 * 1024 * 1024;
 /** About how long a full collection takes. */
@@ -25,6 +28,8 @@ export interface ProcessMemory {
   usedBytes(): number;
   /** Stops the thread for a garbage collection. `minor` only frees what was created since the last two. */
   collect(type: 'minor' | 'major'): void;
+  /** Stops the thread to give freed memory back to the kernel. */
+  releaseGaps(): void;
 }
 
 /** @param expectWork called before each full collection, with its likely duration in milliseconds */
@@ -41,6 +46,7 @@ export function processMemory(expectWork: (ms: number) => void = () => undefined
       if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
       collect(type);
     },
+    releaseGaps,
   };
 }
 
@@ -91,6 +97,7 @@ export class MemoryGuard {
   /** What survived the last full collection, apart from all that the budget counts; null once the budget knows. */
   #uncountedBytes: number | null = null;
   #isTight = false;
+  #releaseAtMs = 0;
   #cancel: () => void = () => undefined;
 
   constructor(shares: GuardedShares, clock: Clock, memory = processMemory()) {
@@ -114,7 +121,7 @@ export class MemoryGuard {
 
   #check(): void {
     const { budget } = this;
-    const untouchedBytes = this.#limitBytes - 2 * this.#garbageBytes - this.#memory.residentBytes();
+    const untouchedBytes = this.#untouchedBytes();
     this.#isTight = untouchedBytes < -this.#garbageBytes / 2;
     if (budget) {
       budget.untouchedBytes = untouchedBytes;
@@ -123,6 +130,17 @@ export class MemoryGuard {
     }
     const isCrowded = this.#makeRoom(0);
     this.#cancel = this.#clock.schedule(isCrowded ? CROWDED_CHECK_MS : CHECK_MS, () => this.#check());
+  }
+
+  /** Below the part of the limit that is left for garbage. Gaps count as used until they are in the way. */
+  #untouchedBytes(): number {
+    const measure = (): number => this.#limitBytes - 2 * this.#garbageBytes - this.#memory.residentBytes();
+    const [bytes, startMs] = [measure(), this.#clock.monotonicMs()];
+    if (bytes >= 0 || startMs < this.#releaseAtMs) return bytes;
+    this.#memory.releaseGaps();
+    const endMs = this.#clock.monotonicMs();
+    this.#releaseAtMs = endMs + Math.max(CHECK_MS, PAUSE_PER_RELEASE * (endMs - startMs));
+    return measure();
   }
 
   /** Only now, because the ends of values are freed in the turn after a collection. */

@@ -174,7 +174,7 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   async #take(): Promise<void> {
-    const { replica, files, log, report } = this.#parts;
+    const { replica, files, log, report, memory } = this.#parts;
     const index = replica.appliedIndex;
     // Our own log may not be on disk up to this index yet. We need not wait for it: applied entries are committed, and at the
     // next start a snapshot that is ahead of the log is treated like one received from a leader. If we waited, a disk that is
@@ -192,7 +192,7 @@ export class SnapshotTaker implements ReplicaComponent {
     // Pages are copied while the snapshot is written. They can use the memory of these entries.
     this.#dropUnneeded(this.#trailing.through(index));
     try {
-      const stored = await files.write({ base, featureLevel }, chunks);
+      const stored = await files.write({ base, featureLevel }, chunks, () => memory.isShort);
       await files.retainNewest();
       this.#lastIndex = index;
       this.#laterBytes = Math.max(0, this.#laterBytes - coveredBytes);

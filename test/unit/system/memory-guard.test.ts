@@ -15,9 +15,10 @@ afterEach(() => guard?.stop());
 
 function guarded() {
   const time = new VirtualTime();
-  const memory = { live: 0, garbage: 0, gaps: 0, collections: -1 };
+  const memory = { live: 0, garbage: 0, gaps: 0, releasable: 0, collections: -1 };
   guard = new MemoryGuard(SHARES, time, {
-    residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps,
+    residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps + memory.releasable,
+    releaseGaps: () => void (memory.releasable = 0),
     usedBytes: () => memory.live + memory.garbage,
     collect: (type) => {
       if (type === 'major') Object.assign(memory, { garbage: 0, collections: memory.collections + 1 });
@@ -68,4 +69,25 @@ test('S17: a collection needs no option on the command line', async () => {
   await new Promise((resolve) => setImmediate(resolve));
   processMemory().collect('major');
   expect(garbage.deref()).toBeUndefined();
+});
+
+test('S17: gaps are released once they are in the way, and the pool keeps its size', async () => {
+  const { memory, budget, after } = guarded();
+  budget.dataBytes = SHARES.dataBytesMax;
+  await after({ live: SHARES.dataBytesMax, releasable: 100 * MIB });
+  expect(memory.releasable).toBe(100 * MIB);
+  await after({ releasable: 200 * MIB });
+  expect([memory.releasable, budget.usableBytes]).toEqual([0, budget.capacityBytes]);
+});
+
+test('S17: with the GNU C library, the gaps between pages go back to the kernel', () => {
+  const memory = processMemory();
+  const pages: (Buffer | null)[] = Array.from({ length: 12_000 }, () => Buffer.allocUnsafeSlow(16 * 1024).fill(1));
+  for (let at = 0; at < pages.length; at += 2) pages[at] = null;
+  memory.collect('major');
+  const beforeBytes = memory.residentBytes();
+  memory.releaseGaps();
+  const isGnu = 'glibcVersionRuntime' in (process.report.getReport() as { header: object }).header;
+  // Each gap keeps the page that it shares with its neighbours.
+  expect([beforeBytes - memory.residentBytes() > 40 * MIB, pages.length]).toEqual([isGnu, 12_000]);
 });
