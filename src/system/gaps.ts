@@ -14,7 +14,7 @@ interface Sqlite {
 /** Earlier releases print a warning when they load the module, or lack it. */
 const NODE_MAJOR_MIN = 24;
 
-/** Does nothing with another C library. */
+/** Does nothing with another C library. Call it sparingly: Node.js never frees the 50 bytes of SQLite's message. */
 export function releaseGaps(): void {
   if (process.platform !== 'linux' || Number.parseInt(process.versions.node, 10) < NODE_MAJOR_MIN) return;
   try {

@@ -15,12 +15,15 @@ const CROWDED_CHECK_MS = 5;
 const MEASURE_MS = 500;
 /** Near the limit, the garbage may be this share of the usual. */
 const TIGHT_GARBAGE_SHARE = 1 / 2;
-/** Releasing gaps is followed by a pause of this many times its duration. */
+/** Releasing gaps is followed by a pause of this many times its duration, unless the process is about to reach its limit. */
 const PAUSE_PER_RELEASE = 10;
+/** It is only repeated once the gaps may have grown by this share of the garbage. */
+const RELEASED_SHARE = 1 / 3;
 /** The compiled code, and the objects that a member needs for its work. */
 const WORKING_BYTES = 12 * 1024 * 1024;
 /** About how long a full collection takes. */
 const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
+const RELEASE_MS_PER_BYTE = 0.1 / (1024 * 1024);
 
 export interface ProcessMemory {
   residentBytes(): number;
@@ -32,10 +35,11 @@ export interface ProcessMemory {
   releaseGaps(): void;
 }
 
-/** @param expectWork called before each full collection, with its likely duration in milliseconds */
+/** @param expectWork called before each full collection and release, with its likely duration in milliseconds */
 export function processMemory(expectWork: (ms: number) => void = () => undefined): ProcessMemory {
   // Otherwise another thread would free the buffers, some time after the collection.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  let releaseMs = 0;
   return {
     residentBytes: () => process.memoryUsage.rss(),
     usedBytes: () => {
@@ -46,7 +50,12 @@ export function processMemory(expectWork: (ms: number) => void = () => undefined
       if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
       collect(type);
     },
-    releaseGaps,
+    releaseGaps: () => {
+      const startMs = performance.now();
+      expectWork(Math.max(releaseMs, process.memoryUsage.rss() * RELEASE_MS_PER_BYTE));
+      releaseGaps();
+      releaseMs = performance.now() - startMs;
+    },
   };
 }
 
@@ -97,7 +106,9 @@ export class MemoryGuard {
   /** What survived the last full collection, apart from all that the budget counts; null once the budget knows. */
   #uncountedBytes: number | null = null;
   #isTight = false;
-  #releaseAtMs = 0;
+  #released = { endMs: -Infinity, tookMs: 0 };
+  /** The least that was resident without being used since the last release. */
+  #slackBytes = -Infinity;
   #cancel: () => void = () => undefined;
 
   constructor(shares: GuardedShares, clock: Clock, memory = processMemory()) {
@@ -134,13 +145,21 @@ export class MemoryGuard {
 
   /** Below the part of the limit that is left for garbage. Gaps count as used until they are in the way. */
   #untouchedBytes(): number {
-    const measure = (): number => this.#limitBytes - 2 * this.#garbageBytes - this.#memory.residentBytes();
-    const [bytes, startMs] = [measure(), this.#clock.monotonicMs()];
-    if (bytes >= 0 || startMs < this.#releaseAtMs) return bytes;
-    this.#memory.releaseGaps();
-    const endMs = this.#clock.monotonicMs();
-    this.#releaseAtMs = endMs + Math.max(CHECK_MS, PAUSE_PER_RELEASE * (endMs - startMs));
-    return measure();
+    const [memory, clock] = [this.#memory, this.#clock];
+    const usableBytes = this.#limitBytes - 2 * this.#garbageBytes;
+    const [residentBytes, startMs] = [memory.residentBytes(), clock.monotonicMs()];
+    const slackBytes = residentBytes - memory.usedBytes();
+    this.#slackBytes = Math.min(this.#slackBytes, slackBytes);
+    const hasNewGaps = slackBytes - this.#slackBytes >= RELEASED_SHARE * this.#garbageBytes;
+    const isUrgent = residentBytes > this.#limitBytes - this.#garbageBytes / 2;
+    const isDue =
+      startMs - this.#released.endMs >= Math.max(CHECK_MS, this.#released.tookMs * (isUrgent ? 1 : PAUSE_PER_RELEASE));
+    if (residentBytes <= usableBytes || !hasNewGaps || !isDue) return usableBytes - residentBytes;
+    memory.releaseGaps();
+    const [leftBytes, endMs] = [memory.residentBytes(), clock.monotonicMs()];
+    this.#released = { endMs, tookMs: endMs - startMs };
+    this.#slackBytes = leftBytes - memory.usedBytes();
+    return usableBytes - leftBytes;
   }
 
   /** Only now, because the ends of values are freed in the turn after a collection. */

@@ -15,10 +15,10 @@ afterEach(() => guard?.stop());
 
 function guarded() {
   const time = new VirtualTime();
-  const memory = { live: 0, garbage: 0, gaps: 0, releasable: 0, collections: -1 };
+  const memory = { live: 0, garbage: 0, gaps: 0, releasable: 0, releases: 0, collections: -1 };
   guard = new MemoryGuard(SHARES, time, {
     residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps + memory.releasable,
-    releaseGaps: () => void (memory.releasable = 0),
+    releaseGaps: () => void Object.assign(memory, { releasable: 0, releases: memory.releases + 1 }),
     usedBytes: () => memory.live + memory.garbage,
     collect: (type) => {
       if (type === 'major') Object.assign(memory, { garbage: 0, collections: memory.collections + 1 });
@@ -78,6 +78,9 @@ test('S17: gaps are released once they are in the way, and the pool keeps its si
   expect(memory.releasable).toBe(100 * MIB);
   await after({ releasable: 200 * MIB });
   expect([memory.releasable, budget.usableBytes]).toEqual([0, budget.capacityBytes]);
+  // Gaps that stay, as with another C library, cause no further attempts.
+  for (let round = 0; round < 5; round += 1) await after({ gaps: 200 * MIB });
+  expect(memory.releases).toBe(2);
 });
 
 test('S17: with the GNU C library, the gaps between pages go back to the kernel', () => {
