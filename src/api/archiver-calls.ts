@@ -20,8 +20,10 @@ export const REPLACED_CLUSTERS_MAX = 16;
 /** Objects and lists in a report. Each backup is one object. */
 export const REPORT_OBJECTS_MAX = 16_384;
 
-/** The end of a restore's `problem` if nothing was ever archived. Archivers of all releases must use the same words. */
+/** The end of a restore's `problem` if nothing was ever archived. Operators up to 0.3.0 depend on these words. */
 export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the name of the cluster';
+/** Its `problemCode`. */
+export const EMPTY_ARCHIVE_CODE = 'empty-archive';
 
 export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
@@ -85,6 +87,8 @@ const gap = recoverableSchema.shape.gaps.unwrap().element;
 export const archiverReport = z.object({
   task: z.enum(['archive', 'restore']),
   problem: printableText.nullable(),
+  /** Set for the problems on which the operator acts. Absent up to 0.3.0. */
+  problemCode: z.string().max(64).optional(),
   /** Absent until this process has restored and verified a backup. */
   recoverable: recoverableSchema.extend({ gaps: boundedList(gap, GAPS_MAX).optional() }).optional(),
   /** The requested backups in the archive; absent until it was listed. */

@@ -1,5 +1,5 @@
 /** Restores an archive to a time or a backup. It only reads the archive, and fails rather than return anything but the requested data. */
-import { EMPTY_ARCHIVE } from '../../api/archiver-calls.ts';
+import { EMPTY_ARCHIVE, EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import { encodeBatch } from '../../store/batch-codec.ts';
 import { hasContentElsewhere } from '../../s3/objects/locations.ts';
 import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
@@ -104,6 +104,15 @@ export async function applyLog(replay: Replay, timeline: Timeline, untilMs: numb
   }
 }
 
+/** Nothing was ever archived there. The operator may then create an empty cluster. */
+export class EmptyArchiveError extends Error {
+  readonly code = EMPTY_ARCHIVE_CODE;
+
+  constructor(location: string) {
+    super(`${location} ${EMPTY_ARCHIVE}`);
+  }
+}
+
 export function chooseBackup(archive: Archive, target: RestoreTarget, locked: readonly LockedBackup[] = []): Manifest {
   const fail = (reason: string): Error => new Error(`${reason}; ${contentsText(archive)}`);
   // IDs come first: whoever has the admin token can request a backup with any name.
@@ -122,7 +131,7 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
       !chosen || startedAtMs >= (generationIn(folder, chosen.clusterId) === null ? (last?.verifiedAtMs ?? 0) : chosen.timeMs),
   );
   if (needed) throw needed.error;
-  if (archive.timelines.length === 0) throw new Error(`${archive.location} ${EMPTY_ARCHIVE}`);
+  if (archive.timelines.length === 0) throw new EmptyArchiveError(archive.location);
   if (archive.timelines.every(({ backups }) => backups.length === 0))
     throw new Error(`${archive.location} has no verified backup, but files of damaged or unfinished ones`);
   if (!chosen && target.backup !== undefined)

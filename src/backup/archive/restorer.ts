@@ -12,6 +12,7 @@ import type { LostShard } from './lost-shard.ts';
 import type { ArchiveLog } from './log.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
+import { EmptyArchiveError } from './restore.ts';
 import type { RestoreProgress, RestoreTarget } from './restore.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
@@ -39,9 +40,16 @@ export interface RestorerParts {
   readonly log: ArchiveLog;
 }
 
+interface Failure {
+  readonly sinceMs: number;
+  readonly reason: string;
+  readonly code: string | undefined;
+  readonly sentChunks: number;
+}
+
 export class Restorer {
   readonly #parts: RestorerParts;
-  #failure: { readonly sinceMs: number; readonly reason: string; readonly sentChunks: number } | null = null;
+  #failure: Failure | null = null;
   #isRejected = false;
   #restoredTime: string | undefined;
   readonly #sent = new Set<string>();
@@ -58,9 +66,8 @@ export class Restorer {
     const graceMs = this.#restoredTime === undefined || this.#isRejected ? 0 : 4 * FAILING_AFTER_MS;
     // A retry can take hours, so stop reporting the failure once it makes progress.
     if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
-    const problem =
-      this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure.reason : null;
-    return { task: 'restore', problem, restoredTime: this.#restoredTime };
+    const failure = this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure : null;
+    return { task: 'restore', problem: failure?.reason ?? null, problemCode: failure?.code, restoredTime: this.#restoredTime };
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -107,6 +114,7 @@ export class Restorer {
       this.#failure = {
         sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
         reason: errorMessage(error),
+        code: error instanceof EmptyArchiveError ? error.code : undefined,
         sentChunks: this.#sent.size,
       };
       log.error({ event: 'restore-failed', reason: this.#failure.reason }, 'failed to restore; retrying');
