@@ -76,9 +76,7 @@ spec:
                   maximum: 86400
                   format: int32
                 keep:
-                  description: >-
-                    If true, the backup is exempt from the recovery window, even after this resource is deleted. Not supported
-                    with several shards.
+                  description: If true, the backup is exempt from the recovery window, even after this resource is deleted.
                   type: boolean
               required:
                 - cluster

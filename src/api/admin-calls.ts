@@ -31,6 +31,9 @@ export const ADMIN_PATHS = {
   restoreChunk: '/admin/restore-chunk',
   restoreData: '/admin/restore-data',
   restoreState: '/admin/restore-state',
+  /** These two are described in replay-calls.ts. */
+  restoreReplay: '/admin/restore-replay',
+  restoreReplayBytes: '/admin/restore-replay-bytes',
   restore: '/admin/restore',
   freeze: '/admin/freeze',
   emptyShard: '/admin/empty-shard',
@@ -231,6 +234,8 @@ export const restoreRequest = z.object({
   sha256: z.string().optional(),
   /** Of the data from `restoreState`. SHA-256 would take a fifth of the CPU time of a restore. */
   crc32: z.int().optional(),
+  /** The `crc32` of the last replay (replay-calls.ts). The state gets the keys that the member has kept. */
+  replayed: z.int().optional(),
   protocol,
   /** Set if the member replaces a lost shard, whose cluster ID it keeps. */
   generation: generation.optional(),

@@ -21,7 +21,7 @@ const deadlineSeconds = field(
 );
 const keep = field(
   z.boolean().optional(),
-  'If true, the backup is exempt from the recovery window, even after this resource is deleted. Not supported with several shards.',
+  'If true, the backup is exempt from the recovery window, even after this resource is deleted.',
 );
 const count = (description: string) => field(z.int().min(0).optional(), description, { format: 'int64' });
 

@@ -2,6 +2,7 @@
  * Connects the storage node to its HTTP server: translates the results of admin calls into HTTP responses, each with a deadline.
  */
 import { SNAPSHOT_HEADERS } from '../api/admin-calls.ts';
+import type { ReplayBytesRequest, ReplayRequest } from '../api/replay-calls.ts';
 import type {
   ChangeConfigurationRequest,
   BootstrapRequest,
@@ -315,6 +316,13 @@ export class NodeHttpBackend implements HttpBackend {
     }
     const added = this.#upload.add(request.offset, bytes);
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
+  }
+
+  async restoreReplay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer): Promise<AdminOutcome> {
+    const { node } = this.#parts;
+    if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
+    const answer = await this.#upload.replay.answer(request, bytes, node.config.limits.dataBytesMax);
+    return answer.ok ? { ok: true, body: answer.value } : { ok: false, status: 409, ...answer.reason, leader: null };
   }
 
   async restore(request: RestoreRequest): Promise<AdminOutcome> {

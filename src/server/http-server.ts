@@ -32,6 +32,8 @@ import {
   restoreRequest,
   transferLeadershipRequest,
 } from '../api/admin-calls.ts';
+import { REPLAY_BYTES_MAX, replayBytesRequest, replayRequest } from '../api/replay-calls.ts';
+import type { ReplayBytesRequest, ReplayRequest } from '../api/replay-calls.ts';
 import type {
   AdminRefusal,
   ChangeConfigurationRequest,
@@ -110,6 +112,7 @@ export interface HttpBackend {
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   /** @param bytes as text, in base64 */
+  restoreReplay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer): Promise<AdminOutcome>;
   restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
@@ -213,9 +216,13 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     await sendSnapshot(response, outcome);
   });
   admin.use(ADMIN_PATHS.site, express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
-  admin.use([ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard], express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }));
+  admin.use(
+    [ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard, ADMIN_PATHS.restoreReplay],
+    express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }),
+  );
   admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.restoreState, express.raw({ limit: RESTORE_STATE_BYTES_MAX, type: () => true }));
+  admin.use(ADMIN_PATHS.restoreReplayBytes, express.raw({ limit: REPLAY_BYTES_MAX, type: () => true }));
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
     if (!outcome.ok) refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
@@ -254,6 +261,8 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
   call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, body.bytes));
   call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
+  call(ADMIN_PATHS.restoreReplay, replayRequest, (body, bytes) => backend.restoreReplay(body, bytes));
+  call(ADMIN_PATHS.restoreReplayBytes, replayBytesRequest, (query, bytes) => backend.restoreReplay(query, bytes));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
   call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));

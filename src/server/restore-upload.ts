@@ -21,10 +21,12 @@ import { generateMemberId, openDataFolder } from '../disk/data-folder.ts';
 import type { DataFolder } from '../disk/data-folder.ts';
 import type { NodePorts } from '../member/ports.ts';
 import { CATALOG } from '../catalog.ts';
+import { RestoreReplay } from './restore-replay.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 
 export class RestoreUpload {
+  readonly replay = new RestoreReplay();
   #restorer = new KeyspaceReader(CATALOG, true);
   #digest = createHash('sha256');
   #crc32 = 0;
@@ -43,11 +45,13 @@ export class RestoreUpload {
     });
   }
 
-  finish(sums: Pick<RestoreRequest, 'sha256' | 'crc32'>): Result<StateMachine, string> {
+  finish(sums: Pick<RestoreRequest, 'sha256' | 'crc32' | 'replayed'>): Result<StateMachine, string> {
     const isIntact = sums.crc32 === this.#crc32 || sums.sha256 === this.#digest.digest('hex');
-    const state = isIntact
-      ? this.#decode(() => new StateMachine(this.#restorer.finish()))
-      : refuse('the checksum of the received data does not match');
+    const replayed = this.replay.take(sums.replayed);
+    const state =
+      isIntact && (sums.replayed === undefined || replayed !== null)
+        ? this.#decode(() => joined(this.#restorer.finish(), replayed))
+        : refuse('the checksum of the received data does not match');
     this.#reset();
     if (!state.ok || state.value.featureLevel <= FEATURE_LEVEL_MAX) return state;
     return refuse(`the data has feature level ${state.value.featureLevel}, but this version supports only ${FEATURE_LEVEL_MAX}`);
@@ -68,6 +72,17 @@ export class RestoreUpload {
     this.#digest = createHash('sha256');
     this.#crc32 = this.#offset = 0;
   }
+}
+
+/** After a replay, the upload has everything except the keys and the etcd tables. */
+function joined(uploaded: Keyspace, replayed: Keyspace | null): StateMachine {
+  if (replayed) {
+    if (uploaded.size > 0 || uploaded.spaces.view('etcd').bytes > 0)
+      throw new MalformedBytesError('the data has keys besides the replayed ones');
+    uploaded.takeKeysOf(replayed);
+    uploaded.spaces.copyFrom(replayed.spaces, 'etcd');
+  }
+  return new StateMachine(uploaded);
 }
 
 export function emptyShardState(number: number, { featureLevel, slots }: EmptyShardRequest): StateMachine {

@@ -918,6 +918,16 @@ export class Keyspace implements KeyspaceWriter {
     this.#featureLevel = Math.max(this.#featureLevel, featureLevel);
   }
 
+  /** Replaces all keys with those of another keyspace during a restore, in constant time. That one has none afterwards. */
+  takeKeysOf(other: Keyspace): void {
+    this.#databases = other.#databases;
+    this.#dataBytes = other.#dataBytes;
+    this.#mayContainExpired = true;
+    this.#nextDeadlineMs = null;
+    other.#databases = [new Database(0)];
+    other.#dataBytes = 0;
+  }
+
   /** Adds a key during a restore, without counting as a change. */
   restoreEntry(key: Key, value: Value, deadlineMs: number | null, revision: number): void {
     assert(this.held(key) === undefined, 'a snapshot has each key once');

@@ -228,6 +228,19 @@ export class KeyspaceReader {
     this.#catalog = catalog;
   }
 
+  /** A reader for further snapshots, whose keys it adds to this keyspace. */
+  static addingTo(keyspace: Keyspace): KeyspaceReader {
+    const reader = new KeyspaceReader(keyspace.catalog, true);
+    reader.#keyspace = keyspace;
+    reader.#isComplete = true;
+    return reader;
+  }
+
+  /** Of the keys and rows that are complete. */
+  get dataBytes(): number {
+    return this.#keyspace?.dataBytes ?? 0;
+  }
+
   /** @throws MalformedBytesError */
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;

@@ -139,6 +139,6 @@ test.each([
   [{ schedule: '0 99 * * *' }, FAILED],
 ])('a ScheduledBackup with %j becomes %s', (spec, expected) => {
   const schedule = created('ScheduledBackup', spec) as ScheduledBackup;
-  const { status } = planSchedule(schedule, [], { obstacle: null, hasShards: false }, model.clock.wallMs());
+  const { status } = planSchedule(schedule, [], { obstacle: null }, model.clock.wallMs());
   expect(verdicts('ScheduledBackup', [schedule, { ...schedule, status }])).toEqual([PROGRESSING, expected]);
 });

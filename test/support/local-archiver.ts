@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { Archive } from '../../src/backup/archive/archive.ts';
+import type { RestoreTarget } from '../../src/backup/archive/choose-backup.ts';
+import type { ArchiveLog } from '../../src/backup/archive/log.ts';
 import { LogShipper } from '../../src/backup/archive/log-shipper.ts';
 import { MemberClient } from '../../src/backup/archive/member-client.ts';
-import type { Replay } from '../../src/backup/archive/replay.ts';
-import { dataOf } from '../../src/backup/archive/restore.ts';
+import { Restorer } from '../../src/backup/archive/restorer.ts';
 import { sealedStore } from '../../src/backup/archive/sealed-store.ts';
 import { folderStore } from '../../src/backup/archive/store.ts';
 import { folderOf } from '../../src/backup/archive/timeline.ts';
-import { sendContent, StateUpload } from '../../src/backup/archive/transfer.ts';
 import type { NewCluster } from '../../src/backup/archive/transfer.ts';
 import { Verifier } from '../../src/backup/archive/verifier.ts';
 import { sameAddress } from '../../src/base/address-book.ts';
@@ -23,13 +23,24 @@ export const clientOf = ({ httpPort }: LocalMember) =>
   new MemberClient({ host: '127.0.0.1', port: httpPort }, { token: () => TOKEN, authorities: null, addresses: sameAddress });
 export const storeOf = ({ folder }: LocalCluster) => sealedStore(folderStore(join(folder, 'archive')), () => []);
 
-/** Sends a restored state to an empty member; with an archive, also the content of objects. Returns the skipped objects. */
-export async function seedMember(replay: Replay, to: LocalMember, cluster: NewCluster, archive?: Archive, skipsDamaged = false) {
-  const [data, member] = [dataOf(archive ?? new Archive(folderStore(to.folder)), replay), clientOf(to)];
-  const skipped = archive ? await sendContent(data, { member, cluster, skipsDamaged, sent: new Set() }) : [];
-  const upload = new StateUpload(member, cluster);
-  await upload.add(data.first);
-  await upload.finish();
+/** Runs one attempt of a restore into an empty member. Returns the skipped objects. @throws its problem */
+export async function seedMember(
+  archive: Archive,
+  target: RestoreTarget,
+  to: LocalMember,
+  cluster: NewCluster,
+  skipsDamaged = false,
+): Promise<readonly unknown[]> {
+  const [skipped, reasons]: [unknown[], unknown[]] = [[], []];
+  const log: ArchiveLog = {
+    debug: () => undefined,
+    info: () => undefined,
+    warn: (fields) => void skipped.push(fields['object']),
+    error: (fields) => void reasons.push(fields['reason']),
+  };
+  const restorer = new Restorer({ archive, target, member: clientOf(to), cluster, skipsDamaged, clock: systemClock, log });
+  await restorer.run(AbortSignal.abort());
+  if (reasons.length > 0) throw new Error(reasons.join());
   return skipped;
 }
 

@@ -16,10 +16,13 @@
  *
  *     <cluster ID>/shards/                an archive of the same form, with the cluster IDs of the shards
  *     <cluster ID>/summaries/<ID>         what the archive has of the shard with this cluster ID (shard-summary.ts)
+ *     <cluster ID>/holds/                 the files of all shards that kept backups need (holds.ts)
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
+import { Holds } from './holds.ts';
+import type { NamedHold } from './holds.ts';
 import { summarySchema } from './shard-summary.ts';
 import type { Summary } from './shard-summary.ts';
 import { ArchiveDamagedError, KeyMissingError, substore } from './store.ts';
@@ -64,8 +67,22 @@ export const partName = (backup: SnapshotName, part: number): string => `${folde
 const partNames = (backup: Manifest): readonly string[] =>
   Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
 
+/** The snapshots and segments that these holds list. */
+function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
+  const namesOf = ({ folder, source }: NamedHold['pieces'][number]): readonly string[] => [
+    ...source.backups.flatMap(partNames),
+    ...source.segments.map((span) => segmentName(folder, span)),
+  ];
+  return new Set(holds.flatMap(({ pieces }) => pieces.flatMap(namesOf)));
+}
+
+const holdsContentIn = ({ content }: NamedHold, folder: string): boolean => content.some((each) => each.folder === folder);
+
 export class Archive {
   readonly chunks: ArchivedChunks;
+  readonly holds: Holds;
+  /** For further shards: the cluster ID of shard 0. */
+  readonly #parentId: string | null;
   readonly #store: ObjectStore;
   readonly #names = new Set<string>();
   readonly #manifests = new Map<string, Manifest>();
@@ -73,8 +90,10 @@ export class Archive {
   readonly #sweptBackups = new Map<string, readonly string[]>();
   #timelines: readonly Timeline[] | null = null;
 
-  constructor(store: ObjectStore) {
+  constructor(store: ObjectStore, parent?: { readonly holds: Holds; readonly clusterId: string }) {
     this.#store = store;
+    this.holds = parent?.holds ?? new Holds(store);
+    this.#parentId = parent?.clusterId ?? null;
     this.chunks = new ArchivedChunks(store);
   }
 
@@ -98,10 +117,11 @@ export class Archive {
    * @param skip receives the backups whose keys are missing. Without it, they are an error, so that `prune` never deletes them
    */
   async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
-    const [known, knownChunks] = [[...this.#names], this.chunks.names()];
+    const [known, knownChunks, knownHolds] = [[...this.#names], this.chunks.names(), this.holds.names()];
     const prefix = clusterId === undefined ? '' : `${clusterId}/`;
     const all = (await this.#store.list(prefix)).filter((name) => name.startsWith(prefix));
     this.chunks.update(knownChunks, new Set(all));
+    if (this.#parentId === null) this.holds.update(knownHolds, all);
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
     const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
     await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
@@ -132,7 +152,7 @@ export class Archive {
 
   /** The archive of the further shards of a cluster. */
   shardsOf(clusterId: string): Archive {
-    return new Archive(substore(this.#store, `${clusterId}/shards/`));
+    return new Archive(substore(this.#store, `${clusterId}/shards/`), { holds: this.holds, clusterId });
   }
 
   /** Null if it is missing or damaged. Its archiver then writes a new one, which begins with its newest backup. */
@@ -159,18 +179,58 @@ export class Archive {
     await this.#store.put(`${clusterId}/summaries/${summary.clusterId}`, Buffer.from(JSON.stringify(summary)));
   }
 
-  /** Deletes all of a shard that no longer exists. Its summary stops offering times first, and goes last, so this can be repeated. */
-  async removeShard(clusterId: string, summary: Summary): Promise<void> {
+  /**
+   * Deletes all of a shard that no longer exists, and returns false if kept backups still need a part of it. Its summary stops offering
+   * times first, and goes last, so this can be repeated.
+   */
+  async removeShard(clusterId: string, summary: Summary): Promise<boolean> {
     await this.writeSummary(clusterId, { ...summary, histories: [] });
-    const files = substore(this.#store, `${clusterId}/shards/${summary.clusterId}/`);
-    await mapConcurrently(await files.list(), CALLS_RUNNING_MAX, (name) => files.remove(name));
+    if (!(await this.#removeUnheld(clusterId, `${summary.clusterId}/`))) return false;
     await this.#store.remove(`${clusterId}/summaries/${summary.clusterId}`);
+    return true;
   }
 
-  /** Deletes the archives of all further shards of a cluster. The summaries go first, so that no time is offered without its files. */
+  /** The same for all further shards of a cluster. The summaries go first, so that no time is offered without its files. */
   async removeShards(clusterId: string): Promise<void> {
-    for (const files of ['summaries', 'shards'].map((folder) => substore(this.#store, `${clusterId}/${folder}/`)))
-      await mapConcurrently(await files.list(), CALLS_RUNNING_MAX, (name) => files.remove(name));
+    const summaries = substore(this.#store, `${clusterId}/summaries/`);
+    await mapConcurrently(await summaries.list(), CALLS_RUNNING_MAX, (name) => summaries.remove(name));
+    await this.#removeUnheld(clusterId, '');
+  }
+
+  /** Returns true if nothing is left. @param below a folder in the archive of the further shards */
+  async #removeUnheld(clusterId: string, below: string): Promise<boolean> {
+    const files = substore(this.#store, `${clusterId}/shards/`);
+    const remove = (names: readonly string[]): Promise<unknown> =>
+      mapConcurrently(names, CALLS_RUNNING_MAX, (name) => files.remove(name));
+    const isManifest = (name: string): boolean => name.includes('/backups/');
+    const all = await files.list(below);
+    await remove(all.filter(isManifest));
+    const holds = await this.holds.current(clusterId);
+    const held = heldNames(holds);
+    const others = all.filter((name) => !isManifest(name));
+    let unheld: readonly string[] = others.filter((name) => !held.has(name));
+    for (const folder of new Set(unheld.flatMap((name) => parseChunkName(name)?.folder ?? [])))
+      unheld = await this.#withoutHeldChunks(unheld, folder, holds);
+    await remove(unheld);
+    return unheld.length === others.length;
+  }
+
+  async #withoutHeldChunks(names: readonly string[], folder: string, holds: readonly NamedHold[]): Promise<readonly string[]> {
+    let unheld = names;
+    for (const hold of holds.filter((each) => holdsContentIn(each, folder))) {
+      if (unheld.length === 0) break;
+      const blobs = await this.holds.blobsIn(hold, folder);
+      unheld = unheld.filter((name) => !name.startsWith(`${folder}/`) || !blobs.has(parseChunkName(name)?.blob ?? ''));
+    }
+    return unheld;
+  }
+
+  /** The archived blobs that this backup or the log after it may need. */
+  async blobsFrom(backup: Manifest): Promise<readonly string[]> {
+    const folder = folderOf(backup);
+    const unused = await this.#readList(unusedName(backup));
+    const needed = this.chunks.names(`${folder}/`).filter((name) => unused?.has(name.slice(folder.length)) !== true);
+    return [...new Set(needed.flatMap((name) => parseChunkName(name)?.blob ?? []))];
   }
 
   async read(name: string): Promise<Buffer> {
@@ -245,10 +305,16 @@ export class Archive {
     return count;
   }
 
-  /** Exempts the backup of a request from retention, or releases it. One of several shards is useless without the logs of the others. */
+  /** Whether the backup is exempt from retention, with all that it needs. */
+  keeps(backup: Manifest): boolean {
+    return isKept(backup) && (!backup.whole || this.holds.has(backup));
+  }
+
+  /** Marks the backup of a request as kept, or releases it. One of several shards is only marked if it has a hold (keep.ts). */
   async setKept(uid: string, keep: boolean): Promise<void> {
     for (const backup of this.timelines.flatMap(({ backups }) => backups)) {
-      if (backup.whole || !backup.requests.some((request) => request.uid === uid && (request.keep === true) !== keep)) continue;
+      if (keep && backup.whole && !this.holds.has(backup)) continue;
+      if (!backup.requests.some((request) => request.uid === uid && (request.keep === true) !== keep)) continue;
       await this.writeManifest({
         ...backup,
         requests: backup.requests.map((request) => (request.uid === uid ? { ...request, keep } : request)),
@@ -268,36 +334,64 @@ export class Archive {
    */
   async prune(current: Timeline, startMs: number, toKeep: readonly string[] = []): Promise<void> {
     const [currentFolder, isBackedUp] = [current.folder, current.backups.length > 0];
-    const stays = (backup: Manifest): boolean => isKept(backup) || backup.requests.some(({ uid }) => toKeep.includes(uid));
-    const needed = new Set<string>();
-    for (const timeline of this.timelines) {
-      const namesOf = ({ backups, segments }: Pick<Timeline, 'backups' | 'segments'>): readonly string[] => [
-        ...backups.map(manifestName),
+    const stays = (backup: Manifest): boolean =>
+      isKept(backup) || ((!backup.whole || this.holds.has(backup)) && backup.requests.some(({ uid }) => toKeep.includes(uid)));
+    const plans = this.timelines.map((timeline) => {
+      const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
+      return { timeline, expired, removed: expired.backups.filter((backup) => !stays(backup)) };
+    });
+    for (const backup of plans.flatMap(({ removed }) => removed)) await this.#remove(manifestName(backup));
+    await this.releaseHolds(toKeep);
+    const holds: NamedHold[] = [];
+    for (const clusterId of this.#clusterIds) holds.push(...(await this.holds.current(clusterId)));
+    const held = heldNames(holds);
+    const needed = new Set(held);
+    for (const { timeline, expired, removed } of plans) {
+      const { folder, complete = [] } = timeline;
+      const namesOf = (backups: readonly Manifest[], segments: readonly Span[]): readonly string[] => [
         ...backups.flatMap(partNames),
         ...[...backups.map(unusedName), ...backups.map(usedName)].filter((name) => this.#names.has(name)),
-        ...segments.map((span) => segmentName(timeline.folder, span)),
+        ...segments.map((span) => segmentName(folder, span)),
       ];
-      for (const name of namesOf(timeline)) needed.add(name);
-      const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
-      const kept = expired.backups.filter(stays);
-      for (const name of namesOf({ ...expired, backups: expired.backups.filter((backup) => !stays(backup)) }))
-        await this.#remove(name);
-      const { folder, complete = [] } = timeline;
+      for (const name of [...timeline.backups.map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
+        needed.add(name);
+      for (const name of namesOf(removed, expired.segments)) if (!held.has(name)) await this.#remove(name);
       const backups = timeline.backups.filter((backup) => !expired.backups.includes(backup));
       for (const span of complete) {
         if (backups.some(({ index }) => index <= span.last)) needed.add(completeName(folder, span));
         else await this.#remove(completeName(folder, span));
       }
-      await this.#removeUnusedChunks(folder, backups, kept);
+      await this.#removeUnusedChunks(folder, backups, expired.backups.filter(stays), holds);
     }
     if (!isBackedUp) return;
-    const inUse = new Set(
-      this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
-    );
+    const inUse = new Set([
+      ...this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
+      ...holds.flatMap(({ content }) => content.map(({ folder }) => folder)),
+    ]);
     await this.#removeChunks(this.chunks.names().filter((name) => !inUse.has(parseChunkName(name)?.folder ?? currentFolder)));
     const isOrphan = (name: string): boolean =>
       !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
     for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /** Removes the holds of backups that are released or gone. A hold stays if its manifest cannot be read. */
+  async releaseHolds(toKeep: readonly string[]): Promise<void> {
+    if (this.#parentId !== null) return;
+    const manifests = [...this.#names].filter((name) => name.includes('/backups/'));
+    for (const backup of this.holds.backups) {
+      const name = manifests.find((each) => each.startsWith(`${backup.clusterId}/`) && each.endsWith(`/backups/${backup.id}`));
+      const manifest = name === undefined ? undefined : this.#manifests.get(name);
+      const isWanted = manifest
+        ? isKept(manifest) || manifest.requests.some(({ uid }) => toKeep.includes(uid))
+        : name !== undefined;
+      if (!isWanted) await this.holds.remove(backup);
+    }
+  }
+
+  /** The clusters whose holds apply to the listed files. */
+  get #clusterIds(): ReadonlySet<string> {
+    if (this.#parentId !== null) return new Set([this.#parentId]);
+    return new Set([...this.#names, ...this.chunks.names()].map((name) => name.slice(0, name.indexOf('/'))));
   }
 
   /**
@@ -305,8 +399,18 @@ export class Archive {
    * enough, but a hostile member could forge that backup.
    * @param kept have expired, so they only need their own chunks
    */
-  async #removeUnusedChunks(folder: string, backups: readonly Manifest[], kept: readonly Manifest[]): Promise<void> {
-    const ids = new Set([...backups.map(({ id }) => id), ...kept.map(({ id }) => `kept ${id}`)]);
+  async #removeUnusedChunks(
+    folder: string,
+    backups: readonly Manifest[],
+    kept: readonly Manifest[],
+    holds: readonly NamedHold[],
+  ): Promise<void> {
+    const held = holds.filter((hold) => holdsContentIn(hold, folder));
+    const ids = new Set([
+      ...backups.map(({ id }) => id),
+      ...kept.map(({ id }) => `kept ${id}`),
+      ...held.map(({ id }) => `held ${id}`),
+    ]);
     // A new backup can't make more chunks removable; only an expired one can.
     if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
     let unused = this.chunks.names(`${folder}/`);
@@ -322,7 +426,7 @@ export class Archive {
         used ? !used.has(parseChunkName(name)?.blob ?? '') : listed?.has(name.slice(folder.length)),
       );
     }
-    await this.#removeChunks(unused);
+    await this.#removeChunks(await this.#withoutHeldChunks(unused, folder, held));
     this.#sweptBackups.set(folder, [...ids]);
   }
 

@@ -4,6 +4,7 @@ import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
 import type { Archive } from './archive.ts';
+import { keepBackup } from './keep.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { Leader, ShipperParts } from './log-shipper.ts';
 import { covers } from './periods.ts';
@@ -33,6 +34,18 @@ export interface ArchiverParts extends ShipperParts, VerifierParts {
 }
 
 const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
+
+/** One for each request. @param respectsHolds whether the archivers of all further shards do */
+function resultsOf({ holds }: Archive, backup: Manifest, respectsHolds: boolean): NonNullable<ArchiverReport['backups']> {
+  const { requests, id, clusterId, index, stateHash, verifiedAtMs, whole } = backup;
+  const { keys, bytes, timeMs } = whole ?? backup;
+  const result = { id, clusterId, index, stateHash, keys, bytes, time: timeText(timeMs), verifiedTime: timeText(verifiedAtMs) };
+  return requests.map(({ uid, keep }) => ({
+    uid,
+    ...result,
+    kept: whole && !respectsHolds ? undefined : keep === true && (!whole || holds.has(backup)),
+  }));
+}
 
 export class Archiver {
   readonly #parts: ArchiverParts;
@@ -74,24 +87,16 @@ export class Archiver {
     if (request) this.#accept(request);
     const { recoverable, ledger, audit } = this.#verifier;
     const { periods } = audit;
-    const own = backupsIn(this.#parts.archive).filter(
-      (backup) => !ledger.isLeading || covers(periods, (backup.whole ?? backup).timeMs),
+    const { archive } = this.#parts;
+    const own = backupsIn(archive).filter(
+      (backup) => !ledger.isLeading || covers(periods, (backup.whole ?? backup).timeMs) || archive.holds.has(backup),
     );
-    const backups = [...own, ...[...this.#replaced.archives.values()].flatMap(backupsIn)].flatMap((backup) => {
-      const { requests, id, clusterId, index, stateHash, verifiedAtMs } = backup;
-      const { keys, bytes, timeMs } = backup.whole ?? backup;
-      const result = {
-        id,
-        clusterId,
-        index,
-        stateHash,
-        keys,
-        bytes,
-        time: timeText(timeMs),
-        verifiedTime: timeText(verifiedAtMs),
-      };
-      return requests.map(({ uid, keep }) => ({ uid, ...result, kept: backup.whole ? undefined : keep === true }));
-    });
+    const backups = [
+      ...own.flatMap((backup) => resultsOf(archive, backup, ledger.respectsHolds)),
+      ...[...this.#replaced.archives.values()].flatMap((each) =>
+        backupsIn(each).flatMap((backup) => resultsOf(each, backup, true)),
+      ),
+    ];
     const problem = this.#problem(recoverable?.latestRecoverableTime);
     const isListed = this.#shipper.leader !== null && (!ledger.isLeading || (ledger.cuts !== null && !audit.isPending));
     return {
@@ -166,7 +171,8 @@ export class Archiver {
   }
 
   async #setKept(uid: string, keep: boolean): Promise<void> {
-    for (const archive of [this.#parts.archive, ...this.#replaced.archives.values()]) await archive.setKept(uid, keep);
+    for (const archive of [this.#parts.archive, ...this.#replaced.archives.values()])
+      await (keep ? keepBackup(archive, uid) : archive.setKept(uid, false));
   }
 
   async #prune(leader: Leader, toKeep: readonly string[]): Promise<void> {

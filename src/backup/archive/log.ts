@@ -7,6 +7,7 @@ export type ArchiveLog = StructuredLog<
   | 'chunk-lost'
   | 'log-gap'
   | 'object-skipped'
+  | 'replaying-in-archiver'
   | 'restore-checked'
   | 'restore-failed'
   | 'restored'

@@ -3,10 +3,12 @@ import { ALL_SLOTS, otherSlots, slotsText, slotsWithout, withLostSlots } from '.
 import type { SlotClaim } from '../../base/slots.ts';
 import { ShardState } from '../../store/shard/shard-state.ts';
 import type { Archive } from './archive.ts';
-import { chunkReader, partOf, readers, ShardArchives } from './cluster-restore.ts';
 import { firstForEachSlot, historiesOf, holdingsOf, joinPieces, pieceOf } from './cut.ts';
 import type { PlacedHolding } from './cut.ts';
+import { changed, chunkReader, readers } from './restore.ts';
+import { foldersOf, ShardArchives } from './shard-archives.ts';
 import type { History } from './shard-summary.ts';
+import type { LoadBackup } from './source.ts';
 import type { ShardData } from './transfer.ts';
 
 export interface LostShard {
@@ -26,7 +28,7 @@ function ownerOf({ shard, epoch, move, end }: PlacedHolding): Pick<SlotClaim, 's
   return move && end ? { shard: move.target, epoch: move.epoch } : { shard, epoch };
 }
 
-export async function lostShardData(archive: Archive, lost: LostShard): Promise<ShardData & { readonly timeMs: number }> {
+export async function lostShardData(archive: Archive, lost: LostShard, load: LoadBackup): Promise<ShardData> {
   const { clusterId, number, owners, alsoLost } = lost;
   await archive.refresh(clusterId, () => undefined);
   const summaries = await archive.readSummaries(clusterId);
@@ -52,11 +54,11 @@ export async function lostShardData(archive: Archive, lost: LostShard): Promise<
   const own = { shard: number, folder: history.folder, slots: [], timeMs, lastIndex: null };
   const pieces = joinPieces([own, ...taken.map((holding) => pieceOf(holding, holding.end?.timeMs ?? endMsOf(holding.history)))]);
   const base = pieces.find(({ folder, lastIndex }) => folder === own.folder && lastIndex === null) ?? own;
-  const archives = new ShardArchives(archive, clusterId, summaries);
+  const archives = new ShardArchives(archive, clusterId, foldersOf(summaries));
   const archivedEpoch = Math.max(0, ...taken.map(({ epoch }) => epoch));
-  const first = partOf(await archives.replay(base), base.slots, (keyspace) => {
+  const first = changed(await archives.read(base, load), (keyspace) => {
     keyspace.shard = ShardState.restored(number, 'replaced', withLostSlots([...owners, ...left], number, slots, archivedEpoch));
   });
   const further = pieces.filter((piece) => piece !== base);
-  return { first, timeMs, readChunk: chunkReader(archives, new Map(), base), further: readers(archives, further) };
+  return { first, timeMs, readChunk: chunkReader(archives, new Map(), base), further: readers(archives, further, load) };
 }

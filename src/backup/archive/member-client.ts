@@ -2,9 +2,10 @@
 import { request as plainRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
-import { json } from 'node:stream/consumers';
+import { buffer, json } from 'node:stream/consumers';
 import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
 import type { LogPage, RestoreChunkRequest, RestoreStateRequest } from '../../api/admin-calls.ts';
+import type { ReplayBytesRequest } from '../../api/replay-calls.ts';
 import { allBlocks, storedBytes } from '../../s3/chunks/blocks.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
@@ -25,7 +26,7 @@ export interface MemberAccess {
   readonly addresses: ResolveAddress;
 }
 
-class Refusal extends Error {
+export class Refusal extends Error {
   readonly code: string | undefined;
 
   constructor(code: string | undefined, message: string) {
@@ -39,7 +40,7 @@ export function refusalCodeOf(error: unknown): string | undefined {
   return error instanceof Error && error.cause instanceof Refusal ? error.cause.code : undefined;
 }
 
-function withQuery(path: string, request: RestoreChunkRequest | RestoreStateRequest): string {
+function withQuery(path: string, request: RestoreChunkRequest | RestoreStateRequest | ReplayBytesRequest): string {
   const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
   return `${path}?${query.join('&')}`;
 }
@@ -95,6 +96,16 @@ export class MemberClient {
   /** @param onWritten called once the request has left this process */
   async restoreState(request: RestoreStateRequest, bytes: Buffer, onWritten?: () => void): Promise<void> {
     await json(await this.#call(withQuery(ADMIN_PATHS.restoreState, request), bytes, TRANSFER_CALL_MS, onWritten));
+  }
+
+  /** @param onWritten called once the request has left this process */
+  async replayBytes(request: ReplayBytesRequest, bytes: Buffer, onWritten?: () => void): Promise<void> {
+    await json(await this.#call(withQuery(ADMIN_PATHS.restoreReplayBytes, request), bytes, TRANSFER_CALL_MS, onWritten));
+  }
+
+  /** The next bytes of the head of the last replay; none at its end. */
+  async replayHead(memberId: string): Promise<Buffer> {
+    return buffer(await this.#call(ADMIN_PATHS.restoreReplay, { type: 'head', memberId }, TRANSFER_CALL_MS));
   }
 
   async post(path: string, body: object, timeoutMs = TRANSFER_CALL_MS): Promise<unknown> {

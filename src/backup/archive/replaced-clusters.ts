@@ -32,6 +32,7 @@ export class ReplacedClusters {
     if (successor.backups.length === 0) return;
     for (const [id, archive] of this.archives) {
       if (!archive.timelines.every((timeline) => expiredIn(timeline, startMs, true) === timeline)) continue;
+      await archive.releaseHolds(toKeep);
       await archive.removeShards(id);
       await archive.prune(successor, startMs, toKeep);
     }

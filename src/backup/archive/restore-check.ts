@@ -12,8 +12,10 @@ import type { Blob } from '../../s3/objects/records.ts';
 import { keysOfAllInterfaces } from '../offline-spaces.ts';
 import type { Archive } from './archive.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
-import { findCut, newShardData } from './cluster-restore.ts';
+import { findCut } from './find-cut.ts';
 import type { ArchiveLog } from './log.ts';
+import { replayHere } from './replay.ts';
+import { shardDataOf } from './restore.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 import { dataBytesOf } from './transfer.ts';
@@ -95,7 +97,7 @@ async function restoreStates(
   const cut = await findCut(archive, target);
   const shards: CheckedShard[] = [];
   for (let number = 0; number < request.shards; number += 1) {
-    const { further, ...shard } = await newShardData(archive, cut, target, { number, count: request.shards }).then(withoutState);
+    const { further, ...shard } = await shardDataOf(cut, { number, count: request.shards }, replayHere).then(withoutState);
     for (const read of further) await read().then((part) => addPart(shard, part));
     shards.push(shard);
   }

@@ -6,14 +6,19 @@ import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
 import type { Archive } from './archive.ts';
 import { FAILING_AFTER_MS } from './archiver.ts';
-import { findCut, newShardData } from './cluster-restore.ts';
+import { EmptyArchiveError } from './choose-backup.ts';
+import type { RestoreTarget } from './choose-backup.ts';
+import { findCut } from './find-cut.ts';
 import { lostShardData } from './lost-shard.ts';
 import type { LostShard } from './lost-shard.ts';
 import type { ArchiveLog } from './log.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
-import { EmptyArchiveError } from './restore.ts';
-import type { RestoreProgress, RestoreTarget } from './restore.ts';
+import { CannotReplayError, Relay, RelayError } from './relay.ts';
+import { replayHere } from './replay.ts';
+import { ONLY_SHARD, shardDataOf } from './restore.ts';
+import type { NewShard } from './restore.ts';
+import type { RestoreProgress } from './source.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 import { sendContent, StateUpload } from './transfer.ts';
@@ -30,8 +35,8 @@ export interface RestorerParts {
   readonly target: RestoreTarget;
   readonly member: MemberClient;
   readonly cluster: NewCluster;
-  /** Which shard of the new cluster the member starts, and how many there are; by default, the only one. */
-  readonly shard?: { readonly number: number; readonly count: number } | undefined;
+  /** The one that the member starts; by default, the only one. */
+  readonly shard?: NewShard | undefined;
   /** Instead of `target` and `shard`: the member replaces a lost shard of a running cluster. */
   readonly lost?: LostShard | undefined;
   /** Leave out objects whose content is missing or damaged, instead of failing. */
@@ -50,20 +55,24 @@ interface Failure {
 export class Restorer {
   readonly #parts: RestorerParts;
   #failure: Failure | null = null;
-  #isRejected = false;
+  /** The last failure may only mean that the member has not started yet. */
+  #mayPass = false;
+  /** Null if the member cannot replay the archive. */
+  #relay: Relay | null;
   #restoredTime: string | undefined;
   readonly #sent = new Set<string>();
-  readonly #progress: RestoreProgress = { replay: null };
+  readonly #progress: RestoreProgress = { unfinished: null };
   /** Kept while chunks are sent, so that a failure of the storage doesn't cost what was read before. */
-  #restored: (ShardData & { readonly timeMs: number }) | null = null;
+  #restored: ShardData | null = null;
 
   constructor(parts: RestorerParts) {
     this.#parts = parts;
+    this.#relay = new Relay(parts.member, parts.cluster.memberId, (parts.lost ?? parts.shard ?? ONLY_SHARD).number);
   }
 
   report(): ArchiverReport {
     // The name of a new member may not resolve yet.
-    const graceMs = this.#restoredTime === undefined || this.#isRejected ? 0 : 4 * FAILING_AFTER_MS;
+    const graceMs = this.#mayPass ? 4 * FAILING_AFTER_MS : 0;
     // A retry can take hours, so stop reporting the failure once it makes progress.
     if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
     const failure = this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure : null;
@@ -80,10 +89,11 @@ export class Restorer {
     }
   }
 
-  async #read(): Promise<ShardData & { readonly timeMs: number }> {
-    const { archive, target, lost, shard = { number: 0, count: 1 } } = this.#parts;
-    if (lost) return lostShardData(archive, lost);
-    return newShardData(archive, await findCut(archive, target), target, shard, this.#progress);
+  async #read(): Promise<ShardData> {
+    const { archive, target, lost, shard = ONLY_SHARD } = this.#parts;
+    if (this.#relay) this.#relay.checksum = null;
+    const load = this.#relay?.load ?? replayHere;
+    return lost ? lostShardData(archive, lost, load) : shardDataOf(await findCut(archive, target), shard, load, this.#progress);
   }
 
   /** Sends the content and the first part, and lets go of its memory. */
@@ -103,14 +113,23 @@ export class Restorer {
       const { further, sending } = await this.#sendFirst(upload);
       await sending;
       for (const read of further) await read().then((part) => upload.add(part));
-      await upload.finish();
+      await upload.finish(this.#relay?.checksum ?? undefined);
       this.#failure = null;
       log.info({ event: 'restored', restoredTime: this.#restoredTime }, 'restored the archive');
       return true;
     } catch (error) {
-      this.#isRejected = refusalCodeOf(error) !== undefined;
+      if (error instanceof CannotReplayError) {
+        log.info(
+          { event: 'replaying-in-archiver', reason: error.message },
+          'the member cannot replay the archive; replaying it here',
+        );
+        this.#relay = this.#restored = null;
+        return this.#attempt();
+      }
+      const isRejected = refusalCodeOf(error) !== undefined;
+      this.#mayPass = !isRejected && (this.#restoredTime !== undefined || error instanceof RelayError);
       // These need a person, and the archive may be another one by then.
-      if (this.#isRejected || (error instanceof Error && error.cause instanceof ArchiveDamagedError)) this.#restored = null;
+      if (isRejected || (error instanceof Error && error.cause instanceof ArchiveDamagedError)) this.#restored = null;
       this.#failure = {
         sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
         reason: errorMessage(error),

@@ -60,6 +60,14 @@ export class ShardLedger {
     return this.#others;
   }
 
+  /** False while the archiver of a running shard would delete the files of a kept backup, as those before release 0.4.0 do. */
+  get respectsHolds(): boolean {
+    return this.#furtherShards.every((shard) => {
+      const own = this.#others.filter(({ number }) => number === shard).toSorted((left, right) => endOf(right) - endOf(left));
+      return own.length === 0 || own[0]?.respectsHolds === true;
+    });
+  }
+
   /** The ID of the last directory that the summary in the archive covers. */
   get directory(): string | null {
     return this.#written?.histories.at(-1)?.directory?.id ?? null;
@@ -170,8 +178,8 @@ export class ShardLedger {
     for (const summary of this.#others) {
       const isReplaced = this.#others.some((other) => other.number === summary.number && endOf(other) > endOf(summary));
       if (endOf(summary) >= startMs || (this.#furtherShards.includes(summary.number) && !isReplaced)) continue;
-      await whole.removeShard(clusterId, summary);
-      this.#others = this.#others.filter((other) => other !== summary);
+      const rest = (await whole.removeShard(clusterId, summary)) ? [] : [{ ...summary, histories: [] }];
+      this.#others = this.#others.flatMap((other) => (other === summary ? rest : other));
       this.#updateCuts();
     }
   }
@@ -200,6 +208,7 @@ export class ShardLedger {
       number: this.#number,
       clusterId,
       logIntervalMs,
+      respectsHolds: true,
       histories: [...this.#histories.values()].flatMap((history) => archivedPart(history, archive) ?? []),
       unsharded: commonPeriods(timelines.flatMap(periodsOf), [{ fromMs: 0, toMs: this.#unshardedUntilMs }]),
       ...(this.#number === 0 && { audit: { ...this.audit, losses } }),

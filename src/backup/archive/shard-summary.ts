@@ -54,6 +54,8 @@ export const summarySchema = z.object({
   number: z.int(),
   clusterId: z.string().regex(/^\w[-.\w]*$/),
   logIntervalMs: z.int(),
+  /** Its archiver deletes no files that a hold lists (holds.ts); absent before release 0.4.0. */
+  respectsHolds: z.boolean().optional(),
   /** Oldest first. */
   histories: z.array(historySchema),
   /** Only for shard 0: the times in its archive before the cluster first had several shards. */

@@ -36,7 +36,7 @@ export interface Span {
   readonly last: number;
   readonly throughMs: number;
   /** The entries of this segment may refer to chunks, which are archived after it. */
-  readonly hasObjects?: boolean;
+  readonly hasObjects?: boolean | undefined;
 }
 
 export interface Timeline {

@@ -1,6 +1,5 @@
 /** Sends restored data to an empty member: first the content of objects, then the state. */
 import { createHash } from 'node:crypto';
-import { crc32 } from 'node:zlib';
 import { ADMIN_PATHS, RESTORE_DATA_BYTES, RESTORE_STATE_BYTES_MAX } from '../../api/admin-calls.ts';
 import type { RestoreRequest } from '../../api/admin-calls.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
@@ -13,12 +12,13 @@ import { rowOf } from '../../s3/objects/records.ts';
 import { keyspaceChunks } from '../../store/snapshot.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { applyOffline, dropOperation, removalOperations } from '../offline-spaces.ts';
+import { ByteSender } from './byte-sender.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
 import { refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { ArchiveDamagedError } from './store.ts';
 
-/** Some slots of a state. */
+/** Some slots of a state. If the member has replayed it, the keys are there instead (relay.ts). */
 export interface Part {
   readonly state: StateMachine;
   index: number;
@@ -27,6 +27,8 @@ export interface Part {
 
 /** All that one new shard gets. */
 export interface ShardData {
+  /** The data has every write that was acknowledged by this time. */
+  readonly timeMs: number;
   /** It has the settings and the spaces. */
   readonly first: Part;
   readonly readChunk: (chunk: Chunk) => Promise<Buffer>;
@@ -89,12 +91,7 @@ export class StateUpload {
   readonly #member: MemberClient;
   readonly #cluster: NewCluster;
   readonly #digest = createHash('sha256');
-  /** The member decodes one of them while the other is filled. */
-  #buffers = [Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX), Buffer.allocUnsafeSlow(RESTORE_STATE_BYTES_MAX)] as const;
-  #filled = 0;
-  #sending = Promise.resolve();
-  #crc32 = 0;
-  #offset = 0;
+  readonly #sender = new ByteSender(RESTORE_STATE_BYTES_MAX, (...request) => this.#send(...request));
   #dataBytes = 0;
   #index: number | null = null;
   /** Members of release 0.2.0 only accept base64. Null until the member was asked. */
@@ -109,41 +106,14 @@ export class StateUpload {
   add(part: Part): Promise<void> {
     this.#dataBytes += dataBytesOf(part);
     this.#index ??= part.index;
-    return this.#addChunks(keyspaceChunks(part.state.frozenKeys(), true, part.slots));
+    return this.#sender.add(keyspaceChunks(part.state.frozenKeys(), true, part.slots));
   }
 
-  async finish(): Promise<void> {
-    await this.#flush();
-    await this.#sending;
-    const sum = this.#acceptsBytes === true ? { crc32: this.#crc32 } : { sha256: this.#digest.digest('hex') };
-    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, ...sum });
-  }
-
-  async #addChunks(chunks: Iterable<Buffer>): Promise<void> {
-    for (const chunk of chunks) {
-      for (let at = 0; at < chunk.length;) {
-        const copied = chunk.copy(this.#buffers[0], this.#filled, at);
-        at += copied;
-        this.#filled += copied;
-        if (this.#filled === RESTORE_STATE_BYTES_MAX) await this.#flush();
-      }
-    }
-  }
-
-  async #flush(): Promise<void> {
-    const [full, other] = this.#buffers;
-    const bytes = full.subarray(0, this.#filled);
-    this.#acceptsBytes ??= await this.#askForBytes();
-    if (!this.#acceptsBytes) this.#digest.update(bytes);
-    else if (bytes.length > 0) this.#crc32 = crc32(bytes, this.#crc32);
-    await this.#sending;
-    const { promise: written, resolve } = whenWritten();
-    this.#sending = this.#send(bytes, this.#offset, resolve).finally(resolve);
-    // The next call of `flush` or `finish` reports a failure.
-    this.#sending.catch(() => undefined);
-    [this.#buffers, this.#filled, this.#offset] = [[other, full], 0, this.#offset + bytes.length];
-    // Encoding blocks the event loop, so the bytes must be on their way first.
-    await written;
+  /** @param replayed see `Relay.checksum` */
+  async finish(replayed?: number): Promise<void> {
+    await this.#sender.flush();
+    const sum = this.#acceptsBytes === true ? { crc32: this.#sender.crc32 } : { sha256: this.#digest.digest('hex') };
+    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, ...sum, replayed });
   }
 
   async #askForBytes(): Promise<boolean> {
@@ -161,16 +131,12 @@ export class StateUpload {
 
   async #send(bytes: Buffer, offset: number, onWritten: () => void): Promise<void> {
     const request = { memberId: this.#cluster.memberId, dataBytes: this.#dataBytes };
-    if (this.#acceptsBytes === true) return this.#member.restoreState({ ...request, offset }, bytes, onWritten);
+    this.#acceptsBytes ??= await this.#askForBytes();
+    if (this.#acceptsBytes) return this.#member.restoreState({ ...request, offset }, bytes, onWritten);
+    this.#digest.update(bytes);
     for (let at = 0; at < bytes.length; at += RESTORE_DATA_BYTES) {
       const text = bytes.toString('base64', at, at + RESTORE_DATA_BYTES);
       await this.#member.post(ADMIN_PATHS.restoreData, { ...request, offset: offset + at, bytes: text });
     }
   }
-}
-
-function whenWritten(): { readonly promise: Promise<void>; readonly resolve: () => void } {
-  let resolve = (): void => undefined;
-  const promise = new Promise<void>((settle) => (resolve = settle));
-  return { promise, resolve };
 }

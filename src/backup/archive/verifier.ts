@@ -71,13 +71,14 @@ export class Verifier {
 
   /** For shard 0, of the whole cluster. */
   get recoverable(): Recoverable | undefined {
-    const { timelines } = this.#parts.archive;
+    const { timelines, holds } = this.#parts.archive;
     const periods = this.ledger.isLeading ? this.audit.periods : timelines.flatMap(periodsOf);
     // The time between a kept backup and the window is no gap.
-    const keptMs = new Set(timelines.flatMap(({ backups }) => backups.filter(isKept).map(({ timeMs }) => timeMs)));
+    const kept = timelines.flatMap(({ backups }) => backups.filter(isKept));
+    const keptThroughMs = new Map(kept.map((backup) => [backup.timeMs, holds.endMsOf(backup) ?? backup.timeMs]));
     const [first, ...later] = periods
       .toSorted((left, right) => left.fromMs - right.fromMs)
-      .filter(({ fromMs, toMs }, at) => fromMs < toMs || !keptMs.has(fromMs) || at === periods.length - 1);
+      .filter(({ fromMs, toMs }, at) => toMs > (keptThroughMs.get(fromMs) ?? -Infinity) || at === periods.length - 1);
     if (!this.#verified || !first) return undefined;
     const gaps: { from: string; to: string }[] = [];
     let endMs = first.toMs;

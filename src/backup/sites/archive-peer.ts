@@ -4,7 +4,7 @@ import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Archive, ArchivedEntry, LockedBackup } from '../archive/archive.ts';
 import { Replay } from '../archive/replay.ts';
-import { chooseBackup } from '../archive/restore.ts';
+import { chooseBackup } from '../archive/choose-backup.ts';
 import { endsWithGap, folderOf, runsOf } from '../archive/timeline.ts';
 import type { Manifest } from '../archive/timeline.ts';
 import { LogBuffer } from './log-buffer.ts';

@@ -4,14 +4,15 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
 import type { Archive } from '../../backup/archive/archive.ts';
-import { restoreWhole } from '../../backup/archive/cluster-restore.ts';
-import type { WholeState } from '../../backup/archive/cluster-restore.ts';
+import { restore } from '../../backup/archive/restore.ts';
+import type { WholeState } from '../../backup/archive/restore.ts';
 import { Cuts, historiesOf } from '../../backup/archive/cut.ts';
 import { covers } from '../../backup/archive/periods.ts';
 import type { Period } from '../../backup/archive/periods.ts';
 import { SHARDS_MAX } from '../../api/constants.ts';
 import { claimsInText } from '../../api/shards.ts';
 import { UsageError } from '../../system/command.ts';
+import { foldersOf } from '../../backup/archive/shard-archives.ts';
 import { isKept, periodsOf, timeText } from '../../backup/archive/timeline.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
@@ -90,15 +91,19 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
         );
       const notes = [
         ...backup.requests.map(({ name }) => name),
-        ...(isKept(backup) ? ['(kept)'] : []),
-        ...(whole === null || covers(whole, timeMs) ? [] : [covers(cuts.periods, timeMs) ? '(lacks objects)' : '(lacks shards)']),
+        ...(archive.keeps(backup) ? ['(kept)'] : []),
+        ...(whole === null || covers(whole, timeMs) || archive.holds.has(backup)
+          ? []
+          : [covers(cuts.periods, timeMs) ? '(lacks objects)' : '(lacks shards)']),
       ];
       return [`  Backup ${backup.id}`, timeText(timeMs), `${keys} keys${isPartial ? ' in shard 0' : ''}`, ...notes].join('  ');
     }),
   ]);
   if (whole === null) return lines;
   const listed = summaries.flatMap(({ histories }) => histories.at(-1)?.directory?.shards ?? []);
-  const numbers = [...new Set([...summaries.map(({ number }) => number), ...listed])].sort((left, right) => left - right);
+  const numbers = [...new Set([...foldersOf(summaries).map(({ shard }) => shard), ...listed])].sort(
+    (left, right) => left - right,
+  );
   const shards = numbers.map((number) => {
     const periods = historiesOf(summaries, number).flatMap((history) => history.periods);
     return `  Shard ${number}: ${periods.map(({ fromMs, toMs }) => `${timeText(fromMs)} to ${timeText(toMs)}`).join(', ') || 'missing'}`;
@@ -142,7 +147,7 @@ function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): 
     .addOption(WITHOUT_OBJECTS)
     .action(async (location, options) => {
       const out = outputFile(options.out);
-      const replay = await restoreWhole(await openArchive(location, options, context), { ...options, timeMs: options.time });
+      const replay = await restore(await openArchive(location, options, context), { ...options, timeMs: options.time });
       if (!options.withoutObjects) requireNoObjects(replay.state);
       await writeFile(`${out}.part`, savedSnapshot(replay), { mode: 0o600, flush: true });
       await rename(`${out}.part`, out);

@@ -48,8 +48,7 @@ export async function reconcileBackups(
   const source = cluster.ok ? archived(cluster.value) : cluster;
   if (backups.length > 0) await updateBackups(world, source, backups, signal);
   const obstacle = source.ok ? null : { message: source.reason, isExpected: cluster.ok && cluster.value.spec.hibernate };
-  const scheduled = { obstacle, hasShards: cluster.ok && hasShards(cluster.value) };
-  for (const schedule of schedules) await updateSchedule(world, schedule, backups, scheduled, signal);
+  for (const schedule of schedules) await updateSchedule(world, schedule, backups, { obstacle }, signal);
   if (source.ok && backups.some((backup) => isUnfinished(backup) || awaitsRetention(backup)))
     return { requeueAfterMs: BUSY_REQUEUE_MS };
   return { requeueAfterMs: isSettled && schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };

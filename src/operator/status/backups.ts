@@ -11,7 +11,7 @@ import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
-const KEEP_NEEDS = 'spec.keep needs a cluster with one shard, and version 0.3.0 or newer.';
+const KEEP_NEEDS = 'spec.keep needs version 0.3.0 or newer, and with several shards 0.4.0 or newer.';
 const CONDITION_TYPES = ['Ready', 'Reconciling', 'Stalled'] as const;
 
 export function isUnfinished({ status }: Backup): boolean {
@@ -82,13 +82,12 @@ export interface SchedulePlan {
 export interface ScheduledCluster {
   /** Why it cannot be backed up now. */
   readonly obstacle: { readonly isExpected: boolean; readonly message: string } | null;
-  readonly hasShards: boolean;
 }
 
 export function planSchedule(
   schedule: ScheduledBackup,
   own: readonly Backup[],
-  { obstacle, hasShards }: ScheduledCluster,
+  { obstacle }: ScheduledCluster,
   nowMs: number,
 ): SchedulePlan {
   const { spec, status: before = {} } = schedule;
@@ -123,7 +122,6 @@ export function planSchedule(
     ...healthOf(
       schedule,
       backups.findLast((backup) => !isUnfinished(backup)),
-      hasShards,
     ),
   );
   const isDue = dueMs <= nowMs && !backups.some(isUnfinished);
@@ -138,15 +136,8 @@ export function planSchedule(
 function healthOf(
   { metadata, spec }: ScheduledBackup,
   last: Backup | undefined,
-  hasShards: boolean,
 ): readonly [type: ConditionType, reason: string, message: string] {
   if (last?.status?.phase === 'Failed') return ['Stalled', 'BackupFailed', `Backup ${last.metadata.name} failed.`];
-  if (spec.keep === true && hasShards)
-    return [
-      'Stalled',
-      'CannotKeep',
-      `${KEEP_NEEDS} ${spec.cluster} has several shards, so its backups expire like any other; export them instead.`,
-    ];
   if (spec.keep === true && last?.spec.keep === true && last.status?.kept === undefined)
     return ['Stalled', 'CannotKeep', `Backup ${last.metadata.name} is not kept. ${KEEP_NEEDS}`];
   return ['Ready', 'Scheduled', `${metadata.name} creates Backups of ${spec.cluster}.`];

@@ -56,6 +56,14 @@ export class Spaces {
     return copy;
   }
 
+  /** Adds the tables of a space that has no rows here, in constant time for each. */
+  copyFrom(other: Spaces, space: SpaceName): void {
+    for (const [name, table] of other.#tablesOf(space)) {
+      this.#tablesOf(space).set(name, table.cloneFor(this));
+      this.bytes += table.tree.bytes;
+    }
+  }
+
   #tablesOf(space: SpaceName): Map<string, SpaceTable> {
     const tables = this.#tables.get(space) ?? new Map<string, SpaceTable>();
     this.#tables.set(space, tables);

@@ -6,7 +6,7 @@ import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { Archive } from '../../../src/backup/archive/archive.ts';
 import { Archiver, FAILING_AFTER_MS } from '../../../src/backup/archive/archiver.ts';
 import { restore } from '../../../src/backup/archive/restore.ts';
-import type { RestoreTarget } from '../../../src/backup/archive/restore.ts';
+import type { RestoreTarget } from '../../../src/backup/archive/choose-backup.ts';
 import type { ObjectStore } from '../../../src/backup/archive/store.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
@@ -209,8 +209,7 @@ test('an empty member accepts complete data once, with any protocol and without 
   );
   await set(source, 'b');
   await archiver.round();
-  const replay = await restored(source);
-  expect(replay.state.waitingMembers.size).toBe(0);
+  expect((await restored(source)).state.waitingMembers.size).toBe(0);
   for (const protocol of PROTOCOL_NAMES) {
     const cluster = await LocalCluster.prepare({ program, members: 2, protocol });
     clusters.push(cluster);
@@ -223,8 +222,10 @@ test('an empty member accepts complete data once, with any protocol and without 
     });
     const incomplete = await cluster.admin(first, ADMIN_PATHS.restore, { ...(await target()), index: 1, sha256: '' });
     expect(incomplete).toMatchObject({ status: 409, body: { code: 'not-restorable' } });
-    await seedMember(replay, first, await target());
-    await expect(seedMember(replay, first, await target())).rejects.toThrow('only an empty member');
+    await seedMember(new Archive(storeOf(source)), { clusterId: 'local-test' }, first, await target());
+    await expect(seedMember(new Archive(storeOf(source)), { clusterId: 'local-test' }, first, await target())).rejects.toThrow(
+      'only an empty member',
+    );
     await call(cluster, 'RPUSH', 'jobs', 'one');
     await cluster.kill(first);
     await cluster.start(first);

@@ -55,7 +55,9 @@ test('a kept backup outlasts the window with exactly its chunks, until it is rel
   expect(await prune()).toEqual([['empty', 'yearly', 'newest'], 1]);
   expect(verifier.recoverable).toMatchObject({ gaps: [], earliestRecoverableTime: verifier.recoverable?.lastBackupTime });
   const later = new Archive(storeOf(cluster));
-  const [chunk] = [...blobPages((await restore(later, { backup: 'yearly' })).objects)].flat().flatMap(chunksOf);
+  const [chunk] = [...blobPages((await restore(later, { backup: 'yearly' })).state.spaces.view('objects'))]
+    .flat()
+    .flatMap(chunksOf);
   await expect(later.chunks.read(timeline().folder, chunk!)).resolves.toBeInstanceOf(Buffer);
 
   expect((await runQuorate(['archive', 'list', archive.location])).out).toContain('yearly  (kept)');

@@ -7,7 +7,7 @@ import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { Archive } from '../../../src/backup/archive/archive.ts';
 import { ChunkScrubber, SCRUB_PERIOD_MS } from '../../../src/backup/archive/chunk-scrubber.ts';
 import { restore } from '../../../src/backup/archive/restore.ts';
-import type { RestoreTarget } from '../../../src/backup/archive/restore.ts';
+import type { RestoreTarget } from '../../../src/backup/archive/choose-backup.ts';
 import { Restorer } from '../../../src/backup/archive/restorer.ts';
 import { sealedStore } from '../../../src/backup/archive/sealed-store.ts';
 import { folderStore } from '../../../src/backup/archive/store.ts';
@@ -18,7 +18,9 @@ import * as api from '../../../src/etcd/messages/messages.ts';
 import { blobPages } from '../../../src/s3/objects/contents.ts';
 import { objectOf, rowsOf } from '../../../src/s3/objects/records.ts';
 import type { Blob } from '../../../src/s3/objects/records.ts';
+import { StateUpload } from '../../../src/backup/archive/transfer.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
+import { ALL_SLOTS } from '../../../src/base/slots.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { archiverOf, clientOf, seedMember } from '../../support/local-archiver.ts';
@@ -60,14 +62,14 @@ const archivedChunks = async () => (await raw.list()).filter((name) => name.incl
 /** The keys of the objects, after every chunk of that point was read from the archive. */
 async function objectsAt(target: RestoreTarget = {}): Promise<readonly string[]> {
   const archive = new Archive(store);
-  const { objects } = await restore(archive, target);
+  const objects = (await restore(archive, target)).state.spaces.view('objects');
   for (const chunk of [...blobPages(objects)].flat().flatMap(chunksOf))
     await archive.chunks.read(archiver.timeline().folder, chunk);
   return [...objects.table('objects').range(null, null)].map(({ key }) => key.toString().slice('files\0'.length));
 }
 
 async function fileInArchive(key: string): Promise<string> {
-  const [blob] = objectOf((await restored()).objects, { bucket: 'files', key })!.content as Blob[];
+  const [blob] = objectOf((await restored()).state.spaces.view('objects'), { bucket: 'files', key })!.content as Blob[];
   const name = (await archivedChunks()).find((each) => each.endsWith(nameOf(chunksOf(blob!)[0]!)));
   return join(raw.location, name!);
 }
@@ -79,9 +81,7 @@ async function emptyCluster(options: Partial<LocalClusterOptions> = {}) {
   await cluster.start(first);
   const ids = { memberId: (await cluster.status(first))!.memberId, clusterId: parseClusterId('copy')! };
   const seed = async (target: RestoreTarget, skipsDamaged = false) => {
-    const archive = new Archive(store);
-    const replay = await restore(archive, target);
-    const skipped = await seedMember(replay, first, ids, archive, skipsDamaged);
+    const skipped = await seedMember(new Archive(store), target, first, ids, skipsDamaged);
     await cluster.leader();
     return skipped;
   };
@@ -225,9 +225,11 @@ test('a restore fails on a damaged chunk and names its object, unless it is told
   const file = await fileInArchive('waiting');
   writeFileSync(file, readFileSync(file).fill(0, 100, 110));
   const { first, ids, seed } = await emptyCluster();
-  await expect(seedMember(await restored(), first, ids)).rejects.toThrow('has not received');
+  const withoutChunks = new StateUpload(clientOf(first), ids);
+  await withoutChunks.add({ ...(await restored()), slots: [ALL_SLOTS] });
+  await expect(withoutChunks.finish()).rejects.toThrow('has not received');
   await expect(seed({})).rejects.toThrow('cannot restore "s3://files/waiting"');
-  expect(await seed({}, true)).toEqual([{ bucket: 'files', key: 'waiting' }]);
+  expect(await seed({}, true)).toEqual(['"s3://files/waiting"']);
   expect((await new S3Client(first).ask('GET /files')).all('Key')).toEqual(['inline', 'large', 'replaced']);
 });
 

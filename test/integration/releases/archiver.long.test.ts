@@ -1,6 +1,5 @@
 /** The archiver of this build, with the real members of the releases. */
 import { afterAll, expect, test } from '@jest/globals';
-import { restore } from '../../../src/backup/archive/restore.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { connectTo, textOf } from '../../releases/contents.ts';
 import { buildRelease } from '../../releases/releases.ts';
@@ -28,6 +27,6 @@ test.each(['0.2.0', '0.3.0'] as const)('a member of %s is archived, and another 
   const member = target.members[0]!;
   await target.start(member);
   const { memberId } = (await target.status(member))!;
-  await seedMember(await restore(archive, {}), member, { memberId, clusterId: parseClusterId('copy')! });
+  await seedMember(archive, {}, member, { memberId, clusterId: parseClusterId('copy')! });
   expect(await call(target, 'GETRANGE', 'long', '-17', '-1')).toBe('xafter the backup');
 });

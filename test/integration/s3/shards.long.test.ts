@@ -201,7 +201,7 @@ test('the content that has moved to shard 0 is deleted with its objects, and arc
   const archiver = archiverOf(cluster, store);
   await archiver.round();
   const archive = new Archive(store);
-  const { objects } = await restore(archive, {});
+  const objects = (await restore(archive, {})).state.spaces.view('objects');
   const blobs = [...blobPages(objects)].flat();
   for (const chunk of blobs.flatMap(chunksOf)) await archive.chunks.read(archiver.timeline().folder, chunk);
   expect(ownersOf(objects, (id) => blobs.some((blob) => blob.id === id))).toHaveLength(1);

@@ -2,7 +2,6 @@
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { restore } from '../../../src/backup/archive/restore.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { passwordHash } from '../../../src/users/users-file.ts';
 import { archiverOf, seedMember } from '../../support/local-archiver.ts';
@@ -180,8 +179,7 @@ test('an old version keeps its content through garbage collection, an archive an
   await round();
   const { cluster, member, memberId } = await emptyMember();
   const [archive, ids] = [parts.archive, { memberId, clusterId: parseClusterId('copy')! }];
-  const replay = await restore(archive, {});
-  await seedMember(replay, member, ids, archive);
+  await seedMember(archive, {}, member, ids);
   await cluster.leader();
   for (const client of [s3, new S3Client(member)])
     expect((await client.ask(`GET /kept/a?versionId=${id}`)).bytes).toEqual(content);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
+import { REPLAY_DAMAGED, REPLAY_TOO_LARGE } from '../../../src/api/replay-calls.ts';
 import { HALT_REASONS } from '../../../src/api/node-status.ts';
 import { CONDITION_REASONS, CONDITION_TYPES, EVENT_REASONS, PHASES } from '../../../src/api/storage-cluster.ts';
 import {
@@ -156,6 +157,8 @@ describe('docs/reference/errors.md', () => {
     const text = (path: string): string => filesUnder('src', ['.ts']).find((file) => file.path === path)?.text ?? '';
     const said = [
       ...Object.keys(REFUSAL_EXPLANATIONS),
+      REPLAY_DAMAGED,
+      REPLAY_TOO_LARGE,
       ...[...text('src/server/http-server.ts').matchAll(/refuseCall\(\s*response,\s*[\w.]+,\s*'([a-z-]+)'/g)].map(
         ([, code = '']) => code,
       ),
@@ -224,6 +227,7 @@ describe('docs/reference/configuration.md, admin calls', () => {
       freeze: took,
       restoreChunk: took,
       restoreState: took,
+      restoreReplay: took,
       emptyShard: took,
       restore: took,
       folder: took,

@@ -44,7 +44,7 @@ async function listen(requestMs?: number): Promise<void> {
       site: took,
     },
     ...{ chunk: took, keepGarbage: took, freeze: took, restoreChunk: took },
-    ...{ recover: took, log: took, restoreState: took, emptyShard: took, restore: took, folder: took },
+    ...{ recover: took, log: took, restoreState: took, restoreReplay: took, emptyShard: took, restore: took, folder: took },
     status: () => Promise.reject(new Error('nobody asks for it')),
     readiness: () => ({ ready: true, reason: 'leads' }),
     metrics: () => {

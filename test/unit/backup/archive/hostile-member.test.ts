@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { Archive } from '../../../../src/backup/archive/archive.ts';
-import { chooseBackup } from '../../../../src/backup/archive/restore.ts';
+import { chooseBackup } from '../../../../src/backup/archive/choose-backup.ts';
 import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import type { Manifest } from '../../../../src/backup/archive/timeline.ts';
 import { sealBlocks } from '../../../../src/s3/chunks/blocks.ts';

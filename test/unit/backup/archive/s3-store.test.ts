@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { ReadAhead } from '../../../../src/backup/archive/replay.ts';
+import { ReadAhead } from '../../../../src/backup/archive/read-ahead.ts';
 import { awsEndpoint, S3Store } from '../../../../src/backup/archive/s3-store.ts';
 import type { S3Options } from '../../../../src/backup/archive/s3-store.ts';
 import { systemClock } from '../../../../src/system/clock.ts';

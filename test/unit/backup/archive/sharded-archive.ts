@@ -1,7 +1,6 @@
 /** Shards as bare state machines, each with its own clock and a real archiver. A test moves their slots step by step. */
 import { Readable } from 'node:stream';
 import { pino } from 'pino';
-import { ADMIN_PATHS } from '../../../../src/api/admin-calls.ts';
 import type { LogPage } from '../../../../src/api/admin-calls.ts';
 import { Archive } from '../../../../src/backup/archive/archive.ts';
 import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
@@ -20,10 +19,9 @@ import { CATALOG } from '../../../../src/catalog.ts';
 import { encodeOrigin } from '../../../../src/disk/saved-snapshot.ts';
 import { encodeSnapshot } from '../../../../src/disk/snapshot-codec.ts';
 import { sealBlocks } from '../../../../src/s3/chunks/blocks.ts';
-import type { Chunk } from '../../../../src/s3/chunks/blocks.ts';
 import { joinBlocks } from '../../../../src/s3/chunks/whole-chunk.ts';
+import { ownersOf, removalOf } from '../../../../src/s3/objects/contents.ts';
 import type { ObjectOperation } from '../../../../src/s3/objects/operations.ts';
-import { RestoreUpload } from '../../../../src/server/restore-upload.ts';
 import { slotOf } from '../../../../src/store/key.ts';
 import { Keyspace } from '../../../../src/store/keyspace.ts';
 import type { Operation } from '../../../../src/store/operation.ts';
@@ -34,6 +32,7 @@ import { ByteSource } from '../../../../src/system/byte-source.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { Driver, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
+import { EmptyMember } from './empty-member.ts';
 
 export const CLUSTER_ID = 'orders';
 export const KEYS = Array.from({ length: 24 }, (_, number) => `key-${number}`);
@@ -245,6 +244,12 @@ export class ShardedArchive {
     this.#uploads.push({ key: id, timeMs: first.state.timeMs });
   }
 
+  /** Deletes all objects and their content. `objectsAt` doesn't show that. */
+  deleteObjects(): void {
+    for (const owner of ownersOf(this.shard(0).state.spaces.view('objects'), () => true)) this.shard(0).object(removalOf(owner));
+    for (const shard of this.shards.slice(1)) shard.object({ type: 'drop', blobs: this.#uploads.map(({ key }) => key) });
+  }
+
   keysAt(timeMs: number): Record<string, string> {
     const values: Record<string, string> = {};
     for (const { key, value } of this.#writes.filter((write) => write.timeMs <= timeMs))
@@ -284,19 +289,9 @@ export class ShardedArchive {
   }
 
   /** Runs one attempt of a real restorer against the receiving side of a member. @throws its problem */
-  async restore(parts: Partial<RestorerParts>): Promise<Restored> {
-    const [upload, blobs, states] = [new RestoreUpload(), [] as string[], [] as StateMachine[]];
-    const member: Pick<MemberClient, 'post' | 'restoreChunk' | 'restoreState'> = {
-      restoreChunk: async ({ blob }: Chunk) => void blobs.push(blob),
-      restoreState: async ({ offset }, bytes) => void upload.add(offset, bytes),
-      async post(path, body) {
-        const state = path === ADMIN_PATHS.restore ? upload.finish(body) : null;
-        if (state?.ok === false) throw new Error(state.reason);
-        if (state) states.push(state.value);
-      },
-    };
+  async restore(parts: Partial<RestorerParts>, member = new EmptyMember()): Promise<Restored> {
     const cluster = { memberId: '0'.repeat(16) as MemberId, clusterId: parseClusterId('copy')! };
-    const fixed = { archive: this.open(), member: member as MemberClient, cluster, clock: this.clock, log };
+    const fixed = { archive: this.open(), member: member.client, cluster, clock: this.clock, log };
     const reasons: string[] = [];
     const error = (fields: Record<string, unknown>): void => void reasons.push(String(fields['reason']));
     const restorer = new Restorer({
@@ -307,8 +302,8 @@ export class ShardedArchive {
       ...parts,
     });
     await restorer.run(AbortSignal.abort());
-    if (!states[0]) throw new Error(reasons.join());
-    return { state: states[0], blobs };
+    if (!member.state) throw new Error(reasons.join());
+    return { state: member.state, blobs: member.blobs };
   }
 }
 

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { restorePointIn } from '../../../../src/api/shards.ts';
 import { Archiver } from '../../../../src/backup/archive/archiver.ts';
-import { restoreWhole } from '../../../../src/backup/archive/cluster-restore.ts';
+import { restore } from '../../../../src/backup/archive/restore.ts';
 import { CONTENT_MARGIN_MS } from '../../../../src/backup/archive/cut.ts';
-import type { RestoreTarget } from '../../../../src/backup/archive/restore.ts';
+import type { RestoreTarget } from '../../../../src/backup/archive/choose-backup.ts';
 import { countSlots, joinRanges, SLOTS, slotsWithout } from '../../../../src/base/slots.ts';
 import { locatedBlobs } from '../../../../src/s3/objects/relocation.ts';
 import { rowsOf } from '../../../../src/s3/objects/records.ts';
@@ -16,7 +16,7 @@ const HIGH = [{ first: 9000, last: 16_383 }];
 const PART_OF_BOTH = [{ first: 12_000, last: 14_000 }];
 
 const wholeKeys = async (cluster: ShardedArchive, target: RestoreTarget) =>
-  keysIn([(await restoreWhole(cluster.open(), target)).state]);
+  keysIn([(await restore(cluster.open(), target)).state]);
 
 function windowOf(cluster: ShardedArchive) {
   const {

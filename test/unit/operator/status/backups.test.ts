@@ -166,15 +166,15 @@ describe('a ScheduledBackup', () => {
       metadata: metadataOf('s'),
       spec: scheduledBackupSpecSchema.parse({ cluster: 'orders', schedule: '@hourly', ...changes }),
     };
-    return planSchedule(schedule, backups, { obstacle: null, hasShards: 'hasShards' in changes }, NOW_MS + laterMs);
+    return planSchedule(schedule, backups, { obstacle: null }, NOW_MS + laterMs);
   }
 
   test.each([
-    [{ keep: true, hasShards: true }, [], 'CannotKeep'],
+    [{ keep: true }, [], 'Scheduled'],
     [{ keep: true }, [undefined], 'CannotKeep'],
     [{ keep: true }, [undefined, true], 'Scheduled'],
     [{ keep: true }, [false], 'Scheduled'],
-    [{ hasShards: true }, [undefined], 'Scheduled'],
+    [{}, [undefined], 'Scheduled'],
   ])('with %j and Backups that are kept: %j has the reason %s, and still takes backups', (changes, kept, reason) => {
     const backups = kept.map((each, at): Backup => {
       const { metadata, spec, status } = backupOf(String(at), 'Completed', at);

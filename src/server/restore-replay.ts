@@ -1,0 +1,215 @@
+/** Replays backups and their logs in an empty member (api/replay-calls.ts). It never holds more data than the member may (rule S17). */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
+import { REPLAY_BYTES_MAX, REPLAY_DAMAGED, REPLAY_TOO_LARGE } from '../api/replay-calls.ts';
+import type { ReplayBytesRequest, ReplayRequest } from '../api/replay-calls.ts';
+import { checkState, FeatureLevelError } from '../backup/archive/state-checks.ts';
+import { assertNever } from '../base/assert.ts';
+import { ByteReader, MalformedBytesError } from '../base/bytes.ts';
+import { refuse, succeed } from '../base/result.ts';
+import type { Result } from '../base/result.ts';
+import type { SlotRange } from '../base/slots.ts';
+import { CATALOG } from '../catalog.ts';
+import { Keyspace } from '../store/keyspace.ts';
+import { keyspaceChunks, KeyspaceReader } from '../store/snapshot.ts';
+import { Spaces } from '../store/spaces/spaces.ts';
+import { StateMachine } from '../store/state-machine.ts';
+
+const LENGTH_BYTES = 4;
+
+export interface ReplayRefusal {
+  readonly code: 'not-restorable' | typeof REPLAY_DAMAGED | typeof REPLAY_TOO_LARGE;
+  readonly message: string;
+}
+
+type Answer = Result<object, ReplayRefusal>;
+type Request<Type> = Extract<ReplayRequest, { readonly type: Type }>;
+
+const outOfOrder = (expected: string): Answer =>
+  refuse({ code: 'not-restorable', message: `expected ${expected}; the member has restarted, or another restore is running` });
+
+export class RestoreReplay {
+  /** The keys and the etcd tables of the replays that have ended. */
+  #kept: { readonly keyspace: Keyspace; readonly crc32: number } | null = null;
+  #open: OpenReplay | null = null;
+  #head: Iterator<Buffer, void> | null = null;
+
+  async answer(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer, dataBytesMax: number): Promise<Answer> {
+    try {
+      switch (request.type) {
+        case 'begin':
+          return this.#begin(request, dataBytesMax);
+        case 'backup':
+        case 'log':
+          return this.#add(request, bytes, dataBytesMax);
+        case 'end':
+          return await this.#end(request);
+        case 'head':
+          return this.#nextOfHead();
+        default:
+          return assertNever(request);
+      }
+    } catch (error) {
+      this.#open = null;
+      if (error instanceof MalformedBytesError) return refuse({ code: REPLAY_DAMAGED, message: error.message });
+      if (error instanceof FeatureLevelError) return refuse({ code: 'not-restorable', message: error.message });
+      throw error;
+    }
+  }
+
+  /** Forgets everything. Returns what was kept, if the last replay had this checksum. */
+  take(checksum?: number): Keyspace | null {
+    const kept = this.#kept;
+    this.#kept = this.#open = this.#head = null;
+    return kept !== null && kept.crc32 === checksum ? kept.keyspace : null;
+  }
+
+  #begin(request: Request<'begin'>, dataBytesMax: number): Answer {
+    if (request.after === null) this.take();
+    if (request.after !== (this.#kept?.crc32 ?? null)) return outOfOrder('the first backup');
+    this.#open = new OpenReplay(request);
+    return this.#refusalOf(request.bytes, dataBytesMax) ?? succeed({ isReplaying: true });
+  }
+
+  #add({ type, offset }: ReplayBytesRequest, bytes: Buffer, dataBytesMax: number): Answer {
+    const open = this.#open;
+    if (!open || offset !== open.offset || (type === 'backup' && open.hasLog))
+      return outOfOrder(open ? `the data at offset ${open.offset} (got ${offset})` : 'a new backup');
+    open.add(type, bytes);
+    return this.#refusalOf(open.dataBytes, dataBytesMax) ?? succeed({});
+  }
+
+  #refusalOf(openBytes: number, dataBytesMax: number): Answer | null {
+    const bytes = openBytes + (this.#kept?.keyspace.dataBytes ?? 0);
+    if (bytes <= dataBytesMax) return null;
+    this.take();
+    return refuse({
+      code: REPLAY_TOO_LARGE,
+      message: `the replay needs ${bytes} bytes, but limits.dataBytesMax is ${dataBytesMax}`,
+    });
+  }
+
+  async #end({ crc32: checksum, slots, keepsEtcd }: Request<'end'>): Promise<Answer> {
+    const open = this.#open;
+    if (open?.crc32 !== checksum) return outOfOrder('another checksum');
+    const keyspace = open.finish();
+    const kept = this.#kept?.keyspace ?? new Keyspace(CATALOG);
+    this.#kept = null;
+    const { spaces } = keyspace;
+    if (keepsEtcd) kept.spaces.copyFrom(spaces, 'etcd');
+    keyspace.spaces = new Spaces();
+    const keys = new Keyspace(CATALOG);
+    keys.takeKeysOf(keyspace);
+    keyspace.spaces.copyFrom(spaces, 'objects');
+    await addKeys(kept, keys, slots);
+    if (this.#open !== open) return outOfOrder('a new backup');
+    this.#open = null;
+    this.#kept = { keyspace: kept, crc32: checksum };
+    this.#head = keyspaceChunks(keyspace, false);
+    return succeed({});
+  }
+
+  #nextOfHead(): Answer {
+    const head = this.#head;
+    if (!head) return outOfOrder('a new backup');
+    const chunks: Buffer[] = [];
+    for (let bytes = 0; bytes < REPLAY_BYTES_MAX;) {
+      const next = head.next();
+      if (next.done) break;
+      chunks.push(next.value);
+      bytes += next.value.length;
+    }
+    if (chunks.length === 0) this.#head = null;
+    return succeed(Buffer.concat(chunks));
+  }
+}
+
+/** Empties `keys`. Unless they can be taken as they are, each page is freed once it is copied. */
+async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange[]): Promise<void> {
+  const wanted = keys.databases.reduce((sum, database) => sum + database.keysIn(slots), 0);
+  if (kept.size === 0 && wanted === keys.size) {
+    kept.takeKeysOf(keys);
+    return;
+  }
+  const reader = KeyspaceReader.addingTo(kept);
+  for (const chunk of keyspaceChunks(keys, true, slots)) {
+    reader.push(chunk);
+    await nextTurn();
+  }
+  reader.finish();
+}
+
+/** One backup and its log. */
+class OpenReplay {
+  offset = 0;
+  crc32: number;
+  readonly #backupHash: string;
+  #index: number;
+  #content: KeyspaceReader | StateMachine = new KeyspaceReader(CATALOG);
+  /** The start of an entry, and how many bytes it needs at least. */
+  #waiting: Buffer[] = [];
+  #waitingBytes = 0;
+  #neededBytes = LENGTH_BYTES;
+
+  constructor({ after, index, stateHash }: Request<'begin'>) {
+    this.crc32 = after ?? 0;
+    this.#index = index;
+    this.#backupHash = stateHash;
+  }
+
+  get hasLog(): boolean {
+    return this.#content instanceof StateMachine;
+  }
+
+  /** A collection only counts once it is complete, so the bytes of the backup are a lower bound. */
+  get dataBytes(): number {
+    const content = this.#content;
+    if (content instanceof KeyspaceReader) return Math.max(content.dataBytes, this.offset);
+    return content.dataBytes + content.partsBytes + this.#waitingBytes;
+  }
+
+  /** Any log, even an empty one, ends the backup. @throws MalformedBytesError, FeatureLevelError */
+  add(type: ReplayBytesRequest['type'], bytes: Buffer): void {
+    this.offset += bytes.length;
+    if (bytes.length > 0) this.crc32 = crc32(bytes, this.crc32);
+    if (type === 'backup' && this.#content instanceof KeyspaceReader) this.#content.push(bytes);
+    else this.#addLog(this.#state(), bytes);
+  }
+
+  /** Keeps no reference to the result. @throws MalformedBytesError */
+  finish(): Keyspace {
+    if (this.#waitingBytes > 0) throw new MalformedBytesError(`entry ${this.#index + 1} is incomplete`);
+    const keyspace = this.#state().frozenKeys();
+    this.#content = StateMachine.empty(CATALOG);
+    this.offset = NaN;
+    this.crc32 = NaN;
+    return keyspace;
+  }
+
+  #state(): StateMachine {
+    if (this.#content instanceof KeyspaceReader) {
+      this.#content = new StateMachine(this.#content.finish());
+      checkState(this.#content, this.#index, this.#backupHash);
+    }
+    return this.#content;
+  }
+
+  #addLog(state: StateMachine, bytes: Buffer): void {
+    this.#waiting.push(bytes);
+    this.#waitingBytes += bytes.length;
+    if (this.#waitingBytes < this.#neededBytes) return;
+    let unread = Buffer.concat(this.#waiting);
+    for (;;) {
+      this.#neededBytes = LENGTH_BYTES + (unread.length < LENGTH_BYTES ? 0 : unread.readUInt32LE(0));
+      if (unread.length < this.#neededBytes) break;
+      const entry = new ByteReader(unread.subarray(LENGTH_BYTES, this.#neededBytes));
+      const stateHash = entry.text();
+      this.#index += 1;
+      if (entry.remaining > 0) state.apply(this.#index, entry.raw(entry.remaining));
+      checkState(state, this.#index, stateHash);
+      unread = unread.subarray(this.#neededBytes);
+    }
+    this.#waiting = [unread];
+    this.#waitingBytes = unread.length;
+  }
+}
