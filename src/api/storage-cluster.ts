@@ -45,18 +45,6 @@ export interface StorageCluster {
   readonly metadata: ResourceMetadata;
   readonly spec: StorageClusterSpec;
   readonly status?: StorageClusterStatus | undefined;
-  /** Not part of the resource. Set if this value stands for a shard other than 0: then `status` is that of its StorageShard. */
-  readonly shard?: ShardReference | undefined;
-  /** Not part of the resource. Set while the members of all shards must reject writes (S29). */
-  readonly isFrozen?: true;
-}
-
-export interface ShardReference {
-  readonly number: number;
-  readonly clusterId: string;
-  /** Of the StorageShard. */
-  readonly uid: string;
-  readonly resourceVersion: string;
 }
 
 /**
@@ -132,7 +120,6 @@ export function parseStorageCluster(value: unknown): Result<StorageCluster, stri
 function duringRestore(cluster: StorageCluster): StorageCluster {
   const { metadata, spec, status } = cluster;
   const { state, point } = status?.restoreInPlace ?? {};
-  if (state === 'Frozen' || state === 'Deleting') return { ...cluster, isFrozen: true };
   if (state !== 'Restoring' || spec.backup === undefined) return cluster;
   const restoreFrom = { storage: spec.backup.storage, cluster: metadata.name, ...point };
   return { ...cluster, spec: { ...spec, adoptClusterId: undefined, restoreFrom } };

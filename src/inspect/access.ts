@@ -15,7 +15,7 @@ import type { CommandContext } from '../system/command.ts';
 import { ApiServer, isUnreachable } from './api-server.ts';
 import { PodProxy } from './pod-proxy.ts';
 import { namespaceOf, userKubeConfig } from './user-config.ts';
-import { byShard } from '../operator/shards/views.ts';
+import { byShard } from '../operator/observe/cluster-objects.ts';
 import { pathOf } from '../kubernetes/http-transport.ts';
 import { linesOf } from '../base/lines.ts';
 import { withPermission, permissionFor } from './rights.ts';

@@ -7,7 +7,7 @@ import type { ClusterView } from './view/cluster-view.ts';
 import { parseStorageCluster } from '../api/storage-cluster.ts';
 import { isOperatorRunning } from '../operator/observe/other-operator.ts';
 import { hasShards } from '../operator/render/shards.ts';
-import { observeCluster } from './look.ts';
+import { observeFirstShard } from './look.ts';
 import { permissionText, MissingPermissionError } from './rights.ts';
 import { plannedView } from './view/explain-text.ts';
 import { drillText, restoreInPlaceText } from './view/restore-text.ts';
@@ -50,7 +50,7 @@ async function explainPlan(
   if (hasShards(parsed.value))
     return recordedView(status, operatorRunning, [], ['the cluster has several shards; this is what the operator recorded']);
   try {
-    const { observation, missing } = await observeCluster(access, stored, parsed.value, signal);
+    const { observation, missing } = await observeFirstShard(access, parsed.value, signal);
     const named = {
       namespace: status.namespace,
       name: status.name,

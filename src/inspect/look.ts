@@ -16,7 +16,7 @@ import { ChildrenCache, observeChildren } from '../operator/observe/children.ts'
 import type { ObservedChildren } from '../operator/observe/children.ts';
 import { queryNodes } from '../operator/observe/nodes.ts';
 import type { NodeAnswers, StatusClient } from '../operator/observe/nodes.ts';
-import type { ClusterObjects } from '../operator/observe/objects.ts';
+import type { ShardObjects } from '../operator/observe/objects.ts';
 import type { Observation, UsersObservation } from '../operator/plan/observation.ts';
 import { selectorLabels, selectorText, secretName, statefulSetName, shardOfMember } from '../operator/render/names.ts';
 import { CONTAINER } from '../operator/render/pod-template.ts';
@@ -30,16 +30,17 @@ import type { Permission } from './rights.ts';
 import { adminToken } from '../operator/observe/admin-token.ts';
 import { observeUserSecrets } from '../operator/observe/users.ts';
 import { observeTls } from '../operator/observe/tls.ts';
-import { mapShards } from '../operator/shards/concurrently.ts';
-import { byShard } from '../operator/shards/views.ts';
+import { mapShards } from '../operator/concurrently.ts';
+import { byShard } from '../operator/observe/cluster-objects.ts';
 import type { MemberRow } from './view/members-table.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { clusterView } from './view/cluster-view.ts';
 import { memberRow } from './view/members-table.ts';
 import type { ShardsView } from './view/shards-table.ts';
 import { shardRow, shardsView } from './view/shards-table.ts';
+import { firstShard } from '../operator/shard.ts';
 
-export interface ObservedCluster {
+export interface ObservedShard {
   readonly observation: Observation;
   /** Missing rights that make the observation incomplete. */
   readonly missing: readonly Permission[];
@@ -80,41 +81,37 @@ function statusClientOf(proxy: PodProxy, pods: readonly Pod[]): StatusClient {
   };
 }
 
-/** @param cluster parsed from `stored`. @throws MissingPermissionError if a right is missing that every plan needs */
-export async function observeCluster(
-  access: Access,
-  stored: StoredStorageCluster,
-  cluster: StorageCluster,
-  signal: AbortSignal,
-): Promise<ObservedCluster> {
+/** @throws MissingPermissionError if a right is missing that every plan needs */
+export async function observeFirstShard(access: Access, cluster: StorageCluster, signal: AbortSignal): Promise<ObservedShard> {
   const { name, namespace } = cluster.metadata;
+  const shard = firstShard(cluster);
   // The API server may normalize what the operator applied. Only the operator can detect this, so assume that the objects are
   // unchanged.
   const memory = new ChildrenCache();
   const reads = new TolerantReads(access, (object) => memory.applied(object));
   const [statefulSet, pods, claims] = await Promise.all([
-    access.api.find(STATEFUL_SETS, { namespace, name: statefulSetName(cluster) }, { signal }),
-    access.all(PODS, namespace, selectorText(selectorLabels(cluster))),
+    access.api.find(STATEFUL_SETS, { namespace, name: statefulSetName(shard) }, { signal }),
+    access.all(PODS, namespace, selectorText(selectorLabels(shard))),
     reads.orElse(access.all(CLAIMS, namespace, `${LABELS.cluster}=${name}`), []),
   ]);
-  const objects: ClusterObjects = { cluster: stored, statefulSet, pods, claims };
+  const objects: ShardObjects = { statefulSet, pods, claims };
   if (statefulSet !== null) memory.applied(statefulSet);
-  const children = await observeChildren({ api: reads, clock: access.clock, memory }, cluster, signal);
-  const own = podsOf(objects, cluster);
+  const children = await observeChildren({ api: reads, clock: access.clock, memory }, shard, signal);
+  const own = podsOf(objects, shard);
   const isTokenMissing = children.secrets.some(({ purpose, state }) => purpose === 'admin' && state === 'missing');
   const isTokenKnown = !isTokenMissing || reads.isDenied(SECRETS, secretName(name, 'admin'));
   const answers = isTokenKnown
     ? await queryMembers(access.proxy, own, signal)
     : await queryNodes(statusClientOf(access.proxy, own), own, null, signal);
   const volumes = { api: reads.strict, clock: access.clock, volumes: new VolumesCache() };
-  const surroundings = await surroundingsOf(volumes, objects, cluster, answers, signal);
+  const surroundings = await surroundingsOf(volumes, objects, shard, answers, signal);
   const podCreationFailure = await missingPodsReason({ ...volumes, log: null }, objects, signal);
   const openshift = statefulSet?.metadata.annotations?.[OPENSHIFT_ANNOTATION] === 'true';
   const world = { settings: { imageRepository: imageRepositoryOf(statefulSet, cluster), openshift }, memory };
   const observation = observationOf(
     world,
     objects,
-    cluster,
+    shard,
     { ...reads.seenOf(children), surroundings, podCreationFailure },
     answers,
   );
@@ -131,7 +128,7 @@ export async function observeCluster(
 }
 
 /** The image repository is a setting of the operator, so it is read from the StatefulSet that the operator applied. */
-function imageRepositoryOf(statefulSet: ClusterObjects['statefulSet'], { spec }: StorageCluster): string {
+function imageRepositoryOf(statefulSet: ShardObjects['statefulSet'], { spec }: StorageCluster): string {
   const containers = statefulSet?.spec.template?.spec?.containers ?? [];
   const image = containers.find(({ name }) => name === CONTAINER)?.image ?? '';
   const tag = `:${spec.version ?? ''}`;

@@ -7,13 +7,14 @@ import type { StorageCluster } from '../api/storage-cluster.ts';
 import type { KubernetesApi, PodTemplateSpec } from '../kubernetes/api.ts';
 import { STATEFUL_SETS, VOLUMES } from '../kubernetes/resources.ts';
 import { BUILD_VERSION } from '../base/build.ts';
-import { patchStatus, statusHolderOf } from './execute/status.ts';
-import type { ClusterObjects } from './observe/objects.ts';
+import { patchStatus } from './execute/status.ts';
+import type { ShardObjects } from './observe/objects.ts';
 import { podsOf } from './observe/observe.ts';
 import { unlessForbidden } from './observe/volumes.ts';
 import { ordinalOf } from './render/names.ts';
 import { CONTAINER } from './render/pod-template.ts';
 import type { ReconcileContext } from './world.ts';
+import { firstShard, holderOf } from './shard.ts';
 
 /** Only the operator of version 0.1.0 sets this variable. Its version number proves nothing, because later builds had it, too. */
 const MARKER = 'QUORATE_PEER_HOST_TEMPLATE';
@@ -24,8 +25,8 @@ function firstReleaseImageOf(template: Pick<PodTemplateSpec, 'spec'> | undefined
 }
 
 /** Whether the cluster may run members of version 0.1.0. Then it must not be reconciled as usual. */
-export function awaitsUpgrade(cluster: StorageCluster, objects: ClusterObjects): boolean {
-  if (podsOf(objects, cluster).some((pod) => firstReleaseImageOf(pod) !== null)) return true;
+export function awaitsUpgrade(cluster: StorageCluster, objects: Pick<ShardObjects, 'statefulSet' | 'pods'>): boolean {
+  if (podsOf(objects, firstShard(cluster)).some((pod) => firstReleaseImageOf(pod) !== null)) return true;
   const { template, replicas = 1 } = objects.statefulSet?.spec ?? {};
   const image = firstReleaseImageOf(template);
   if (image === null) return false;
@@ -39,14 +40,15 @@ export function awaitsUpgrade(cluster: StorageCluster, objects: ClusterObjects):
 export async function holdForUpgrade(
   api: KubernetesApi,
   cluster: StorageCluster,
-  { statefulSet }: ClusterObjects,
+  statefulSet: ShardObjects['statefulSet'],
   signal: AbortSignal,
 ): Promise<string> {
   const { metadata, spec, status } = cluster;
   const isOurs = statefulSet?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true;
   if (statefulSet !== null && isOurs && !spec.paused && spec.hibernate !== (statefulSet.spec.replicas === 0)) {
     const { members = [] } = status?.configuration ?? status?.bootstrap ?? {};
-    const pods = members.length === 0 ? [spec.replicas] : members.map(({ name }) => (ordinalOf(cluster, name) ?? 0) + 1);
+    const pods =
+      members.length === 0 ? [spec.replicas] : members.map(({ name }) => (ordinalOf(firstShard(cluster), name) ?? 0) + 1);
     const { name, resourceVersion } = statefulSet.metadata;
     const patch = { metadata: { resourceVersion }, spec: { replicas: spec.hibernate ? 0 : Math.max(...pods) } };
     await api.mergePatch(STATEFUL_SETS, { namespace: metadata.namespace, name }, patch, { signal });
@@ -71,6 +73,6 @@ export async function migrateStatus(
     if (!retainedVolumes.some(({ volume: name }) => name === kept.volume)) moved.push(kept);
   }
   const status = { bootstrap, retainedVolumes: [...retainedVolumes, ...moved], founding: null, keptVolumes: null };
-  await patchStatus(world, statusHolderOf(cluster), status, signal);
+  await patchStatus(world, holderOf(cluster), status, signal);
   return true;
 }

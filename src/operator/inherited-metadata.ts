@@ -20,7 +20,7 @@ import { eventSubject } from './execute/execute.ts';
 import { CHILDREN_CHECK_INTERVAL_MS, CHILDREN_MEMORY_MAX } from './observe/children.ts';
 import { revisionOf } from './observe/objects.ts';
 import type { ClusterKey } from './observe/objects.ts';
-import { IDLE_REQUEUE_MS } from './reconcile-plan.ts';
+import { IDLE_REQUEUE_MS } from './requeue.ts';
 import { hashOf } from './render/applied.ts';
 import { inheriting, recordOf, REVISION_LABEL } from './render/inheritance.ts';
 import type { Metadata } from './render/inheritance.ts';

@@ -54,7 +54,7 @@ import type { WorkQueueOptions, WorkOutcome } from '../kubernetes/work-queue.ts'
 import { reconcileBackups } from './backups/reconcile-backups.ts';
 import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';
-import { shardViews } from './shards/views.ts';
+import { listShards } from './observe/shard-list.ts';
 import { operatorServer } from './server.ts';
 import { InheritanceReconciler, InheritingClient } from './inherited-metadata.ts';
 import { WritesInFlight } from './writes-in-flight.ts';
@@ -207,6 +207,7 @@ export class Operator {
       links: parts.links,
       caches: this.#caches,
       shards: () => (this.#shards ??= this.#watchShards()),
+      deployments: archivers && this.#cacheOf(DEPLOYMENTS, clusterNameOf, undefined, this.#optionalReflectors),
       watchedChildren: new Map(
         WATCHED_CHILDREN.map((resource) => [
           resource.kind,
@@ -318,7 +319,6 @@ export class Operator {
       caches: this.#caches,
       backups: this.#cacheOf(BACKUPS, ({ spec }) => spec.cluster, undefined, this.#optionalReflectors),
       schedules: this.#cacheOf(SCHEDULED_BACKUPS, ({ spec }) => spec.cluster, undefined, this.#optionalReflectors),
-      deployments: this.#cacheOf(DEPLOYMENTS, clusterNameOf, undefined, this.#optionalReflectors),
     };
     return this.#makeQueue((key, signal) => reconcileBackups(world, clusterKeyOf(key), signal));
   }
@@ -328,8 +328,8 @@ export class Operator {
     const parsed = type === 'deleted' && this.isLeader ? parseStorageCluster(object) : null;
     if (parsed?.ok !== true) return;
     const { namespace, name } = parsed.value.metadata;
-    const { others } = shardViews(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
-    const retainedVolumes = [parsed.value, ...others].flatMap(({ status }) => status?.retainedVolumes ?? []);
+    const { shards } = listShards(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
+    const retainedVolumes = shards.flatMap(({ status }) => status.retainedVolumes ?? []);
     const cluster = { ...parsed.value, status: { ...parsed.value.status, retainedVolumes } };
     void this.#giveVolumesBack(cluster);
   }

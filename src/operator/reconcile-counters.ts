@@ -8,7 +8,6 @@ import type { ReconcileMetrics } from './world.ts';
 import type { ArchiveStatus } from '../api/archive-fields.ts';
 import { isUnderWay } from '../api/restore-fields.ts';
 import type { RestoreDrillStatus } from '../api/restore-fields.ts';
-import type { ShardingStep } from './plan/sharding.ts';
 import { registerCounter, registerScraped } from '../system/metrics.ts';
 import type { MetricTable, Sample, ScrapedMetric } from '../system/metrics.ts';
 
@@ -104,7 +103,7 @@ export class ReconcileCounters implements ReconcileMetrics {
     registerScraped(registry, CLUSTER_METRICS, this.#clusters);
   }
 
-  step(type: ActionType | ShardingStep['type'], outcome: 'done' | 'failed'): void {
+  step(type: ActionType, outcome: 'done' | 'failed'): void {
     this.#steps.inc({ step: type, outcome });
   }
 

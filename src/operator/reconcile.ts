@@ -1,39 +1,41 @@
 /**
- * Reconciles one StorageCluster: observe, plan, execute, derive status, and write it if it differs. No state is carried over to
- * the next reconcile, steps are based on live objects, and status is written even if steps failed (S20).
+ * Reconciles one StorageCluster: observe, plan, execute, report. No state is carried over to the next reconcile, steps are based on
+ * live objects, and status is written even if steps failed (S20). One worker handles all shards, so every decision about the whole is
+ * based on answers that the members gave after the previous one took effect.
  */
 import { setMaxListeners } from 'node:events';
 import { API_VERSION, KIND, parseStorageCluster } from '../api/storage-cluster.ts';
 import type { StorageCluster } from '../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { StoredStorageCluster } from '../kubernetes/objects.ts';
-import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../base/error-message.ts';
-import { reconcileRestore } from './backups/reconcile-restore.ts';
-import { autoscale } from './execute/autoscale.ts';
-import { patchStatus } from './execute/status.ts';
+import { isUnderWay } from '../api/restore-fields.ts';
+import { someOf } from './concurrently.ts';
+import { executeCluster, executePlan, targetOf } from './execute/plan.ts';
+import { giveVolumesBack } from './execute/volumes.ts';
 import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';
+import { LeaderSpreadPauses } from './leader-spread-pauses.ts';
 import { ApiOutage } from './observe/api-outage.ts';
 import { ChildrenCache } from './observe/children.ts';
-import { objectsFromCaches, objectsLive } from './observe/objects.ts';
-import type { ClusterKey, ClusterObjects } from './observe/objects.ts';
-import { observe, observeDeletedClaims } from './observe/observe.ts';
+import { objectsFromCaches, objectsLive } from './observe/cluster-objects.ts';
+import type { ClusterObjects } from './observe/cluster-objects.ts';
+import { observeCluster } from './observe/cluster.ts';
+import type { ObservedCluster, Reuse } from './observe/cluster.ts';
+import type { ClusterKey } from './observe/objects.ts';
+import { observeDeletedClaims } from './observe/observe.ts';
 import { otherOperatorOf, OTHER_OPERATOR_REQUEUE_MS } from './observe/other-operator.ts';
+import { isSharded, listShards } from './observe/shard-list.ts';
 import { TlsCache } from './observe/tls.ts';
-import { giveVolumesBack } from './execute/volumes.ts';
 import { VolumesCache } from './observe/volumes.ts';
 import { ZonesCache } from './observe/zones.ts';
 import { planClaimDeletion } from './plan/claim-deletion.ts';
+import { planCluster, stepsOf } from './plan/cluster.ts';
+import type { ClusterPlan } from './plan/cluster.ts';
 import { factsOf } from './plan/facts.ts';
-import { plan } from './plan/plan.ts';
-import { BUSY_REQUEUE_MS, executePlan, IDLE_REQUEUE_MS, requeueAfterMs, statusAfter, writeStatus } from './reconcile-plan.ts';
-import type { Planned } from './reconcile-plan.ts';
+import { numberOf } from './plan/sharding.ts';
 import { ordinalOfClaim } from './render/names.ts';
-import { reconcileShards, shardsLive } from './shards/reconcile-shards.ts';
-import { isSharded, shardViews, sharesSlots } from './shards/views.ts';
-import { statusPatch } from './status/difference.ts';
-import { unseenStatus } from './status/unreadable.ts';
-import type { Unobserved } from './status/unreadable.ts';
+import { report, writeUnobservedStatus } from './report.ts';
+import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from './requeue.ts';
 import type { ReconcilerParts, ReconcileContext } from './world.ts';
 import type { WorkOutcome } from '../kubernetes/work-queue.ts';
 
@@ -55,6 +57,12 @@ export interface Reconciler {
 
 /** A volume could not be kept, for example because a reconcile wrote the status at the same time. */
 const KEEPING_REQUEUE_MS = 50;
+/** Maximum number of shards that execute steps in one reconcile, besides shard 0 and those that have a turn. */
+const ACTING_SHARDS_MAX = 32;
+
+interface Planned extends ObservedCluster {
+  readonly plan: ClusterPlan;
+}
 
 export function createReconciler(parts: ReconcilerParts): Reconciler {
   const world: ReconcileContext = {
@@ -64,7 +72,7 @@ export function createReconciler(parts: ReconcilerParts): Reconciler {
     tls: new TlsCache(),
     zones: new ZonesCache(),
     apiOutage: new ApiOutage(),
-    leaderSpreadAtMs: new Map(),
+    leaderSpread: new LeaderSpreadPauses(parts.clock),
   };
   return {
     reconcile: (key, signal) => reconcile(world, key, signal),
@@ -76,7 +84,7 @@ export function createReconciler(parts: ReconcilerParts): Reconciler {
 async function reconcile(world: ReconcileContext, key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome> {
   // Every call in progress listens to it, so many listeners are not a leak.
   setMaxListeners(0, signal);
-  const cached = objectsFromCaches(world.caches, key);
+  const cached = objectsFromCaches(world, key, signal);
   if (cached === null) {
     world.metrics.clusterDeleted(key);
     return { requeueAfterMs: null };
@@ -102,30 +110,65 @@ async function reconcileCluster(
   cached: ClusterObjects,
   signal: AbortSignal,
 ): Promise<WorkOutcome> {
-  let objects: ClusterObjects | null = cached;
-  while (objects !== null) {
-    const cluster = await parseOrReport(world, objects.cluster, signal);
-    if (cluster === null) return { requeueAfterMs: IDLE_REQUEUE_MS };
-    if (await migrateStatus(world, cluster, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
-    if (awaitsUpgrade(cluster, objects)) {
-      const message = await holdForUpgrade(world.api, cluster, objects, signal);
-      await writeUnobservedStatus(world, objects.cluster, { reason: 'UpgradeRequired', message }, signal);
-      return { requeueAfterMs: IDLE_REQUEUE_MS };
-    }
-    if (await reconcileRestore(world, cluster, objects.pods, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
-    const planned = isSharded(cluster, objects.claims) ? null : await observeAndPlan(world, objects, cluster, signal);
-    if (planned === null || sharesSlots(planned.observation)) return reconcileShards(world, objects, cluster, signal);
-    if (await autoscale(world, cluster, [planned.observation], signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
-    if (objects !== cached || planned.plan.steps.length === 0) {
-      const executed = await executePlan(world, planned, signal);
-      const status = statusAfter(world, planned, executed);
-      await writeStatus(world, cluster, executed, status, signal);
-      return { requeueAfterMs: requeueAfterMs(planned, executed, status) };
-    }
-    // Cached objects only show whether there is something to do. If so, plan again with live objects.
-    objects = await objectsLive(world.api, key, signal);
+  let planned = await observeAndPlan(world, cached, () => undefined, signal);
+  let acting: ReadonlySet<number> = new Set();
+  // Cached objects only show whether there is something to do. If so, plan again with live objects.
+  if ('plan' in planned && hasWork(planned)) {
+    const live = await objectsLive(world.api, key, signal);
+    if (live === null) return { requeueAfterMs: null };
+    acting = actingShards(world, planned);
+    planned = await observeAndPlan(world, live, reuseOf(planned, acting), signal);
   }
-  return { requeueAfterMs: null };
+  if (!('plan' in planned)) return planned;
+  const executed = await executeCluster(world, planned, planned.plan, acting, signal);
+  return { requeueAfterMs: await report(world, planned.observation, planned.plan, executed, signal) };
+}
+
+/** Without a plan, the result says when to try again. */
+async function observeAndPlan(
+  world: ReconcileContext,
+  objects: ClusterObjects,
+  reuse: Reuse,
+  signal: AbortSignal,
+): Promise<Planned | WorkOutcome> {
+  const cluster = await parseOrReport(world, objects.cluster, signal);
+  if (cluster === null) return { requeueAfterMs: IDLE_REQUEUE_MS };
+  if (await migrateStatus(world, cluster, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
+  const { namespace, name } = cluster.metadata;
+  const statefulSet = await objects.statefulSet(0);
+  if (awaitsUpgrade(cluster, { statefulSet, pods: world.caches.pods.ofCluster(namespace, name) })) {
+    const message = await holdForUpgrade(world.api, cluster, statefulSet, signal);
+    await writeUnobservedStatus(world, objects.cluster, { reason: 'UpgradeRequired', message }, signal);
+    return { requeueAfterMs: IDLE_REQUEUE_MS };
+  }
+  const observed = await observeCluster(world, objects, cluster, reuse, signal);
+  if (observed === null) return { requeueAfterMs: BUSY_REQUEUE_MS };
+  return { ...observed, plan: planCluster(observed.observation, world.clock.wallMs()) };
+}
+
+/** A turn only ends on live objects, because the cache may not show the last eviction yet. */
+function hasWork({ observation, plan }: Planned): boolean {
+  return stepsOf(plan).length > 0 || (observation.cluster.status?.sharding?.disrupted ?? []).length > 0;
+}
+
+/** The shards that are read from the API server, and may execute steps. */
+function actingShards({ random }: ReconcileContext, { observation, plan }: Planned): ReadonlySet<number> {
+  const busy = plan.shards.filter((shard) => shard.plan.steps.length > 0).map(numberOf);
+  return new Set([0, ...(observation.cluster.status?.sharding?.disrupted ?? []), ...someOf(random, busy, ACTING_SHARDS_MAX)]);
+}
+
+/** The other shards are only observed again if they or the spec have changed, or if a step depends on all of them. */
+function reuseOf({ observation, shards, plan }: Planned, acting: ReadonlySet<number>): Reuse {
+  const { uid, generation } = observation.cluster.metadata;
+  // A change of the certificate depends on the pods of all shards (S24), and so does a restore in place (S29).
+  const needsAll = stepsOf(plan).some(({ type }) => type === 'update-tls');
+  return ({ cluster: { metadata, status }, number, holder }) => {
+    const isSameSpec = metadata.uid === uid && metadata.generation === generation;
+    const isInvolved = acting.has(number) || status?.sharding?.disrupted?.includes(number) === true;
+    if (needsAll || isInvolved || !isSameSpec || isUnderWay(status?.restoreInPlace)) return undefined;
+    const known = shards.get(number);
+    return known?.observation.shard.holder.resourceVersion === holder.resourceVersion ? known : undefined;
+  };
 }
 
 async function retainVolumes(world: ReconcileContext, key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome> {
@@ -135,18 +178,15 @@ async function retainVolumes(world: ReconcileContext, key: ClusterKey, signal: A
   // Kubernetes deletes the claims with the cluster, and their volumes, too.
   if (parsed.value.metadata.deletionTimestamp !== undefined) return { requeueAfterMs: null };
   const cluster = parsed.value;
-  const shards = isSharded(cluster, objects.claims) ? await shardsLive(world, key, signal) : [];
-  const deleted = objects.claims.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  const stored = isSharded(cluster, objects.claims) ? await objects.storageShards() : [];
+  const claims = objects.claims.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  // Another call could take too long. A pod that is already gone only leads to a volume being kept.
+  const pods = world.caches.pods.ofCluster(key.namespace, key.name);
   let isRepeated = false;
-  for (const view of [cluster, ...shardViews(cluster, shards, []).others]) {
-    if (!deleted.some(({ metadata }) => ordinalOfClaim(view, metadata.name) !== null)) continue;
-    const own = view === cluster ? objects : { ...objects, statefulSet: null };
-    const observed = await observeDeletedClaims(world, own, view, signal);
-    const executed = await executePlan(
-      world,
-      { ...observed, objects: own, plan: planClaimDeletion(factsOf(observed.observation)) },
-      signal,
-    );
+  for (const shard of listShards(cluster, stored, []).shards) {
+    if (!claims.some(({ metadata }) => ordinalOfClaim(shard, metadata.name) !== null)) continue;
+    const observed = await observeDeletedClaims(world, { statefulSet: null, pods, claims }, shard, signal);
+    const executed = await executePlan(world, targetOf(observed), planClaimDeletion(factsOf(observed.observation)), signal);
     isRepeated ||= executed.failed.some(({ failure }) => failure.isPassing);
   }
   return { requeueAfterMs: isRepeated ? KEEPING_REQUEUE_MS : null };
@@ -163,33 +203,6 @@ async function parseOrReport(
   world.log.warn({ event: 'resource-invalid', ...namesOf(stored), reason: parsed.reason }, 'invalid resource');
   await writeUnobservedStatus(world, stored, { reason: 'InvalidSpec', message: parsed.reason }, signal);
   return null;
-}
-
-async function observeAndPlan(
-  world: ReconcileContext,
-  objects: ClusterObjects,
-  cluster: StorageCluster,
-  signal: AbortSignal,
-): Promise<Planned> {
-  const observed = await observe(world, objects, cluster, signal);
-  world.apiOutage.recordSuccess(cluster.metadata.uid);
-  return { ...observed, objects, plan: plan(observed.observation, world.clock.wallMs()) };
-}
-
-async function writeUnobservedStatus(
-  world: ReconcileContext,
-  stored: StoredStorageCluster,
-  unseen: Unobserved,
-  signal: AbortSignal,
-): Promise<void> {
-  const { metadata, status } = stored;
-  const next = unseenStatus(status, unseen, metadata.generation ?? 0, world.clock.wallMs());
-  world.metrics.clusterSeen({ namespace: metadata.namespace ?? '', name: metadata.name }, next);
-  const before = typeof status === 'object' && status !== null ? status : {};
-  const known = Object.fromEntries(Object.entries(before).filter(([name]) => name in next));
-  const patch = statusPatch(known, next);
-  if (patch === null) return;
-  await patchStatus(world, { ...metadata, resource: STORAGE_CLUSTERS }, patch, signal);
 }
 
 /**

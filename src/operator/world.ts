@@ -15,8 +15,8 @@ import type { RenderSettings } from './render/settings.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
 import type { ObjectCache, StoredObject } from '../kubernetes/object-store.ts';
-import type { StorageShard } from '../kubernetes/objects.ts';
-import type { ShardingStep } from './plan/sharding.ts';
+import type { Deployment, StorageShard } from '../kubernetes/objects.ts';
+import type { LeaderSpreadPauses } from './leader-spread-pauses.ts';
 import type { KubernetesLogEvent } from '../kubernetes/log.ts';
 import type { StructuredLog } from '../base/structured-log.ts';
 
@@ -33,6 +33,8 @@ export interface ReconcilerParts {
   readonly shards: () => ObjectCache<StorageShard>;
   /** The children that are watched, by kind. They only show when to read a child again, so they need not be complete. */
   readonly watchedChildren?: ReadonlyMap<string, ObjectCache<StoredObject>> | undefined;
+  /** Without it, or until it is complete, the objects of archivers and links are not managed. */
+  readonly deployments?: ObjectCache<Deployment> | undefined;
   readonly events: EventRecorder;
   readonly clock: Clock;
   /** Generates secrets and ids. */
@@ -51,13 +53,12 @@ export interface ReconcileContext extends ReconcilerParts {
   readonly tls: TlsCache;
   readonly zones: ZonesCache;
   readonly apiOutage: ApiOutage;
-  /** By cluster UID: the monotonic time before which leaders are not spread again. */
-  readonly leaderSpreadAtMs: Map<string, number>;
+  readonly leaderSpread: LeaderSpreadPauses;
 }
 
 export interface ReconcileMetrics {
   /** A step succeeded or failed. */
-  step(type: ActionType | ShardingStep['type'], outcome: 'done' | 'failed'): void;
+  step(type: ActionType, outcome: 'done' | 'failed'): void;
   /** Status was patched. */
   statusWritten(): void;
   /** The derived status of a cluster, written or not. */

@@ -80,15 +80,15 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: facts,
-        find: 'const expectedClusterId = identity?.clusterId ?? ownClusterId(cluster);',
+        find: 'const expectedClusterId = identity?.clusterId ?? shard.clusterId;',
         replace:
-          'const expectedClusterId = identity?.clusterId ?? cluster.spec.adoptClusterId ?? observation.members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? ownClusterId(cluster);',
+          'const expectedClusterId = identity?.clusterId ?? shard.adoptClusterId ?? observation.members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? shard.clusterId;',
       },
       {
         file: facts,
-        find: 'const expected = identity?.clusterId ?? ownClusterId(cluster);',
+        find: 'const expected = identity?.clusterId ?? shard.clusterId;',
         replace:
-          'const expected = identity?.clusterId ?? cluster.spec.adoptClusterId ?? members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? ownClusterId(cluster);',
+          'const expected = identity?.clusterId ?? shard.adoptClusterId ?? members.find(({ claim }) => claim?.clusterId)?.claim?.clusterId ?? shard.clusterId;',
       },
     ],
   },
@@ -213,7 +213,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     'O21',
     conditions,
     'if (member === null || voter === undefined || !takesPart(member)) return false;\n  return member.pod?.ready',
-    "if (member?.node.kind === 'silent') return facts.cluster.status?.members?.find((known) => known.name === name)?.ready === true;\n  if (member === null || voter === undefined || !takesPart(member)) return false;\n  return member.pod?.ready",
+    "if (member?.node.kind === 'silent') return facts.shard.status.members?.find((known) => known.name === name)?.ready === true;\n  if (member === null || voter === undefined || !takesPart(member)) return false;\n  return member.pod?.ready",
   ),
   one(
     'O22',

@@ -16,6 +16,9 @@ import type {
 import { plan } from '../../src/operator/plan/plan.ts';
 import type { Plan } from '../../src/operator/plan/plan.ts';
 import type { Step } from '../../src/operator/plan/step.ts';
+import { firstShard, furtherShard } from '../../src/operator/shard.ts';
+import { stepText } from '../../src/operator/plan/step-text.ts';
+import type { Shard } from '../../src/operator/shard.ts';
 
 export const NOW_MS = Date.parse('2026-01-01T12:00:00Z');
 export const CLUSTER_ID = 'uid-of-orders' as ClusterId;
@@ -48,6 +51,18 @@ export function clusterOf(
     spec: defaultSpec({ version: '0.1.0', ...spec }),
     status,
   };
+}
+
+/** Any shard of the cluster. Its own status is the same as the cluster's. */
+export function shardOf(cluster: StorageCluster, number = 0, clusterId = `${CLUSTER_ID}.${number}`): Shard {
+  if (number === 0) return firstShard(cluster);
+  const { name, namespace } = cluster.metadata;
+  const metadata = { name: `${name}-shard-${number}`, namespace, uid: `shard-${number}`, resourceVersion: '1' };
+  return furtherShard(cluster, {
+    metadata,
+    spec: { cluster: name, shard: number, clusterId: clusterId as ClusterId },
+    status: cluster.status,
+  });
 }
 
 export function podOf(ordinal: number, changes: Partial<PodObservation> = {}): PodObservation {
@@ -253,7 +268,7 @@ export function healthy(
 ): Observation {
   const members = voters(count);
   return {
-    cluster: clusterOf({ replicas: count as 1 | 3 | 5 | 7, ...spec }, formedStatus(members)),
+    shard: firstShard(clusterOf({ replicas: count as 1 | 3 | 5 | 7, ...spec }, formedStatus(members))),
     statefulSet: statefulSetOf(count),
     children: [],
     secrets: [],
@@ -343,5 +358,7 @@ function shortOf(step: Step): string {
     case 'evict-pod':
     case 'delete-broken-pod':
       return `${step.type} ${step.member} ${step.uid}`;
+    default:
+      return stepText(step);
   }
 }

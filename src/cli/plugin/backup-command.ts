@@ -8,7 +8,7 @@ import { openMemberPort } from '../../inspect/tunnel.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import { hasShards } from '../../operator/render/shards.ts';
-import { sharesSlots } from '../../operator/shards/views.ts';
+import { sharesSlots } from '../../operator/observe/shard-list.ts';
 import { outputFile } from '../option-values.ts';
 import { saveSnapshot, WITHOUT_OBJECTS } from '../backup/snapshot-commands.ts';
 

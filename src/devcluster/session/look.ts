@@ -4,7 +4,7 @@ import { plan } from '../../operator/plan/plan.ts';
 import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { EVENTS, NODES, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import type { Access } from '../../inspect/access.ts';
-import { observeCluster } from '../../inspect/look.ts';
+import { observeFirstShard } from '../../inspect/look.ts';
 import { openMemberPort } from '../../inspect/tunnel.ts';
 import type { RedisServer } from '../../redis/client/server.ts';
 import { clusterView } from '../../inspect/view/cluster-view.ts';
@@ -76,7 +76,7 @@ async function plannedOf(
       plan: await explain(access, stored, nowMs),
       members: (await membersOf(access, stored, nowMs)).map(({ row }) => row),
     };
-  const { observation } = await observeCluster(access, stored, parsed.value, AbortSignal.timeout(LOOK_MS));
+  const { observation } = await observeFirstShard(access, parsed.value, AbortSignal.timeout(LOOK_MS));
   const { name, namespace = 'default' } = stored.metadata;
   const view = clusterView(stored, nowMs);
   const members = observation.members

@@ -1,4 +1,4 @@
-/** Reconciles the archiver, the link, the Backups and the ScheduledBackups of one cluster. It has its own queue, so it never delays a repair. */
+/** Reconciles the Backups and the ScheduledBackups of one cluster. It has its own queue, so it never delays a repair. */
 import { WANTED_BACKUPS_MAX } from '../../api/archiver-calls.ts';
 import { SCHEDULE_LABEL } from '../../api/backup.ts';
 import { API_VERSION, LABELS, parseStorageCluster } from '../../api/storage-cluster.ts';
@@ -6,20 +6,18 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Resource } from '../../kubernetes/api.ts';
 import type { ObjectCache } from '../../kubernetes/object-store.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { Backup, Deployment, ScheduledBackup } from '../../kubernetes/objects.ts';
+import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
 import { BACKUPS, SCHEDULED_BACKUPS } from '../../kubernetes/resources.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { adminToken } from '../observe/admin-token.ts';
 import type { ArchiverClient } from '../observe/archiver.ts';
 import type { ClusterKey } from '../observe/objects.ts';
-import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../reconcile-plan.ts';
+import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../requeue.ts';
 import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
 import type { ScheduledCluster } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
-import { reconcileArchiver } from './reconcile-archiver.ts';
-import { reconcileLink } from './reconcile-link.ts';
 import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
 
@@ -27,7 +25,6 @@ export interface BackupsWorld extends Pick<ReconcilerParts, 'api' | 'caches' | '
   readonly archivers: Pick<ArchiverClient, 'report'>;
   readonly backups: ObjectCache<Backup>;
   readonly schedules: ObjectCache<ScheduledBackup>;
-  readonly deployments: ObjectCache<Deployment>;
 }
 
 export async function reconcileBackups(
@@ -35,13 +32,10 @@ export async function reconcileBackups(
   { namespace, name }: ClusterKey,
   signal: AbortSignal,
 ): Promise<WorkOutcome> {
-  if (![world.backups, world.schedules, world.deployments].every(({ synced }) => synced))
-    return { requeueAfterMs: BUSY_REQUEUE_MS };
+  if (![world.backups, world.schedules].every(({ synced }) => synced)) return { requeueAfterMs: BUSY_REQUEUE_MS };
   const stored = world.caches.clusters.get(namespace, name);
   const cluster = stored === null ? refuse(`StorageCluster ${name} not found`) : parseStorageCluster(stored);
   if (cluster.ok && cluster.value.status?.operator !== world.operatorName) return { requeueAfterMs: null };
-  const isLinkSettled = !cluster.ok || (await reconcileLink(world, cluster.value, signal));
-  const isSettled = (!cluster.ok || (await reconcileArchiver(world, cluster.value, signal))) && isLinkSettled;
   const isOurs = ({ metadata, spec }: Backup | ScheduledBackup): boolean =>
     metadata.namespace === namespace && spec.cluster === name && metadata.deletionTimestamp === undefined;
   const [backups, schedules] = [world.backups.all().filter(isOurs), world.schedules.all().filter(isOurs)];
@@ -51,7 +45,7 @@ export async function reconcileBackups(
   for (const schedule of schedules) await updateSchedule(world, schedule, backups, { obstacle }, signal);
   if (source.ok && backups.some((backup) => isUnfinished(backup) || awaitsRetention(backup)))
     return { requeueAfterMs: BUSY_REQUEUE_MS };
-  return { requeueAfterMs: isSettled && schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };
+  return { requeueAfterMs: schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };
 }
 
 function archived(cluster: StorageCluster): Result<StorageCluster, string> {

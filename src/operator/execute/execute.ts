@@ -35,10 +35,11 @@ import type { Outcome } from '../status/outcome.ts';
 import type { ReconcileContext } from '../world.ts';
 import { carryOutOnTls } from './tls.ts';
 import { carryOutOnUsers } from './users.ts';
-import { statusHolderOf } from './status.ts';
+import { carryOutOnCluster } from './cluster-steps.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import { portNumberOf } from '../render/services.ts';
 import type { AdminCall } from '../observe/node-client.ts';
+import type { Shard } from '../shard.ts';
 
 export type ExecuteWorld = Pick<
   ReconcileContext,
@@ -47,9 +48,9 @@ export type ExecuteWorld = Pick<
 
 /** The observed objects to which a plan applies. */
 export interface ExecuteTarget {
-  readonly cluster: StorageCluster;
+  readonly shard: Shard;
   readonly statefulSet: StatefulSet | null;
-  readonly pods: ReadonlyMap<string, Pod>;
+  readonly pods: readonly Pod[];
   readonly token: string | null;
   readonly ca: string | null;
 }
@@ -78,7 +79,7 @@ export async function execute(
   steps: readonly Step[],
   signal: AbortSignal,
 ): Promise<Executed> {
-  const settings = settingsOfCluster(world.settings, target.cluster, target.statefulSet, [...target.pods.values()]);
+  const settings = settingsOfCluster(world.settings, target.shard.cluster, target.statefulSet, target.pods);
   const execution = new Execution({ ...world, settings }, target, signal);
   const done: Step[] = [];
   const failed: FailedStep[] = [];
@@ -90,7 +91,7 @@ export async function execute(
       await execution.carryOut(step);
       done.push(step);
     } catch (error) {
-      const attempt = { step, failure: failureOf(step, error, target.cluster.metadata.namespace) };
+      const attempt = { step, failure: failureOf(step, error, target.shard.cluster.metadata.namespace) };
       failed.push(attempt);
       if (endsPlan(attempt)) break;
       if (claim !== null && prerequisites.has(step.type)) unfinished.add(claim);
@@ -110,7 +111,7 @@ function claimOf(step: Step): string | null {
 }
 
 /**
- * Whether no later step may be tried: the API server does not answer, status lacks a record on which they depend, or the observed
+ * Whether no later step may be tried: the API server does not answer, a record or object is missing on which they depend, or the observed
  * objects have changed. A rejected step may stay rejected for a long time, so the others do not wait for it.
  */
 function endsPlan({ step, failure }: FailedStep): boolean {
@@ -121,6 +122,8 @@ function endsPlan({ step, failure }: FailedStep): boolean {
     case 'record-bootstrap':
     case 'record-new-bootstrap':
     case 'record-identity':
+    case 'apply-companion':
+    case 'delete-companion':
       return true;
     case 'evict-pod':
     case 'grow-claim':
@@ -144,7 +147,7 @@ class Execution {
     this.#world = world;
     this.#target = target;
     this.#signal = signal;
-    this.#resourceVersion = statusHolderOf(target.cluster).resourceVersion;
+    this.#resourceVersion = target.shard.holder.resourceVersion;
   }
 
   get recorded(): Pick<Executed, 'recorded' | 'written' | 'resourceVersion'> {
@@ -157,7 +160,7 @@ class Execution {
       case 'own-password':
       case 'write-user-secret':
       case 'delete-user-secret':
-        return carryOutOnUsers(this.#world, this.#target.cluster, step, this.#signal);
+        return carryOutOnUsers(this.#world, this.#target.shard.cluster, step, this.#signal);
       case 'create-secret':
       case 'own-secret':
       case 'apply-child':
@@ -169,7 +172,23 @@ class Execution {
       case 'issue-authority':
       case 'update-tls':
       case 'publish-authorities':
-        return carryOutOnTls(this.#world, this.#target.cluster, step, this.#signal);
+        return carryOutOnTls(this.#world, this.#target.shard.cluster, step, this.#signal);
+      case 'add-shard':
+      case 'own-shard':
+      case 'remove-shard':
+      case 'tear-down':
+      case 'delete-shard':
+      case 'apply-companion':
+      case 'delete-companion':
+      case 'record-autoscale':
+      case 'record-restore':
+        return carryOutOnCluster(this.#world, this.#target.shard.cluster, step, this.#signal);
+      case 'directory':
+      case 'move-slots':
+      case 'cancel-move':
+      case 'assign-slots':
+      case 'empty-shard':
+        return this.#call(step.member, step);
       case 'record-bootstrap':
         return this.#record(step, { epoch: step.epoch, members: step.members });
       case 'record-new-bootstrap': {
@@ -179,7 +198,7 @@ class Execution {
       case 'record-identity':
         return this.#record(step, null);
       case 'announce-generation': {
-        const { name, uid } = this.#target.cluster.metadata;
+        const { name, uid } = this.#target.shard.cluster.metadata;
         const [key, patch] = [this.#key(tlsSecretName(name, 'members-tls')), generationPatch(step.clusterId, step.number)];
         this.#world.tls.invalidate(uid);
         await this.#world.api.mergePatch(SECRETS, key, patch, { signal: this.#signal });
@@ -231,14 +250,14 @@ class Execution {
       case 'apply-claim':
       case 'grow-claim':
       case 'delete-claim':
-        return carryOutOnClaim(this.#world.api, this.#target.cluster, step, this.#signal);
+        return carryOutOnClaim(this.#world.api, this.#target.shard.cluster, step, this.#signal);
       case 'restore-claim':
-        if (await restoreClaim(this.#world.api, this.#target.cluster, step, this.#signal)) return;
+        if (await restoreClaim(this.#world.api, this.#target.shard, step, this.#signal)) return;
         await this.#forgetVolume(step.kept);
         throw new VolumeLostError(step.kept.volume);
       case 'release-volume':
         this.#world.volumes.forget(step.kept.volume);
-        if (!step.keepForever) await restoreReclaimPolicy(this.#world.api, this.#target.cluster, step.kept, this.#signal);
+        if (!step.keepForever) await restoreReclaimPolicy(this.#world.api, this.#target.shard.cluster, step.kept, this.#signal);
         return this.#forgetVolume(step.kept);
       default:
         return assertNever(step);
@@ -246,7 +265,7 @@ class Execution {
   }
 
   #key(name: string): { namespace: string; name: string } {
-    return { namespace: this.#target.cluster.metadata.namespace, name };
+    return { namespace: this.#target.shard.cluster.metadata.namespace, name };
   }
 
   async #carryOutOnChildren(
@@ -265,9 +284,10 @@ class Execution {
     >,
   ): Promise<void> {
     const { api, memory, random } = this.#world;
-    const { cluster } = this.#target;
+    const { shard } = this.#target;
+    const { cluster } = shard;
     const options = { signal: this.#signal };
-    memory.invalidate(cluster);
+    memory.invalidate(shard);
     switch (step.type) {
       case 'create-secret':
         await api.create(SECRETS, secret(cluster, step.purpose, random.hex(SECRET_HEX_DIGITS)), options);
@@ -279,7 +299,7 @@ class Execution {
         return;
       }
       case 'apply-child': {
-        const children = renderedChildren(cluster, await keepsSentinelPort(api, cluster, this.#signal));
+        const children = renderedChildren(shard, await keepsSentinelPort(api, shard, this.#signal));
         const wanted = children.find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
         const object = present(wanted, 'only children that are rendered are applied');
         memory.applied(await applyChild(api, object, this.#signal));
@@ -293,12 +313,12 @@ class Execution {
         const template = await templateOfRevision(api, this.#key(step.revision), this.#signal);
         return this.#applyStatefulSet(step, {
           template,
-          note: noteOf(step.rolledBack, podTemplate(cluster, this.#world.settings)),
+          note: noteOf(step.rolledBack, podTemplate(shard, this.#world.settings)),
         });
       }
       case 'recreate-stateful-set': {
         const { uid, resourceVersion } = step;
-        const key = this.#key(statefulSetName(cluster));
+        const key = this.#key(statefulSetName(shard));
         return api.delete(STATEFUL_SETS, key, { preconditions: { uid, resourceVersion }, propagation: 'Orphan', ...options });
       }
       default:
@@ -307,9 +327,9 @@ class Execution {
   }
 
   #keptTemplate(): KeptTemplate | null {
-    const { cluster, statefulSet: existing } = this.#target;
-    const wanted = podTemplate(cluster, this.#world.settings);
-    return existing === null ? lastKeptTemplateOf(cluster, wanted) : keptTemplateOf(existing, wanted);
+    const { shard, statefulSet: existing } = this.#target;
+    const wanted = podTemplate(shard, this.#world.settings);
+    return existing === null ? lastKeptTemplateOf(shard, wanted) : keptTemplateOf(existing, wanted);
   }
 
   /**
@@ -321,13 +341,13 @@ class Execution {
     kept: KeptTemplate | null,
   ): Promise<void> {
     const { api, memory, settings } = this.#world;
-    const { cluster, statefulSet: existing } = this.#target;
+    const { shard, statefulSet: existing } = this.#target;
     const shape = { replicas: step.replicas, claims: claimTemplateOf(existing), kept };
-    const wanted = statefulSet(cluster, settings, shape);
+    const wanted = statefulSet(shard, settings, shape);
     // After a rollback, the template is that of the revision, but with the current inherited metadata.
     const sameRevisions =
       step.revision && kept && inheritsOtherMetadata(kept.template, wanted) ? [step.revision] : this.#sameRevisions(wanted);
-    const object = statefulSet(cluster, settings, { ...shape, sameRevisions });
+    const object = statefulSet(shard, settings, { ...shape, sameRevisions });
     const { resourceVersion } = step;
     const preconditions =
       resourceVersion === null
@@ -348,7 +368,7 @@ class Execution {
       return [];
     const own = inheritingTemplate(objectAt(wanted.spec, 'template'), undefined);
     if (!this.#world.memory.isAsApplied(existing) && !containsFields(existing.spec.template, own)) return [];
-    const inUse = [...pods.values()].map(({ metadata }) => metadata.labels?.[REVISION_LABEL]);
+    const inUse = pods.map(({ metadata }) => metadata.labels?.[REVISION_LABEL]);
     const earlier = sameRevisionsOf(existing).filter((revision) => inUse.includes(revision));
     if (!inheritsOtherMetadata(existing.spec.template, wanted)) return earlier;
     const current = updateRevisionOf(existing);
@@ -367,7 +387,7 @@ class Execution {
   }
 
   async #writeStatus(status: object): Promise<void> {
-    const { resource, name, uid } = statusHolderOf(this.#target.cluster);
+    const { resource, name, uid } = this.#target.shard.holder;
     const patch = { metadata: { uid, resourceVersion: this.#resourceVersion }, status };
     const stored = await this.#world.api.patchStatus(resource, this.#key(name), patch, { signal: this.#signal });
     this.#resourceVersion = stored.metadata.resourceVersion;
@@ -377,7 +397,7 @@ class Execution {
    * If the list is full, the oldest entry is dropped; its volume stays, with reclaim policy Retain, until the user deletes it.
    */
   #keptNow(): readonly RetainedVolume[] {
-    return this.#written.retainedVolumes ?? this.#target.cluster.status?.retainedVolumes ?? [];
+    return this.#written.retainedVolumes ?? this.#target.shard.status.retainedVolumes ?? [];
   }
 
   async #forgetVolume(kept: RetainedVolume): Promise<void> {
@@ -391,7 +411,10 @@ class Execution {
 
   /** @throws NodeCallError */
   async #call(member: string, call: AdminCall): Promise<void> {
-    const pod = present(this.#target.pods.get(member), 'a node that is called was observed');
+    const pod = present(
+      this.#target.pods.find(({ metadata }) => metadata.name === member),
+      'a node that is called was observed',
+    );
     const address = present(addressOfPod(pod, this.#target.ca), 'a node that answered has an address');
     const token = present(this.#target.token, 'nodes are only queried with a token');
     const answer = await this.#world.nodes.admin(address, call, { token, signal: this.#signal });

@@ -3,7 +3,6 @@
  */
 import * as z from 'zod';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { StatefulSet } from '../../kubernetes/objects.ts';
 import { CONTROLLER_REVISIONS } from '../../kubernetes/resources.ts';
@@ -13,6 +12,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import { jsonOrText } from '../../base/json.ts';
 import { malformed } from '../../kubernetes/errors.ts';
+import type { Shard } from '../shard.ts';
 
 const noteSchema = z.object({ generation: z.int().min(0), member: z.string(), reason: z.string(), template: z.string() });
 
@@ -41,15 +41,15 @@ export function keptTemplateOf(stored: StatefulSet | null, wanted: JsonObject): 
 }
 
 /** The same for a StatefulSet that no longer exists, from status: otherwise, all members would start with the template that failed. */
-export function lastKeptTemplateOf({ status }: StorageCluster, wanted: JsonObject): KeptTemplate | null {
-  const { note, template } = status?.rolledBack ?? {};
+export function lastKeptTemplateOf({ status }: Shard, wanted: JsonObject): KeptTemplate | null {
+  const { note, template } = status.rolledBack ?? {};
   const read = templateSchema.safeParse(jsonOrText(template ?? ''));
   return note === undefined || !read.success || readNote(note, wanted) === null ? null : { template: read.data, note };
 }
 
 /** @throws KubernetesApiError if the revision does not exist or contains no template */
 export async function templateOfRevision(
-  api: KubernetesApi,
+  api: Pick<KubernetesApi, 'get'>,
   key: { readonly namespace: string; readonly name: string },
   signal: AbortSignal,
 ): Promise<JsonObject> {

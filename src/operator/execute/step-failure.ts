@@ -54,7 +54,10 @@ export function failureOf(step: Step, error: unknown, namespace: string): StepFa
     return { message: error.message, isPassing: true, gate: null, error };
   if (!(error instanceof NodeCallError) && !isKubernetesApiError(error)) throw error;
   const held = gateOf(step, error, namespace);
-  const passes = !isRevisionGone(step, error) && !lacksCertManager(step, error) && (held !== null || isTransient(error));
+  const passes =
+    !isRevisionGone(step, error) &&
+    !lacksCertManager(step, error) &&
+    (held !== null || isTransient(error) || isLate(step, error));
   const reason = lacksCertManager(step, error) ? 'cert-manager is not installed' : error.message;
   return { message: `failed to ${stepText(step)}: ${reason}`, isPassing: passes, gate: held, error };
 }
@@ -86,12 +89,17 @@ const passingCodes: ReadonlySet<string> = new Set([
   'unknown',
 ]);
 
-export function isTransient(error: Error): boolean {
+function isTransient(error: Error): boolean {
   if (error instanceof NodeCallError) {
     const { failure } = error;
     return failure.kind === 'unreachable' || failure.status === 503 || passingCodes.has(failure.code);
   }
   return isKubernetesApiError(error) && passingKinds.has(error.kind);
+}
+
+/** A move may have finished before its cancellation arrives. */
+function isLate(step: Step, error: Error): boolean {
+  return step.type === 'cancel-move' && error instanceof NodeCallError && error.failure.code === 'shard-step-rejected';
 }
 
 /** Kubernetes deletes revisions together with their StatefulSet, so this template is lost. */

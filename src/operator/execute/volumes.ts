@@ -10,9 +10,10 @@ import type { PersistentVolume } from '../../kubernetes/objects.ts';
 import { CLAIMS, NAMESPACES, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import type { Step } from '../plan/step.ts';
-import { claimName, memberOfClaim, ownerReference, shardOfMember, statefulSetName } from '../render/names.ts';
+import { claimName, memberOfClaim, ownerReference, shardNamed, shardOfMember, statefulSetName } from '../render/names.ts';
 import { claimLabels } from '../render/stateful-set.ts';
 import type { ReconcileContext } from '../world.ts';
+import type { Shard } from '../shard.ts';
 
 type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'delete-claim' }>;
 
@@ -144,7 +145,7 @@ async function deleteNewClaims(api: KubernetesApi, clock: Clock, cluster: Storag
   const { namespace, name, uid } = cluster.metadata;
   const deadlineMs = clock.monotonicMs() + GARBAGE_COLLECTION_MS_MAX;
   for (;;) {
-    const set = await api.find(STATEFUL_SETS, { namespace, name: statefulSetName(cluster) }, { signal });
+    const set = await api.find(STATEFUL_SETS, { namespace, name: statefulSetName(shardNamed(name, 0)) }, { signal });
     if (set === null) break;
     // Deleted with `--cascade=orphan`, or there is a new cluster with this name: it continues with these claims.
     if (set.metadata.ownerReferences?.some((owner) => owner.uid === uid) !== true) return;
@@ -170,10 +171,11 @@ function isOfMember({ spec }: PersistentVolume, { metadata }: StorageCluster, me
  */
 export async function restoreClaim(
   api: KubernetesApi,
-  cluster: StorageCluster,
+  shard: Shard,
   { kept, clusterId }: Extract<Step, { type: 'restore-claim' }>,
   signal: AbortSignal,
 ): Promise<boolean> {
+  const { cluster } = shard;
   const { namespace } = cluster.metadata;
   const name = claimName(kept.member);
   const volume = await api.find(VOLUMES, { namespace: null, name: kept.volume }, { signal });
@@ -188,8 +190,8 @@ export async function restoreClaim(
   const reserved = { metadata: { uid, resourceVersion }, spec: { claimRef } };
   await api.mergePatch(VOLUMES, { namespace: null, name: kept.volume }, reserved, { signal });
   const memberId = kept.memberId === undefined ? {} : { [LABELS.memberId]: kept.memberId };
-  const generation = generationLabel(cluster.status?.generation?.number);
-  const labels = { ...claimLabels(cluster), [LABELS.clusterId]: clusterId, ...memberId, ...generation };
+  const generation = generationLabel(shard.status.generation?.number);
+  const labels = { ...claimLabels(shard), [LABELS.clusterId]: clusterId, ...memberId, ...generation };
   const resources = { requests: { storage: requestFor(cluster, capacity?.storage) } };
   const spec = { accessModes, volumeMode, storageClassName, volumeAttributesClassName, volumeName: kept.volume, resources };
   const claim = { apiVersion: 'v1', kind: CLAIM, metadata: { name, namespace, labels }, spec };

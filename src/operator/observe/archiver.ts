@@ -48,18 +48,19 @@ export class ArchiverClient {
     this.#addresses = addresses;
   }
 
-  /** The reason says why there is no report. `cluster.shard` selects the archiver of a further shard. */
+  /** The reason says why there is no report. */
   async report(
     cluster: StorageCluster,
     pods: readonly Pod[],
     token: string | null,
     wanted: readonly BackupRequest[] | null,
     retention?: ArchiverRequest['retention'],
+    shard = 0,
   ): Promise<Result<ArchiverReport, string>> {
     return this.#ask(cluster, pods, token, {
       noun: 'archiver',
-      deployment: archiverName(cluster.metadata.name, cluster.shard?.number),
-      settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster)],
+      deployment: archiverName(cluster.metadata.name, shard),
+      settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster, shard)],
       path: ARCHIVER_PATH,
       body: { wanted, retention, ...standingRequests(cluster, this.#clock.wallMs()) },
       parse: (answer) => archiverReport.parse(answer),

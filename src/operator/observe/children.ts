@@ -6,7 +6,14 @@ import { API_VERSION, KIND, LABELS, LABEL_VALUES, PORTS } from '../../api/storag
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
 import type { KubernetesObject, PodTemplateSpec, Secret, StatefulSet } from '../../kubernetes/objects.ts';
-import { CERTIFICATES, DISRUPTION_BUDGETS, NETWORK_POLICIES, SECRETS, SERVICES } from '../../kubernetes/resources.ts';
+import {
+  CERTIFICATES,
+  DEPLOYMENTS,
+  DISRUPTION_BUDGETS,
+  NETWORK_POLICIES,
+  SECRETS,
+  SERVICES,
+} from '../../kubernetes/resources.ts';
 import type { ChildObservation, ChildState, SecretObservation, StatefulSetObservation, UserSecret } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';
@@ -28,6 +35,7 @@ import { millisecondsOf, updateRevisionOf } from './objects.ts';
 import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
 import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';
 import type { ReconcileContext } from '../world.ts';
+import type { Shard } from '../shard.ts';
 
 /** The longest time for which a check is reused. */
 export const CHILDREN_CHECK_INTERVAL_MS = 300_000;
@@ -61,6 +69,7 @@ interface SecretCheck {
 
 const resourcesByKind: ReadonlyMap<string, Resource<KubernetesObject>> = new Map<string, Resource<KubernetesObject>>([
   ['Certificate', CERTIFICATES],
+  ['Deployment', DEPLOYMENTS],
   ['Service', SERVICES],
   ['NetworkPolicy', NETWORK_POLICIES],
   ['PodDisruptionBudget', DISRUPTION_BUDGETS],
@@ -100,8 +109,8 @@ export class ChildrenCache {
   }
 
   /** Call after the children were or may have been changed, so that they are read again. */
-  invalidate(cluster: StorageCluster): void {
-    this.#checks.delete(groupUidOf(cluster));
+  invalidate(shard: Shard): void {
+    this.#checks.delete(shard.holder.uid);
   }
 
   /** Remembers the version that resulted from our apply: values that the API server normalized do not count as differences. */
@@ -129,10 +138,6 @@ export class ChildrenCache {
   }
 }
 
-function groupUidOf({ shard, metadata }: StorageCluster): string {
-  return (shard ?? metadata).uid;
-}
-
 /** Services have no generation. Applying an unchanged one keeps its resourceVersion, so this cannot cause an endless loop. */
 function versionOf({ generation, resourceVersion }: KubernetesObject['metadata']): string {
   return generation === undefined ? `version ${resourceVersion ?? ''}` : `generation ${generation}`;
@@ -140,32 +145,34 @@ function versionOf({ generation, resourceVersion }: KubernetesObject['metadata']
 
 export async function observeChildren(
   world: { readonly api: LookupApi } & Pick<ReconcileContext, 'clock' | 'memory' | 'watchedChildren'>,
-  cluster: StorageCluster,
+  shard: Shard,
   signal: AbortSignal,
 ): Promise<ObservedChildren> {
+  const { cluster } = shard;
   const { api, clock, memory } = world;
-  const desired = renderedChildren(cluster);
-  const purposes = cluster.shard === undefined ? secretPurposes(cluster) : [];
+  const desired = renderedChildren(shard);
+  const purposes = shard.number === 0 ? secretPurposes(cluster) : [];
   const versions = desired.map(
     ({ kind, metadata }) => world.watchedChildren?.get(kind)?.get(metadata.namespace, metadata.name)?.metadata.resourceVersion,
   );
   const hash = hashOf([desired, versions, purposes, isSentinelUndecided(cluster), cluster.spec.storage.retention.whenDeleted]);
-  const last = memory.last(groupUidOf(cluster), hash, clock.monotonicMs());
+  const last = memory.last(shard.holder.uid, hash, clock.monotonicMs());
   if (last !== null) return last;
-  const keepsSentinel = await keepsSentinelPort(api, cluster, signal);
+  const keepsSentinel = await keepsSentinelPort(api, shard, signal);
   const [children, unwanted, secrets] = await Promise.all([
-    Promise.all(renderedChildren(cluster, keepsSentinel).map((object) => observeChild(world, cluster, object, signal))),
-    Promise.all(unwantedChildren(cluster).map((child) => observeUnwanted(api, cluster, child, signal))),
+    Promise.all(renderedChildren(shard, keepsSentinel).map((object) => observeChild(world, cluster, object, signal))),
+    Promise.all(unwantedChildren(shard).map((child) => observeUnwanted(api, cluster, child, signal))),
     Promise.all(purposes.map((purpose) => observeSecret(api, cluster, purpose, signal))),
   ]);
   const found = { children: [...children, ...unwanted.flat()], secrets, keepsSentinel };
-  memory.keep(groupUidOf(cluster), hash, clock.monotonicMs(), found);
+  memory.keep(shard.holder.uid, hash, clock.monotonicMs(), found);
   return found;
 }
 
 /** Release 0.3.0 published Sentinel's port without being asked. Such a Service keeps it until the user decides, or changes its type. */
-export async function keepsSentinelPort(api: LookupApi, cluster: StorageCluster, signal: AbortSignal): Promise<boolean> {
-  if (cluster.shard !== undefined || !isSentinelUndecided(cluster)) return false;
+export async function keepsSentinelPort(api: LookupApi, shard: Shard, signal: AbortSignal): Promise<boolean> {
+  const { cluster } = shard;
+  if (shard.number > 0 || !isSentinelUndecided(cluster)) return false;
   const { namespace, name } = cluster.metadata;
   const { spec } = (await api.find(SERVICES, { namespace, name }, { signal })) ?? {};
   return spec?.type === cluster.spec.service?.type && spec?.ports?.some(({ port }) => port === PORTS.sentinel) === true;
@@ -189,14 +196,13 @@ interface UnwantedChild {
 }
 
 /** Children that only other settings need. If they exist, they are deleted. */
-function unwantedChildren(cluster: StorageCluster): readonly UnwantedChild[] {
+function unwantedChildren(shard: Shard): readonly UnwantedChild[] {
+  const { cluster } = shard;
   const { name } = cluster.metadata;
-  const budgets = needsDisruptionBudget(cluster)
-    ? []
-    : [{ kind: DISRUPTION_BUDGET_TYPE.kind, name: disruptionBudgetName(cluster) }];
-  if (cluster.shard !== undefined) return budgets;
+  const budgets = needsDisruptionBudget(shard) ? [] : [{ kind: DISRUPTION_BUDGET_TYPE.kind, name: disruptionBudgetName(shard) }];
+  if (shard.number > 0) return budgets;
   // Most clusters have no cert-manager, so a Certificate is only looked for if it was used.
-  const hadIssuer = cluster.status?.tls?.source === 'Issuer' && cluster.spec.tls.issuerRef === undefined;
+  const hadIssuer = shard.status.tls?.source === 'Issuer' && cluster.spec.tls.issuerRef === undefined;
   return [
     ...(hadIssuer ? [{ kind: CERTIFICATE_TYPE.kind, name: tlsSecretName(name, 'issued') }] : []),
     ...budgets,
@@ -250,11 +256,11 @@ export function ownershipOf(cluster: StorageCluster, stored: KubernetesObject): 
   return wasOurs ? 'ours' : 'nobody';
 }
 
-function stateOf(
+export function stateOf(
   cluster: StorageCluster,
   stored: KubernetesObject,
   wanted: RenderedObject,
-  memory: ChildrenCache,
+  memory: Pick<ChildrenCache, 'isAsApplied'>,
 ): Exclude<ChildState, 'missing' | 'unwanted'> {
   if (stored.metadata.deletionTimestamp !== undefined) return 'leaving';
   const ownership = ownershipOf(cluster, stored);
@@ -284,16 +290,16 @@ export function inheritsOtherMetadata(template: PodTemplateSpec, wanted: Rendere
 
 export function observeStatefulSet(
   stored: StatefulSet | null,
-  cluster: StorageCluster,
+  shard: Shard,
   settings: RenderSettings,
   memory: ChildrenCache,
 ): StatefulSetObservation | null {
   if (stored === null) return null;
   const replicas = stored.spec.replicas ?? 1;
-  const wanted = podTemplate(cluster, settings);
+  const wanted = podTemplate(shard, settings);
   const keptTemplate = keptTemplateOf(stored, wanted);
-  const rendered = renderStatefulSet(cluster, settings, { replicas, claims: claimTemplateOf(stored), kept: keptTemplate });
-  const own = stateOf(cluster, stored, rendered, memory);
+  const rendered = renderStatefulSet(shard, settings, { replicas, claims: claimTemplateOf(stored), kept: keptTemplate });
+  const own = stateOf(shard.cluster, stored, rendered, memory);
   const state = own === 'current' && inheritsOtherMetadata(stored.spec.template, rendered) ? 'differs' : own;
   return {
     uid: stored.metadata.uid,

@@ -7,7 +7,7 @@ import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { KubernetesEvent } from '../../kubernetes/objects.ts';
 import { EVENTS } from '../../kubernetes/resources.ts';
 import type { OperatorLog } from '../world.ts';
-import type { ClusterObjects } from './objects.ts';
+import type { ShardObjects } from './objects.ts';
 import type { ReadOnlyApi } from './volumes.ts';
 import { deadline } from '../../base/timing.ts';
 
@@ -24,7 +24,7 @@ export interface EventsWorld {
 /** Null if no pod is missing, if there is no such event, or if events cannot be read. */
 export async function missingPodsReason(
   { api, clock, log }: EventsWorld,
-  { statefulSet, pods }: Pick<ClusterObjects, 'statefulSet' | 'pods'>,
+  { statefulSet, pods }: Pick<ShardObjects, 'statefulSet' | 'pods'>,
   signal: AbortSignal,
 ): Promise<string | null> {
   if (statefulSet === null || pods.length >= (statefulSet.spec.replicas ?? 1)) return null;

@@ -1,19 +1,17 @@
-/**
- * Reads the objects of a cluster from the caches or the API server, and extracts what the planner needs. Steps are always based
- * on live objects.
- */
+/** Extracts what the planner needs from pods and claims. */
 import { generationNumberIn } from '../../base/ids.ts';
 import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
+import { CLAIMS } from '../../kubernetes/resources.ts';
 import type { ObjectCache } from '../../kubernetes/object-store.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';
 import { REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
 import type { Metadata } from '../render/inheritance.ts';
-import { claimName, ordinalOf, shardNamed, statefulSetName } from '../render/names.ts';
+import { claimName, ordinalOf } from '../render/names.ts';
 import { CONTAINER } from '../render/pod-template.ts';
+import type { Shard } from '../shard.ts';
 
 export interface ClusterKey {
   readonly namespace: string;
@@ -27,39 +25,11 @@ export interface OperatorCaches {
   readonly claims: ObjectCache<PersistentVolumeClaim>;
 }
 
-export interface ClusterObjects {
-  readonly cluster: StoredStorageCluster;
+/** The objects of one shard. */
+export interface ShardObjects {
   readonly statefulSet: StatefulSet | null;
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
-}
-
-/** Null if there is no such StorageCluster. */
-export function objectsFromCaches(caches: OperatorCaches, { namespace, name }: ClusterKey): ClusterObjects | null {
-  const cluster = caches.clusters.get(namespace, name);
-  if (cluster === null) return null;
-  return {
-    cluster,
-    statefulSet: caches.statefulSets.get(namespace, statefulSetName(cluster)),
-    pods: caches.pods.ofCluster(namespace, name),
-    claims: caches.claims.ofCluster(namespace, name),
-  };
-}
-
-/** The same, read from the API server: a cache may not yet contain the result of an earlier step. */
-export async function objectsLive(
-  api: KubernetesApi,
-  { namespace, name }: ClusterKey,
-  signal: AbortSignal,
-): Promise<ClusterObjects | null> {
-  const selected = { labelSelector: `${LABELS.cluster}=${name}`, signal };
-  const [cluster, statefulSet, pods, claims] = await Promise.all([
-    api.find(STORAGE_CLUSTERS, { namespace, name }, { signal }),
-    api.find(STATEFUL_SETS, { namespace, name: statefulSetName(shardNamed(name, 0)) }, { signal }),
-    api.list(PODS, namespace, selected),
-    api.list(CLAIMS, namespace, selected),
-  ]);
-  return cluster === null ? null : { cluster, statefulSet, pods: pods.items, claims: claims.items };
 }
 
 /**
@@ -68,15 +38,15 @@ export async function objectsLive(
  */
 export async function unlabelledClaims(
   api: Pick<KubernetesApi, 'find'>,
-  { pods, claims }: ClusterObjects,
-  cluster: StorageCluster,
+  { pods, claims }: ShardObjects,
+  shard: Shard,
   signal: AbortSignal,
 ): Promise<readonly PersistentVolumeClaim[]> {
-  const { namespace, name } = cluster.metadata;
-  const { retainedVolumes = [] } = cluster.status ?? {};
+  const { namespace, name } = shard.cluster.metadata;
+  const { retainedVolumes = [] } = shard.status;
   const members = [...pods.map(({ metadata }) => metadata.name), ...retainedVolumes.map(({ member }) => member)];
   const listed = new Set(claims.map(({ metadata }) => metadata.name));
-  const missing = new Set(members.filter((member) => ordinalOf(cluster, member) !== null).map(claimName));
+  const missing = new Set(members.filter((member) => ordinalOf(shard, member) !== null).map(claimName));
   const found = await Promise.all(
     [...missing].filter((claim) => !listed.has(claim)).map((claim) => api.find(CLAIMS, { namespace, name: claim }, { signal })),
   );
@@ -221,7 +191,7 @@ export const UNKNOWN_DETAILS: ClaimDetails = { volume: { kind: 'unknown' }, grow
 
 export function claimObservation(
   claim: PersistentVolumeClaim,
-  cluster: StoredStorageCluster,
+  cluster: StorageCluster,
   { volume, growable, classMissing }: ClaimDetails,
 ): ClaimObservation {
   const { metadata, spec, status } = claim;

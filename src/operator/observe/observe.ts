@@ -1,4 +1,4 @@
-/** Observes a cluster: its objects, its members' status, and the confirmed leader, as one immutable value. */
+/** Observes a shard: its objects, its members' status, and the confirmed leader, as one immutable value. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { adminToken } from './admin-token.ts';
 import type { PersistentVolumeClaim, Pod } from '../../kubernetes/objects.ts';
@@ -8,122 +8,111 @@ import type { ObservedChildren } from './children.ts';
 import { queryNodes } from './nodes.ts';
 import type { NodeAnswers } from './nodes.ts';
 import { claimObservation, podObservation, unlabelledClaims, UNKNOWN_DETAILS } from './objects.ts';
-import type { ClaimDetails, ClusterObjects } from './objects.ts';
+import type { ClaimDetails, ShardObjects } from './objects.ts';
 import { observeUserSecrets } from './users.ts';
 import { observeVolumes } from './volumes.ts';
 import type { VolumesWorld } from './volumes.ts';
-import type { MemberObservation, Observation } from '../plan/observation.ts';
+import type { MemberObservation, Observation, UsersObservation } from '../plan/observation.ts';
 import { memberName, ordinalOf, ordinalOfClaim } from '../render/names.ts';
 import { settingsOfCluster } from '../render/settings.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { ShardName } from '../render/names.ts';
+import type { Shard } from '../shard.ts';
 
 /** Higher ordinals are ignored: no cluster has as many members, and this limits the size of the observation. */
 export const ORDINALS_MAX = 64;
 
 export interface Observed {
   readonly observation: Observation;
+  readonly objects: ShardObjects;
   /** Token for admin calls; null while its Secret is missing. */
   readonly token: string | null;
   /** Verifies the members; null if the operator connects in plain text. */
   readonly ca: string | null;
-  readonly pods: ReadonlyMap<string, Pod>;
 }
 
-/** @param cluster as read from `listed.cluster` */
-export async function observe(
-  world: ReconcileContext,
-  listed: ClusterObjects,
-  cluster: StorageCluster,
-  signal: AbortSignal,
-): Promise<Observed> {
-  const pods = podsOf(listed, cluster);
-  const [children, token, { ca, published, generationFiles, observation: tls }, unlabelled, userSecrets] = await Promise.all([
-    observeChildren(world, cluster, signal),
+/** What all shards have in common. */
+export interface Shared extends Pick<Observed, 'token' | 'ca'>, Pick<Observation, 'tls' | 'generationFiles'> {
+  readonly users: UsersObservation;
+}
+
+export async function observeShared(world: ReconcileContext, cluster: StorageCluster, signal: AbortSignal): Promise<Shared> {
+  const [token, { ca, published, generationFiles, observation: tls }, secrets] = await Promise.all([
     adminToken(world.api, cluster.metadata, signal),
     world.tls.observe(world, cluster, signal),
-    unlabelledClaims(world.api, listed, cluster, signal),
     observeUserSecrets(world, cluster, signal),
   ]);
-  const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
-  const answers = await queryNodes(world.nodes, pods, token, signal, ca);
-  const hasArchiver = cluster.spec.backup !== undefined || cluster.status?.restore?.memberId !== undefined;
-  const [surroundings, podCreationFailure, archiver, link, zones] = await Promise.all([
-    surroundingsOf(world, objects, cluster, answers, signal),
-    missingPodsReason(world, { ...objects, pods }, signal),
-    hasArchiver ? world.archivers?.report(cluster, listed.pods, token, null) : undefined,
-    cluster.spec.sites && world.links?.linkReport(cluster, listed.pods, token),
-    world.zones.observe(world.api, pods, signal),
-  ]);
-  const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
-  const users = { secrets: userSecrets, adminToken: token, authorities: published };
-  return {
-    observation: { ...observation, tls, generationFiles, users, archiver, link, zones },
-    token,
-    ca,
-    pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),
-  };
+  return { token, ca, tls, generationFiles, users: { secrets, adminToken: token, authorities: published } };
 }
 
-/** Observes a shard other than 0. Secrets, certificates and users belong to the whole cluster, so they are observed with shard 0. */
 export async function observeShard(
   world: ReconcileContext,
-  listed: ClusterObjects,
-  cluster: StorageCluster,
-  { token, ca, observation: { generationFiles } }: Omit<Observed, 'pods'>,
+  listed: ShardObjects,
+  shard: Shard,
+  { token, ca, generationFiles, tls, users }: Shared,
   signal: AbortSignal,
 ): Promise<Observed> {
-  const pods = podsOf(listed, cluster);
-  const [children, unlabelled, answers, podCreationFailure, zones] = await Promise.all([
-    observeChildren(world, cluster, signal),
-    unlabelledClaims(world.api, listed, cluster, signal),
-    queryNodes(world.nodes, pods, token, signal, ca),
-    missingPodsReason(world, { ...listed, pods }, signal),
+  const { cluster } = shard;
+  const pods = podsOf(listed, shard);
+  // The pods of archivers and links belong to no shard, and no step changes them.
+  const companions = (): readonly Pod[] => world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
+  // Before the members: a final backup only counts if their terms are unchanged after its report (S29).
+  const [archiver, children, unlabelled] = await Promise.all([
+    hasArchiver(shard) ? world.archivers?.report(cluster, companions(), token, null, undefined, shard.number) : undefined,
+    observeChildren(world, shard, signal),
+    unlabelledClaims(world.api, listed, shard, signal),
+  ]);
+  const objects = { ...listed, pods, claims: [...listed.claims, ...unlabelled] };
+  const answers = await queryNodes(world.nodes, pods, token, signal, ca);
+  // The plan of shard 0 also covers what all shards share.
+  const isFirst = shard.number === 0;
+  const [surroundings, podCreationFailure, link, zones] = await Promise.all([
+    surroundingsOf(world, objects, shard, answers, signal),
+    missingPodsReason(world, objects, signal),
+    isFirst ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token) : undefined,
     world.zones.observe(world.api, pods, signal),
   ]);
-  const objects = { ...listed, claims: [...listed.claims, ...unlabelled] };
-  const surroundings = await surroundingsOf(world, objects, cluster, answers, signal);
-  const observation = observationOf(world, objects, cluster, { ...children, surroundings, podCreationFailure }, answers);
-  return {
-    observation: { ...observation, generationFiles, zones },
-    token,
-    ca,
-    pods: new Map(pods.map((pod) => [pod.metadata.name, pod])),
-  };
+  const own = observationOf(world, objects, shard, { ...children, surroundings, podCreationFailure }, answers);
+  return { observation: { ...own, generationFiles, archiver, link, zones, ...(isFirst && { tls, users }) }, objects, token, ca };
+}
+
+function hasArchiver({ cluster: { spec, status }, number }: Shard): boolean {
+  if (spec.backup !== undefined || status?.sharding?.restores?.some(({ shard }) => shard === number) === true) return true;
+  return number === 0 && status?.restore?.memberId !== undefined;
 }
 
 /** Only the claims that are being deleted, with their volumes. Members are not asked, because there may be no time. */
 export async function observeDeletedClaims(
   world: ReconcileContext,
-  objects: ClusterObjects,
-  cluster: StorageCluster,
+  objects: ShardObjects,
+  shard: Shard,
   signal: AbortSignal,
 ): Promise<Observed> {
   const claims = objects.claims.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   const deleted = { ...objects, claims };
   const noAnswers: NodeAnswers = { nodes: new Map(), leader: null };
-  const surroundings = await surroundingsOf(world, deleted, cluster, noAnswers, signal);
+  const surroundings = await surroundingsOf(world, deleted, shard, noAnswers, signal);
   const seen = { children: [], secrets: [], keepsSentinel: false, surroundings, podCreationFailure: null };
-  return { observation: observationOf(world, deleted, cluster, seen, noAnswers), token: null, ca: null, pods: new Map() };
+  return { observation: observationOf(world, deleted, shard, seen, noAnswers), objects: deleted, token: null, ca: null };
 }
 
 /** Only pods of this shard's members; other pods with the same label are ignored. */
-export function podsOf({ pods }: Pick<ClusterObjects, 'pods'>, shard: ShardName): readonly Pod[] {
+export function podsOf({ pods }: Pick<ShardObjects, 'pods'>, shard: ShardName): readonly Pod[] {
   return pods.filter((pod) => isOrdinal(ordinalOf(shard, pod.metadata.name)));
 }
 
 /** The state of the volumes of all claims in use. */
 export async function surroundingsOf(
   world: VolumesWorld,
-  objects: ClusterObjects,
-  cluster: StorageCluster,
+  objects: ShardObjects,
+  shard: Shard,
   answers: NodeAnswers,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, ClaimDetails>> {
-  const pods = podsOf(objects, cluster);
+  const pods = podsOf(objects, shard);
   const isSuspect = (claim: PersistentVolumeClaim): boolean =>
-    claim.metadata.deletionTimestamp !== undefined || !participates(claim, cluster, pods, answers);
-  return observeVolumes(world, cluster, claimsInUse(objects, cluster), isSuspect, signal);
+    claim.metadata.deletionTimestamp !== undefined || !participates(claim, shard, pods, answers);
+  return observeVolumes(world, shard.cluster, claimsInUse(objects, shard), isSuspect, signal);
 }
 
 export interface SeenChildren extends ObservedChildren {
@@ -135,19 +124,19 @@ export interface SeenChildren extends ObservedChildren {
 /** Combines everything that was observed into the value on which all decisions are based. */
 export function observationOf(
   { settings, memory }: Pick<ReconcileContext, 'settings' | 'memory'>,
-  objects: ClusterObjects,
-  cluster: StorageCluster,
+  objects: ShardObjects,
+  shard: Shard,
   { children, secrets, keepsSentinel, surroundings, podCreationFailure }: SeenChildren,
   answers: NodeAnswers,
 ): Observation {
-  const ownSettings = settingsOfCluster(settings, cluster, objects.statefulSet, podsOf(objects, cluster));
+  const ownSettings = settingsOfCluster(settings, shard.cluster, objects.statefulSet, podsOf(objects, shard));
   return {
-    cluster,
-    statefulSet: observeStatefulSet(objects.statefulSet, cluster, ownSettings, memory),
+    shard,
+    statefulSet: observeStatefulSet(objects.statefulSet, shard, ownSettings, memory),
     children,
     secrets,
     keepsSentinel,
-    members: membersOf(objects, cluster, answers, surroundings),
+    members: membersOf(objects, shard, answers, surroundings),
     podCreationFailure,
     leader: answers.leader,
   };
@@ -158,51 +147,46 @@ function isOrdinal(ordinal: number | null): ordinal is number {
 }
 
 /** Claims of members that are wanted or have a pod, and claims that are being deleted. Other kept claims do not matter. */
-function claimsInUse({ claims, statefulSet }: ClusterObjects, cluster: StorageCluster): readonly PersistentVolumeClaim[] {
-  const end = Math.min(Math.max(cluster.spec.replicas, statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
+function claimsInUse({ claims, statefulSet }: ShardObjects, shard: Shard): readonly PersistentVolumeClaim[] {
+  const end = Math.min(Math.max(shard.cluster.spec.replicas, statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
   return claims.filter((claim) => {
-    const ordinal = ordinalOfClaim(cluster, claim.metadata.name) ?? ORDINALS_MAX;
+    const ordinal = ordinalOfClaim(shard, claim.metadata.name) ?? ORDINALS_MAX;
     return ordinal < end || (ordinal < ORDINALS_MAX && claim.metadata.deletionTimestamp !== undefined);
   });
 }
 
 /** If the pod is ready and not terminating and its member answers, its volume is fine. */
-function participates(
-  claim: PersistentVolumeClaim,
-  cluster: StorageCluster,
-  pods: readonly Pod[],
-  answers: NodeAnswers,
-): boolean {
-  const ordinal = ordinalOfClaim(cluster, claim.metadata.name);
+function participates(claim: PersistentVolumeClaim, shard: Shard, pods: readonly Pod[], answers: NodeAnswers): boolean {
+  const ordinal = ordinalOfClaim(shard, claim.metadata.name);
   if (ordinal === null) return false;
-  const name = memberName(cluster, ordinal);
+  const name = memberName(shard, ordinal);
   const pod = pods.find(({ metadata }) => metadata.name === name);
   const node = answers.nodes.get(name);
   return pod?.metadata.deletionTimestamp === undefined && node?.kind === 'answered' && node.status.halt === null;
 }
 
 function membersOf(
-  objects: ClusterObjects,
-  cluster: StorageCluster,
+  objects: ShardObjects,
+  shard: Shard,
   answers: NodeAnswers,
   surroundings: ReadonlyMap<string, ClaimDetails>,
 ): readonly MemberObservation[] {
-  const pods = new Map(objects.pods.map((pod) => [ordinalOf(cluster, pod.metadata.name), pod]));
-  const claims = new Map(objects.claims.map((claim) => [ordinalOfClaim(cluster, claim.metadata.name), claim]));
+  const pods = new Map(objects.pods.map((pod) => [ordinalOf(shard, pod.metadata.name), pod]));
+  const claims = new Map(objects.claims.map((claim) => [ordinalOfClaim(shard, claim.metadata.name), claim]));
   const listed = [
-    ...(cluster.status?.configuration?.members ?? []),
-    ...(cluster.status?.bootstrap?.members ?? []),
+    ...(shard.status.configuration?.members ?? []),
+    ...(shard.status.bootstrap?.members ?? []),
     ...(answers.leader?.replication.committedConfiguration.members ?? []),
-  ].map((member) => ordinalOf(cluster, member.name));
+  ].map((member) => ordinalOf(shard, member.name));
   const pastAndPresent = [...pods.keys(), ...claims.keys(), ...listed].filter(isOrdinal);
-  const replicas = Math.min(Math.max(cluster.spec.replicas, objects.statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
+  const replicas = Math.min(Math.max(shard.cluster.spec.replicas, objects.statefulSet?.spec.replicas ?? 0), ORDINALS_MAX);
   const ordinals = new Set([...pastAndPresent, ...Array.from({ length: replicas }, (_, ordinal) => ordinal)]);
   return [...ordinals]
     .sort((left, right) => left - right)
     .map((ordinal) => {
       const pod = pods.get(ordinal);
       const claim = claims.get(ordinal);
-      const member = memberName(cluster, ordinal);
+      const member = memberName(shard, ordinal);
       return {
         name: member,
         ordinal,
@@ -210,7 +194,7 @@ function membersOf(
         claim:
           claim === undefined
             ? null
-            : claimObservation(claim, objects.cluster, surroundings.get(claim.metadata.name) ?? UNKNOWN_DETAILS),
+            : claimObservation(claim, shard.cluster, surroundings.get(claim.metadata.name) ?? UNKNOWN_DETAILS),
         node: answers.nodes.get(member) ?? { kind: 'absent' },
       };
     });

@@ -15,6 +15,7 @@ import { memberName } from '../render/names.ts';
 import { certificateHosts, memberHost, tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import { CHILDREN_MEMORY_MAX, ownershipOf } from './children.ts';
 import type { ChildrenCache, LookupApi } from './children.ts';
+import { firstShard } from '../shard.ts';
 
 /** On the members' Secret: the kind of source that its certificate came from. */
 export const SOURCE_ANNOTATION = 'quorate.io/source';
@@ -74,7 +75,7 @@ export async function usableSource(cluster: StorageCluster, secret: Secret | nul
   const parsed = settingsIn(secret);
   if (!parsed.ok || tlsSourceOf(cluster).kind === 'Operator') return parsed;
   const { metadata } = cluster;
-  const host = memberHost(metadata, memberName(cluster, 0));
+  const host = memberHost(metadata, memberName(firstShard(cluster), 0));
   if (!covers(parsed.value, memberHost(metadata, '*'))) return refuse(`tls.crt lacks the DNS name ${memberHost(metadata, '*')}`);
   const problem = await handshakeProblem(parsed.value, host);
   return problem === null ? succeed(parsed.value) : refuse(problem);

@@ -15,7 +15,7 @@ export function planAwaited(facts: Facts, named: readonly Gate[], nowMs: number)
   const starting: string[] = [];
   const blockedBy: Gate[] = [];
   for (let ordinal = 0; ordinal < facts.target; ordinal += 1) {
-    const name = memberName(facts.cluster, ordinal);
+    const name = memberName(facts.shard, ordinal);
     const member = memberNamed(facts.observation, name);
     if (member === null || !isAwaited(facts, member) || named.some((other) => other.member === name)) continue;
     // It answers, and a gate already says that the members cannot reach each other.

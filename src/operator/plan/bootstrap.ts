@@ -34,7 +34,7 @@ export function planBootstrap(facts: Facts, nowMs: number): Proposal {
   if (foreign.length > 0) return planForeign(facts, foreign);
   if (facts.identity !== null) return planInitialMembers(facts, facts.identity, nowMs);
   if (hasExistingData(facts)) return planRebuild(facts);
-  const { adoptClusterId } = facts.cluster.spec;
+  const { adoptClusterId } = facts.shard;
   if (adoptClusterId !== undefined) return planNothingToAdopt(adoptClusterId);
   return planNew(facts);
 }
@@ -51,7 +51,7 @@ function planForeign(facts: Facts, foreign: readonly ForeignVolume[]): Proposal 
   const ids = [...new Set(foreign.map(({ clusterId }) => clusterId))].sort();
   const members = foreign.map(({ member }) => member).join(', ');
   const serves = isUnmanaged(facts);
-  const isNameable = ids.length === 1 && facts.cluster.shard === undefined;
+  const isNameable = ids.length === 1 && facts.shard.number === 0;
   const otherwise = serves ? '.' : ' to use them, or delete their claims to create a new cluster.';
   const unblock = isNameable
     ? `Set spec.adoptClusterId to ${ids[0] ?? ''}${otherwise}`
@@ -177,11 +177,11 @@ function bootstrapText(bootstrap: NonNullable<NodeStatus['bootstrap']>): string 
 
 /** A new cluster: wait until all initial members answer, record their ids in status, then send them the list (S6). */
 function planNew(facts: Facts): Proposal {
-  const { cluster, observation, target } = facts;
+  const { cluster, shard, observation, target } = facts;
   const initialMembers: InitialMember[] = [];
   const awaited: string[] = [];
   for (let ordinal = 0; ordinal < target; ordinal += 1) {
-    const name = memberName(cluster, ordinal);
+    const name = memberName(shard, ordinal);
     const member = memberNamed(observation, name);
     const status = member === null ? null : answerOf(member);
     if (status !== null && status.state === 'awaiting-membership' && member?.pod?.terminating === false)
@@ -195,7 +195,8 @@ function planNew(facts: Facts): Proposal {
     return proposal({
       activity: { reason: 'Bootstrapping', message: 'waiting for its part of the archive, if shard 0 was restored' },
     });
-  const source = restoreSourceOf(cluster);
+  // The further shards get their data from plan/shard-restores.ts.
+  const source = shard.number === 0 ? restoreSourceOf(cluster) : undefined;
   if (source !== undefined && !isFirstInstall(facts)) {
     // The user may have changed the spec to fix a failed restore, and no rolling update runs before the cluster exists.
     const [outdated] = outdatedMembers(facts) ?? [];

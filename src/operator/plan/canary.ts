@@ -23,10 +23,10 @@ const OUTAGE_SECONDS_MAX = 60;
 const NO_TRIAL: Trial = { kind: 'none' };
 
 export function judgeTrial(facts: Facts, nowMs: number): Trial {
-  const { statefulSet, target, cluster } = facts;
+  const { statefulSet, target, cluster, shard } = facts;
   const outdated = outdatedMembers(facts) ?? [];
   if (statefulSet === null || statefulSet.rolledBack !== null || target === 1 || !isFullyScaled(facts)) return NO_TRIAL;
-  const provenRevision = cluster.status?.lastHealthyTemplate?.revision ?? null;
+  const provenRevision = shard.status.lastHealthyTemplate?.revision ?? null;
   if (provenRevision !== null && provenRevision === statefulSet.updateRevision) return NO_TRIAL;
   const updated = facts.observation.members.filter(
     ({ pod, ordinal }) => pod?.revision === statefulSet.updateRevision && ordinal < target,
@@ -63,7 +63,7 @@ function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boole
 }
 
 function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, nowMs: number): boolean {
-  const before = facts.cluster.status?.blockedBy?.find(({ gate: name, member }) => name === 'Canary' && member === canary.name);
+  const before = facts.shard.status.blockedBy?.find(({ gate: name, member }) => name === 'Canary' && member === canary.name);
   if (before === undefined) return false;
   // Each new pod starts a new trial, for example after another update or a node drain.
   const sinceMs = Math.max(Date.parse(before.since), canary.pod?.createdAtMs ?? 0);

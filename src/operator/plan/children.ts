@@ -50,8 +50,8 @@ export function planChildren(facts: Facts): Proposal {
   }
   const statefulSet = planStatefulSet(facts);
   if (facts.observation.statefulSet?.state === 'taken')
-    blockedBy.push(nameTaken('StatefulSet', statefulSetName(facts.cluster), 'belongs to another owner'));
-  if (facts.observation.statefulSet?.state === 'leaving') leaving = `StatefulSet ${statefulSetName(facts.cluster)}`;
+    blockedBy.push(nameTaken('StatefulSet', statefulSetName(facts.shard), 'belongs to another owner'));
+  if (facts.observation.statefulSet?.state === 'leaving') leaving = `StatefulSet ${statefulSetName(facts.shard)}`;
   const activity = leaving === null ? statefulSet.activity : awaitDeletion(leaving);
   return proposal({ steps: [...steps, ...statefulSet.steps], blockedBy, activity });
 }
@@ -104,11 +104,11 @@ export function nameTaken(kind: string, name: string, what: string): Gate {
  * Before a cluster is created, if there is no old data, all initial members start together.
  */
 function baseReplicas(facts: Facts): number {
-  const { cluster, observation, podsMin, target } = facts;
+  const { shard, observation, podsMin, target } = facts;
   const current = observation.statefulSet?.replicas ?? podsLeftInPlace(facts);
   if (mayHibernate(facts)) return current;
   if (foreignVolumes(facts).length > 0 || olderClaims(facts).length > 0) return current;
-  const isNew = facts.identity === null && !hasExistingData(facts) && cluster.spec.adoptClusterId === undefined;
+  const isNew = facts.identity === null && !hasExistingData(facts) && shard.adoptClusterId === undefined;
   return Math.max(current, podsMin, isNew ? target : 0);
 }
 

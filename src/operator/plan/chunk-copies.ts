@@ -15,7 +15,7 @@ export function awaitChunkCopies(facts: Facts, leader: ConfirmedLeader, listed: 
   if (chunks === 0 || mayIgnoreCopies(facts, listed)) return null;
   const { name, namespace } = facts.cluster.metadata;
   const message = `Without ${listed.name}, ${chunks} chunks of objects would not be on a majority of the voters.`;
-  const unblock = `Waiting for the other members to copy them. If the number does not fall, check their logs and free disk space. To remove the member anyway, which can lose objects: kubectl -n ${namespace} annotate --overwrite stc ${name} ${ANNOTATIONS.acceptObjectLoss}=${unusedName(facts.cluster, ANNOTATIONS.acceptObjectLoss, listed.id)}`;
+  const unblock = `Waiting for the other members to copy them. If the number does not fall, check their logs and free disk space. To remove the member anyway, which can lose objects: kubectl -n ${namespace} annotate --overwrite stc ${name} ${ANNOTATIONS.acceptObjectLoss}=${unusedName(facts.shard, ANNOTATIONS.acceptObjectLoss, listed.id)}`;
   return proposal({ blockedBy: [gate('ChunkCopies', listed.name, message, unblock)] });
 }
 
@@ -30,7 +30,7 @@ function chunksNeeding({ status }: ConfirmedLeader, { id }: NodeMember): number 
 
 /** Keeping a member whose volume is gone or wiped protects no copies, and only delays its replacement. */
 function mayIgnoreCopies(facts: Facts, { id, name }: NodeMember): boolean {
-  if (confirmationFor(facts.cluster, ANNOTATIONS.acceptObjectLoss, id) !== undefined) return true;
+  if (confirmationFor(facts.shard, ANNOTATIONS.acceptObjectLoss, id) !== undefined) return true;
   const member = memberNamed(facts.observation, name);
   if (member === null) return false;
   const status = answerOf(member);

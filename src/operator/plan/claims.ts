@@ -39,7 +39,7 @@ export function planRetainedClaims({ cluster, observation }: Facts): Proposal {
  * a cluster (S5).
  */
 export function planClaimsOfAnotherClass(facts: Facts): Proposal {
-  const isNew = facts.identity === null && facts.cluster.spec.adoptClusterId === undefined;
+  const isNew = facts.identity === null && facts.shard.adoptClusterId === undefined;
   if (!isNew || hasExistingData(facts) || foreignVolumes(facts).length > 0) return NOTHING;
   for (const { name, claim, pod } of facts.observation.members) {
     if (claim === null || claim.volumeName !== null || claim.restored || !hasWrongClass(facts, claim)) continue;

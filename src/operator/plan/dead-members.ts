@@ -95,9 +95,9 @@ function planAwaitRecovered({ identity, newestGeneration, observation }: Facts):
   return proposal({ blockedBy: [gate('ConfirmedLeader', null, message, unblock)] });
 }
 
-export function recoverCommand({ cluster }: Facts): string {
-  const shard = cluster.shard === undefined ? '' : ` --shard ${cluster.shard.number}`;
-  return `kubectl quorate recover ${cluster.metadata.name}${shard} -n ${cluster.metadata.namespace}`;
+export function recoverCommand({ cluster, shard }: Facts): string {
+  const flag = shard.number === 0 ? '' : ` --shard ${shard.number}`;
+  return `kubectl quorate recover ${cluster.metadata.name}${flag} -n ${cluster.metadata.namespace}`;
 }
 
 function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, { because, countedOnly }: Evidence): Proposal {

@@ -13,8 +13,8 @@ export function discardedWrites(member: MemberObservation): number {
   return answerOf(member)?.replication?.discardedCommands ?? 0;
 }
 
-export function planDiscardedWrites({ observation, cluster }: Facts): Proposal {
-  const known = new Map(cluster.status?.members?.map(({ name, discardedWrites: count = 0 }) => [name, count]));
+export function planDiscardedWrites({ observation, shard }: Facts): Proposal {
+  const known = new Map(shard.status.members?.map(({ name, discardedWrites: count = 0 }) => [name, count]));
   const events = observation.members.flatMap((member) => {
     const count = discardedWrites(member);
     if (count <= (known.get(member.name) ?? 0)) return [];

@@ -107,8 +107,8 @@ function hasOtherVolume(facts: Facts, name: string, id: MemberId): boolean {
 }
 
 /** UID of the volume that status recorded for this member id. */
-export function recordedVolumeUid({ cluster }: Facts, name: string, id: MemberId): string | null {
-  const remembered = cluster.status?.members?.find((member) => member.name === name && member.memberId === id);
+export function recordedVolumeUid({ shard }: Facts, name: string, id: MemberId): string | null {
+  const remembered = shard.status.members?.find((member) => member.name === name && member.memberId === id);
   return remembered?.volumeUid ?? null;
 }
 

@@ -8,11 +8,12 @@ import type { ShardReport } from '../../api/shards.ts';
 import { sameGeneration } from '../../base/ids.ts';
 import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
 import { isAsynchronous } from '../../base/protocol-name.ts';
-import { ordinalOf, shardNumber } from '../render/names.ts';
+import { ordinalOf } from '../render/names.ts';
 import { maintenanceOf, requestedReplacements } from './annotations.ts';
 import type { MaintenanceMode } from './annotations.ts';
 import { answerOf } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation, Observation, StatefulSetObservation } from './observation.ts';
+import type { Shard } from '../shard.ts';
 
 export interface Identity {
   readonly clusterId: ClusterId;
@@ -21,6 +22,8 @@ export interface Identity {
 
 export interface Facts {
   readonly observation: Observation;
+  readonly shard: Shard;
+  /** For its spec and its name. The shard's own records are in `shard.status`. */
   readonly cluster: StorageCluster;
   /** As recorded in status (S5); null before the cluster is created, and when status was erased. */
   readonly identity: Identity | null;
@@ -58,17 +61,18 @@ export function quorumOf(voters: number): number {
 }
 
 export function factsOf(observation: Observation): Facts {
-  const { cluster } = observation;
-  const identity = identityOf(cluster);
-  const expectedClusterId = identity?.clusterId ?? ownClusterId(cluster);
+  const { shard } = observation;
+  const identity = identityOf(shard);
+  const expectedClusterId = identity?.clusterId ?? shard.clusterId;
   const newestGeneration = newestGenerationOf(observation, identity, expectedClusterId);
   const leader = identity?.generation.number === newestGeneration ? leaderOf(observation, identity) : null;
-  const recorded = cluster.status?.configuration ?? null;
+  const recorded = shard.status.configuration ?? null;
   const statefulSet = observation.statefulSet;
   const configuration = leader === null ? recorded : configurationOf(leader);
   return {
     observation,
-    cluster,
+    shard,
+    cluster: shard.cluster,
     identity,
     expectedClusterId,
     newestGeneration,
@@ -90,11 +94,11 @@ export function factsOf(observation: Observation): Facts {
  * For the same reason, a cluster leaves PrimaryReplica before it grows: new members would start without `minReplicasToAck`.
  */
 function targetOf(
-  { cluster, members, statefulSet }: Observation,
+  { shard, members, statefulSet }: Observation,
   configuration: ConfigurationStatus | null,
   leader: ConfirmedLeader | null,
 ): number {
-  const { replicas, replication } = cluster.spec;
+  const { replicas, replication } = shard.cluster.spec;
   const current = configuration?.members.length ?? 0;
   const isGrowing = current > 0 && current < replicas;
   if (!isGrowing || statefulSet?.state !== 'current' || statefulSet.replicas !== current) return replicas;
@@ -104,13 +108,8 @@ function targetOf(
   return isRaised && !isUpdated ? current : replicas;
 }
 
-/** The id with which a group is created or adopted. */
-export function ownClusterId({ shard, spec, metadata, status }: StorageCluster): string {
-  return shard?.clusterId ?? status?.restoreInPlace?.clusterId ?? spec.adoptClusterId ?? metadata.uid;
-}
-
-function identityOf(cluster: StorageCluster): Identity | null {
-  const { clusterId, generation } = cluster.status ?? {};
+function identityOf(shard: Shard): Identity | null {
+  const { clusterId, generation } = shard.status;
   return clusterId === undefined || generation === undefined ? null : { clusterId, generation };
 }
 
@@ -168,9 +167,9 @@ export function marginWithout(facts: Facts, id: MemberId): number {
 }
 
 /** Null without a confirmed leader, and if its version has no shards. */
-export function reportOf({ cluster, leader }: Facts): ShardReport | null {
+export function reportOf({ shard, leader }: Facts): ShardReport | null {
   const report = leader?.status.shard ?? null;
-  return report?.number === shardNumber(cluster) ? report : null;
+  return report?.number === shard.number ? report : null;
 }
 
 export function votersOf(configuration: ConfigurationStatus): ConfigurationStatus['members'] {
@@ -183,17 +182,17 @@ export function votersOf(configuration: ConfigurationStatus): ConfigurationStatu
  * recorded yet. Ordinals that no cluster has are ignored, or one hostile member could make Kubernetes create a million pods.
  */
 function podsFloorOf(observation: Observation, identity: Identity | null, leader: ConfirmedLeader | null): number {
-  const { cluster, members } = observation;
-  const { status } = cluster;
+  const { shard, members } = observation;
+  const { status } = shard;
   const podsFor = (names: readonly { readonly name: string }[]): number =>
-    Math.max(0, ...names.map(({ name }) => (ordinalOf(cluster, name) ?? -1) + 1).filter((pods) => pods <= MEMBERS_MAX));
+    Math.max(0, ...names.map(({ name }) => (ordinalOf(shard, name) ?? -1) + 1).filter((pods) => pods <= MEMBERS_MAX));
   const configured = Math.max(
-    podsFor(status?.configuration?.members ?? []),
+    podsFor(status.configuration?.members ?? []),
     podsFor(leader?.replication.committedConfiguration.members ?? []),
   );
   if (configured > 0) return configured;
-  if (status?.bootstrap !== undefined) return podsFor(status.bootstrap.members);
-  const expected = identity?.clusterId ?? ownClusterId(cluster);
+  if (status.bootstrap !== undefined) return podsFor(status.bootstrap.members);
+  const expected = identity?.clusterId ?? shard.clusterId;
   return podsFor(members.filter(({ claim }) => claim?.clusterId === expected));
 }
 

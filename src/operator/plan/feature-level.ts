@@ -25,7 +25,7 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   });
   if (!canAll) return NOTHING;
   // Shard 0 waits for the whole cluster, and the others follow it.
-  const soak = facts.cluster.shard === undefined ? soakGate(facts, level, nowMs) : null;
+  const soak = facts.shard.number === 0 ? soakGate(facts, level, nowMs) : null;
   if (soak !== null) return proposal({ blockedBy: [soak] });
   const because = `every member supports feature level ${level}, and every pod is updated`;
   return proposal({
@@ -45,16 +45,16 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
  * A further shard starts with the level of shard 0, so that a cluster that can still be rolled back stays so. While that level is unknown,
  * it starts with the lowest one, and follows shard 0 later without a soak time.
  */
-export function initialFeatureLevel({ cluster, observation }: Facts): number | undefined {
-  return cluster.shard === undefined ? undefined : Math.max(1, observation.otherShards?.featureLevelMax ?? 1);
+export function initialFeatureLevel({ shard, observation }: Facts): number | undefined {
+  return shard.number === 0 ? undefined : Math.max(1, observation.otherShards?.featureLevelMax ?? 1);
 }
 
 /** Null if the level may rise. */
-function soakGate({ cluster }: Facts, level: number, nowMs: number): Gate | null {
+function soakGate({ cluster, shard }: Facts, level: number, nowMs: number): Gate | null {
   const { soakSeconds = SOAK_SECONDS, hold = false } = cluster.spec.update.featureLevel ?? {};
   const message = `Every member supports feature level ${level}. Once it is active, versions that do not support it are rejected.`;
   if (hold) return gate('FeatureLevelSoak', null, message, 'Set spec.update.featureLevel.hold to false to raise it.');
-  const updated = cluster.status?.conditions?.find(({ type, status }) => type === 'Updated' && status === 'True');
+  const updated = shard.status.conditions?.find(({ type, status }) => type === 'Updated' && status === 'True');
   const untilMs = updated === undefined ? Infinity : Date.parse(updated.lastTransitionTime) + soakSeconds * 1000;
   if (soakSeconds === 0 || nowMs >= untilMs) return null;
   const when = untilMs === Infinity ? `${soakSeconds} s after the update` : `at ${new Date(untilMs).toISOString()}`;

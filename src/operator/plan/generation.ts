@@ -29,7 +29,7 @@ export function planGeneration(facts: Facts): Proposal {
   }
   if (generation.number <= identity.generation.number) return proposal({ steps: notifyOlder(facts) });
   const because = `cluster ${clusterId} was recovered manually: ${found.name} leads generation ${generation.number} (previous generation: ${identity.generation.number})`;
-  const kept = (facts.cluster.status?.retainedVolumes ?? []).map((volume): Step => ({
+  const kept = (facts.shard.status.retainedVolumes ?? []).map((volume): Step => ({
     type: 'release-volume',
     kept: volume,
     keepForever: true,
@@ -60,9 +60,9 @@ export function planAnnouncement(facts: Facts): Proposal {
  * Volumes of the older generation may hold writes that the recovery lost, so they are kept until the user deletes them. This
  * happens before status names the new generation: a member that does not answer cannot report its generation later.
  */
-export function retainOlderVolumes({ observation, cluster }: Facts): readonly Step[] {
+export function retainOlderVolumes({ observation, shard }: Facts): readonly Step[] {
   // A restore in place has already replaced all volumes.
-  if (cluster.status?.restoreInPlace?.state === 'Restoring') return [];
+  if (shard.status.restoreInPlace?.state === 'Restoring') return [];
   const { leader, members } = observation;
   const generation = leader?.status.generation ?? null;
   if (leader === null || generation === null || generation.number <= FIRST_GENERATION.number) return [];

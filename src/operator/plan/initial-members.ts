@@ -3,7 +3,7 @@
  * of the listed ids forms the cluster. If fewer are left, the cluster is only formed if a new attempt is requested (S6).
  */
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import { memberName, statefulSetName } from '../render/names.ts';
+import { memberName } from '../render/names.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { waitReason } from './awaited.ts';
 import { recoverCommand } from './dead-members.ts';
@@ -19,7 +19,7 @@ import { protocolInUse } from './protocol.ts';
 import type { InitialMember, Step } from './step.ts';
 
 export function planInitialMembers(facts: Facts, identity: Identity, nowMs: number): Proposal {
-  const bootstrap = facts.cluster.status?.bootstrap;
+  const bootstrap = facts.shard.status.bootstrap;
   if (bootstrap === undefined) return awaitLeader(identity);
   const lost = bootstrap.members.filter((initialMember) => isLost(facts, identity, initialMember));
   const left = bootstrap.members.length - lost.length;
@@ -48,9 +48,9 @@ export function planInitialMembers(facts: Facts, identity: Identity, nowMs: numb
  * them. They belong to the cluster, and only the operator can tell them.
  */
 export function planLateInitialMembers(facts: Facts): Proposal {
-  const { leader, identity, cluster } = facts;
+  const { leader, identity, shard } = facts;
   if (leader === null || identity === null) return NOTHING;
-  const written = cluster.status?.bootstrap ?? null;
+  const written = shard.status.bootstrap ?? null;
   // With an erased status, use the initial members that the leader reports for this generation.
   const bootstrap = written ?? leader.status.bootstrap;
   if (bootstrap === null) return NOTHING;
@@ -138,21 +138,21 @@ function isToBeTold(facts: Facts, initialMember: InitialMember): boolean {
 }
 
 function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): Proposal {
-  const { cluster } = facts;
-  const epoch = cluster.status?.bootstrap?.epoch ?? 0;
+  const { cluster, shard } = facts;
+  const epoch = shard.status.bootstrap?.epoch ?? 0;
   const isRetryRequested = [ANNOTATIONS.retryBootstrap, ANNOTATIONS.foundAnew].some(
-    (name) => confirmationFor(cluster, name, String(epoch)) !== undefined,
+    (name) => confirmationFor(shard, name, String(epoch)) !== undefined,
   );
   if (isRetryRequested) return planBootstrapRetry(facts, epoch);
   const { name, namespace } = cluster.metadata;
-  const resource = cluster.shard === undefined ? `stc ${name}` : `storageshard ${statefulSetName(cluster)}`;
+  const resource = shard.number === 0 ? `stc ${name}` : `storageshard ${shard.holder.name}`;
   return proposal({
     blockedBy: [
       gate(
         'InitialMembers',
         null,
         `Fewer than half of the initial members are left, so the cluster cannot be created. Missing: ${namesAndIds(lost)}.`,
-        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate ${resource} --overwrite ${ANNOTATIONS.retryBootstrap}=${unusedName(cluster, ANNOTATIONS.retryBootstrap, String(epoch))}`,
+        `If their volumes are permanently lost, run: kubectl -n ${namespace} annotate ${resource} --overwrite ${ANNOTATIONS.retryBootstrap}=${unusedName(shard, ANNOTATIONS.retryBootstrap, String(epoch))}`,
       ),
     ],
   });
@@ -163,12 +163,12 @@ function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): P
  * next epoch and generation starts with empty members (S5).
  */
 function planBootstrapRetry(facts: Facts, epoch: number): Proposal {
-  const { cluster, observation, target, podsMin, identity } = facts;
+  const { shard, observation, target, podsMin, identity } = facts;
   const initialMembers: InitialMember[] = [];
   const awaited: string[] = [];
   // Initial members that are no longer wanted are awaited, too: one that does not answer may have data.
   for (let ordinal = 0; ordinal < Math.max(target, podsMin); ordinal += 1) {
-    const name = memberName(cluster, ordinal);
+    const name = memberName(shard, ordinal);
     const member = memberNamed(observation, name);
     const status = member === null ? null : answerOf(member);
     if (member === null || status === null || member.pod === null || member.pod.terminating)

@@ -23,7 +23,7 @@ export function planJoining(facts: Facts): Proposal {
   const blockedBy: Gate[] = [];
   const joining: string[] = [];
   for (let ordinal = 0; ordinal < target; ordinal += 1) {
-    const member = memberNamed(facts.observation, memberName(facts.cluster, ordinal));
+    const member = memberNamed(facts.observation, memberName(facts.shard, ordinal));
     if (member === null || isVoter(leader, member.name)) continue;
     joining.push(member.name);
     const next = planMember(facts, identity, leader, member);
@@ -117,10 +117,10 @@ function foreign(member: MemberObservation, clusterId: string): Proposal {
  * members (S7).
  */
 function planNextPod(facts: Facts): readonly Step[] {
-  const { statefulSet, target, configurationRecorded, observation, cluster } = facts;
+  const { statefulSet, target, configurationRecorded, observation, shard } = facts;
   if (statefulSet === null || !configurationRecorded || statefulSet.replicas >= target) return [];
   const { replicas, resourceVersion } = statefulSet;
-  const last = memberNamed(observation, memberName(cluster, replicas - 1));
+  const last = memberNamed(observation, memberName(shard, replicas - 1));
   if (last?.pod === null || last === null) return [];
   return [
     {

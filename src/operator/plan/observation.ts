@@ -1,9 +1,8 @@
 /**
- * The state of a cluster as observed in one reconcile: its objects, and the status of every member. Immutable. All decisions and
+ * The state of a shard as observed in one reconcile: its objects, and the status of every member. Immutable. All decisions and
  * reports derive from it alone. A member that does not answer is `silent`, never zero or false, because no answer proves nothing
  * (S9, S20).
  */
-import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
@@ -11,9 +10,10 @@ import type { TlsObservation } from './tls.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { Result } from '../../base/result.ts';
+import type { Shard } from '../shard.ts';
 
 export interface Observation {
-  readonly cluster: StorageCluster;
+  readonly shard: Shard;
   readonly statefulSet: StatefulSetObservation | null;
   readonly children: readonly ChildObservation[];
   /** The main Service publishes Sentinel's port, although the spec doesn't ask for that. */

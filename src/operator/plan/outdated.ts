@@ -17,10 +17,10 @@ export function outdatedMembers(facts: Facts): readonly MemberObservation[] | nu
 
 /** The voters are exactly the wanted members, and each has its pod: no scaling is in progress. */
 export function isFullyScaled(facts: Facts): boolean {
-  const { configuration, target, statefulSet, cluster } = facts;
+  const { configuration, target, statefulSet, shard } = facts;
   if (configuration?.members.length !== target || statefulSet?.replicas !== target) return false;
   const voters = new Set(votersOf(configuration).map(({ name }) => name));
-  return Array.from({ length: target }, (_, ordinal) => memberName(cluster, ordinal)).every((name) => voters.has(name));
+  return Array.from({ length: target }, (_, ordinal) => memberName(shard, ordinal)).every((name) => voters.has(name));
 }
 
 /** Ready, a healthy member, and caught up. */

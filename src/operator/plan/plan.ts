@@ -47,7 +47,7 @@ export interface Plan {
 
 /** @param nowMs wall time, used only for durations */
 export function plan(observation: Observation, nowMs: number): Plan {
-  const { cluster } = observation;
+  const { cluster } = observation.shard;
   const facts = factsOf(observation);
   const concerns = concernsOf(facts, nowMs);
   const isRunning = cluster.metadata.deletionTimestamp === undefined && !cluster.spec.paused && !mayHibernate(facts);

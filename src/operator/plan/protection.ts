@@ -19,7 +19,7 @@ export function protectsVolumes({ cluster }: Facts): boolean {
 /** After `whenDeleted` was changed to Delete. Also while the cluster hibernates: it is often deleted next. */
 export function planUnprotection(facts: Facts): Proposal {
   if (protectsVolumes(facts)) return NOTHING;
-  const steps = (facts.cluster.status?.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
+  const steps = (facts.shard.status.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
     const listed = facts.configuration?.members.some(({ id, name }) => name === kept.member && id === kept.memberId);
     const claim = memberNamed(facts.observation, kept.member)?.claim;
     if (listed !== true || claim?.terminating !== false || claim.volumeName !== kept.volume) return [];

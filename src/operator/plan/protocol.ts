@@ -16,9 +16,9 @@ import type { Proposal } from './proposal.ts';
  * The protocol of the running cluster, with which new members start. Without a leader, it is the last protocol that was reported, or the
  * one used by members that already belong to a cluster.
  */
-export function protocolInUse({ leader, cluster, observation }: Facts): ProtocolName {
+export function protocolInUse({ leader, cluster, shard, observation }: Facts): ProtocolName {
   const founders = observation.members.flatMap((member) => answerOf(member) ?? []).filter(({ clusterId }) => clusterId !== null);
-  const reported = leader?.status.guarantees.protocol ?? cluster.status?.protocol ?? founders[0]?.guarantees.protocol;
+  const reported = leader?.status.guarantees.protocol ?? shard.status.protocol ?? founders[0]?.guarantees.protocol;
   return PROTOCOL_NAMES.find((name) => name === reported) ?? cluster.spec.replication.protocol;
 }
 
@@ -27,17 +27,17 @@ export function protocolInUse({ leader, cluster, observation }: Facts): Protocol
  * while they still use it, so they are updated after the switch. The pod template is final once status has the new protocol.
  */
 export function isSwitchedBeforeUpdates(facts: Facts): boolean {
-  if (isBecomingSynchronous(facts.cluster)) return true;
+  if (isBecomingSynchronous(facts.shard)) return true;
   return isAsynchronous(protocolInUse(facts)) && !isAsynchronous(facts.cluster.spec.replication.protocol);
 }
 
 export function planProtocol(facts: Facts): Proposal {
-  const { leader, configurationRecorded, cluster, caughtUp } = facts;
+  const { leader, configurationRecorded, cluster, shard, caughtUp } = facts;
   const { protocol } = cluster.spec.replication;
   const current = protocolInUse(facts);
   if (leader === null) return NOTHING;
   if (protocol === current) {
-    if (!isBecomingSynchronous(cluster)) return NOTHING;
+    if (!isBecomingSynchronous(shard)) return NOTHING;
     return proposal({ activity: { reason: 'SwitchingProtocol', message: `completing the switch to ${protocol}` } });
   }
   const message = `The cluster uses ${current}, and spec.replication.protocol is ${protocol}.`;

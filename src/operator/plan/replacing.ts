@@ -24,14 +24,14 @@ import type { Step } from './step.ts';
  * same annotation is applied again, for example from Git, it does not replace the new member.
  */
 export function planRequests(facts: Facts): Proposal {
-  const { leader, cluster } = facts;
+  const { leader, shard } = facts;
   if (leader === null) return NOTHING;
   const { members } = leader.replication.committedConfiguration;
   const idNamed = (name: string) => members.find((listed) => listed.name === name)?.id ?? null;
   const isListed = (id: string) => members.some((listed) => listed.id === id);
   const idRequested = (name: string) => replacedMember(facts, leader, name) ?? idNamed(name);
-  const requests = replaceRequestsOf(cluster);
-  const accepted = cluster.status?.replaceRequests ?? [];
+  const requests = replaceRequestsOf(shard);
+  const accepted = shard.status.replaceRequests ?? [];
   const byName = requests
     .filter((request) => !isMemberId(memberInRequest(request)) && !accepted.some((known) => known.request === request))
     .map((request) => ({ request, memberId: idRequested(memberInRequest(request)) }));
@@ -61,10 +61,10 @@ export function planRequests(facts: Facts): Proposal {
  * The removed member of this name whose successor is not a voter yet. If a request by name arrives in the meantime, it refers to
  * the removed member and must not replace the successor.
  */
-function replacedMember({ cluster, observation }: Facts, leader: ConfirmedLeader, name: string): MemberId | null {
+function replacedMember({ shard, observation }: Facts, leader: ConfirmedLeader, name: string): MemberId | null {
   const { members, removed } = leader.replication.committedConfiguration;
   if (members.some((listed) => listed.name === name && listed.role === 'voter')) return null;
-  const kept = cluster.status?.retainedVolumes?.findLast(({ member }) => member === name)?.memberId ?? null;
+  const kept = shard.status.retainedVolumes?.findLast(({ member }) => member === name)?.memberId ?? null;
   const id = kept ?? memberNamed(observation, name)?.claim?.memberId ?? null;
   return removed.find((removal) => removal.id === id)?.id ?? null;
 }
@@ -152,11 +152,11 @@ function replacementOf(
 
 /** Releases volumes once the new member is a caught-up voter, or no member is needed in its place. */
 export function planReleases(facts: Facts): Proposal {
-  const { leader, configurationRecorded, cluster } = facts;
+  const { leader, configurationRecorded, cluster, shard } = facts;
   if (leader === null || !configurationRecorded) return NOTHING;
   // An old volume may have the only intact copy of a chunk (S26).
   if ((leader.status.objects?.chunksLackingCopies ?? 0) > 0) return NOTHING;
-  const steps = (cluster.status?.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
+  const steps = (shard.status.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
     const listed = leader.replication.committedConfiguration.members.find(({ name }) => name === kept.member);
     const isReplaced = listed?.role === 'voter' && listed.id !== kept.memberId && facts.caughtUp.has(listed.id);
     if (isReplaced) {
@@ -165,7 +165,7 @@ export function planReleases(facts: Facts): Proposal {
     }
     const claim = memberNamed(facts.observation, kept.member)?.claim;
     const isInUse = claim?.terminating === false && claim.volumeName === kept.volume;
-    const isDesired = (ordinalOf(cluster, kept.member) ?? 0) < facts.target;
+    const isDesired = (ordinalOf(shard, kept.member) ?? 0) < facts.target;
     if (listed !== undefined || isDesired) return [];
     // A claim keeps its volume without our help.
     const keepForever = cluster.spec.storage.retention.whenScaled === 'Retain' && !isInUse;

@@ -22,6 +22,9 @@ import { answerOf } from './observation.ts';
 import { proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { ClusterObservation } from './cluster-observation.ts';
+import type { Observation } from './observation.ts';
 
 /** How long writes may be rejected for the final backup. */
 export const FROZEN_MS_MAX = 3_600_000;
@@ -31,7 +34,7 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 const WITHOUT_FINAL_BACKUP = 'to restore without the last writes, set restoreInPlace.finalBackup to false (--no-final-backup)';
 export const CANNOT_CHECK = 'the archiver cannot check a restore; set spec.version to 0.3.0 or newer';
 
-export interface Evidence {
+interface Evidence {
   readonly report: Result<ArchiverReport, string>;
   /** The terms of the leaders of all shards if these are frozen, or what is missing. Read after the report. */
   readonly frozenTerms: Result<string, string>;
@@ -53,8 +56,40 @@ export function withState(
   return { ...restore, state, since, message: message === null ? undefined : truncate(message, MESSAGE_CHARACTERS_MAX) };
 }
 
+/** Whether members must be neither observed nor created. Without an archive, the planner would create an empty cluster. */
+export function hasNoMembers({ metadata, spec, status }: StorageCluster): boolean {
+  if (spec.paused || metadata.deletionTimestamp !== undefined) return false;
+  const state = status?.restoreInPlace?.state;
+  return state === 'Deleting' || (state === 'Restoring' && spec.backup === undefined && status?.clusterId === undefined);
+}
+
+/** The state that follows from the observation, up to the deletion of the members and after it. */
+export function nextRestoreState(seen: ClusterObservation, nowMs: number): RestoreInPlaceStatus | undefined {
+  const { cluster, shards, sharding } = seen;
+  const before = cluster.status?.restoreInPlace;
+  if (cluster.spec.paused || cluster.metadata.deletionTimestamp !== undefined) return before;
+  const restore = followRequest(cluster, nowMs);
+  const report = shards[0]?.archiver;
+  if (restore !== before || report === undefined || (restore?.state !== 'Checking' && restore?.state !== 'Frozen'))
+    return restore;
+  const dataLimits = shards.flatMap(({ members }) => members.flatMap((member) => answerOf(member)?.dataBytesMax ?? []));
+  const frozenTerms =
+    restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
+  return followEvidence(cluster, restore, { report, frozenTerms, dataLimits }, nowMs);
+}
+
+/** @param unobserved shards that have volumes, but no StorageShard yet */
+function frozenTermsOf(shards: readonly Observation[], unobserved: readonly number[]): Result<string, string> {
+  const leaderless = unobserved[0] ?? shards.find(({ leader }) => leader === null)?.shard.number;
+  if (leaderless !== undefined) return refuse(`waiting for a leader of shard ${leaderless}`);
+  const answers = shards.flatMap(({ members }) => members.map(answerOf));
+  const isOpen = answers.some((status) => status?.state === 'member' && status.isFrozen !== true);
+  if (isOpen || shards.some(({ leader }) => leader?.status.isFrozen !== true)) return refuse('freezing the members');
+  return succeed(JSON.stringify(shards.map(({ shard, leader }) => `${shard.number}:${leader?.replication.term}`).sort()));
+}
+
 /** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
-export function followRequest(cluster: StorageCluster, nowMs: number): RestoreInPlaceStatus | undefined {
+function followRequest(cluster: StorageCluster, nowMs: number): RestoreInPlaceStatus | undefined {
   const [request, restore] = [cluster.spec.restoreInPlace, cluster.status?.restoreInPlace];
   if (restore?.state === 'Deleting') return restore;
   if (restore?.state === 'Restoring') return whileRestoring(cluster, restore, nowMs);
@@ -99,7 +134,7 @@ function whileRestoring({ spec, status }: StorageCluster, restore: RestoreInPlac
 }
 
 /** The state after `Checking` or `Frozen`. */
-export function followEvidence(
+function followEvidence(
   cluster: StorageCluster,
   restore: RestoreInPlaceStatus,
   evidence: Evidence,
@@ -172,15 +207,16 @@ export function replacedClusterIds(cluster: StorageCluster): readonly ClusterId[
 }
 
 /** A freeze is on the member's volume. So it is also removed if the volume was adopted, or status was erased. */
-export function planFreeze({ cluster, observation }: Facts): Proposal {
-  const isFrozen = cluster.isFrozen === true;
+export function planFreeze({ cluster, shard, observation }: Facts): Proposal {
+  const state = cluster.status?.restoreInPlace?.state;
+  const isFrozen = state === 'Frozen' || state === 'Deleting';
   const because = isFrozen ? 'the final backup must have all writes' : 'no restore in place is waiting for a final backup';
   const steps = observation.members.flatMap((member): readonly Step[] => {
     const status = answerOf(member);
     const isToBeTold = status?.state === 'member' && (status.isFrozen === true) !== isFrozen;
     return isToBeTold ? [{ type: 'freeze-node', member: member.name, isFrozen, because }] : [];
   });
-  const restore = cluster.status?.restoreInPlace;
+  const restore = shard.status.restoreInPlace;
   return proposal({ steps, activity: isUnderWay(restore) ? { reason: 'Restoring', message: progressText(restore) } : null });
 }
 

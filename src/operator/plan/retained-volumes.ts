@@ -7,12 +7,12 @@ import { answerOf } from './observation.ts';
 import type { ClaimObservation, MemberObservation } from './observation.ts';
 
 /** The volume on which this member ran, as recorded in status; null if none is recorded. */
-export function recordedVolumeOf({ cluster }: Facts, { id, name }: { id: MemberId; name: string }): RetainedVolume | null {
-  return cluster.status?.retainedVolumes?.findLast((kept) => kept.member === name && kept.memberId === id) ?? null;
+export function recordedVolumeOf({ shard }: Facts, { id, name }: { id: MemberId; name: string }): RetainedVolume | null {
+  return shard.status.retainedVolumes?.findLast((kept) => kept.member === name && kept.memberId === id) ?? null;
 }
 
-export function isRecorded({ cluster }: Facts, volumeName: string): boolean {
-  return cluster.status?.retainedVolumes?.some(({ volume }) => volume === volumeName) === true;
+export function isRecorded({ shard }: Facts, volumeName: string): boolean {
+  return shard.status.retainedVolumes?.some(({ volume }) => volume === volumeName) === true;
 }
 
 /**

@@ -185,9 +185,9 @@ function planLeader(facts: Facts, leader: ConfirmedLeader, outdated: readonly Me
   });
 }
 
-function rolledBackGate({ cluster }: Facts, { generation, member, reason }: RolledBack): Gate {
+function rolledBackGate({ cluster, shard }: Facts, { generation, member, reason }: RolledBack): Gate {
   const { namespace } = cluster.metadata;
   const message = `The update of generation ${generation} was rolled back: ${member} did not become healthy (${reason}).`;
-  const again = `kubectl -n ${namespace} annotate sts ${statefulSetName(cluster)} ${ANNOTATIONS.rolledBack}-`;
+  const again = `kubectl -n ${namespace} annotate sts ${statefulSetName(shard)} ${ANNOTATIONS.rolledBack}-`;
   return gate('RolledBack', null, message, `Correct the version, image or podTemplate. To retry the same version, run: ${again}`);
 }

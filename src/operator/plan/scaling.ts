@@ -17,8 +17,8 @@ import type { NodeMember } from '../../api/node-status.ts';
 export function planScaleIn(facts: Facts): Proposal {
   const victim = victimOf(facts);
   if (victim === null) return NOTHING;
-  const { leader, configurationRecorded, cluster, target } = facts;
-  const name = memberName(cluster, victim);
+  const { leader, configurationRecorded, shard, target } = facts;
+  const name = memberName(shard, victim);
   const activity = { reason: 'ScalingIn' as const, message: `removing ${name}, because spec.replicas is ${target}` };
   if (leader === null) {
     const message = `${name} must be removed, but no leader has a quorum.`;
@@ -32,8 +32,8 @@ export function planScaleIn(facts: Facts): Proposal {
 
 /** The highest ordinal that is no longer wanted, by pod or by configuration. */
 function victimOf(facts: Facts): number | null {
-  const { cluster, configuration, statefulSet, target } = facts;
-  const listed = (configuration?.members ?? []).map(({ name }) => ordinalOf(cluster, name) ?? -1);
+  const { shard, configuration, statefulSet, target } = facts;
+  const listed = (configuration?.members ?? []).map(({ name }) => ordinalOf(shard, name) ?? -1);
   const highest = Math.max((statefulSet?.replicas ?? 0) - 1, ...listed);
   return highest >= target ? highest : null;
 }

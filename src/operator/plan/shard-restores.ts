@@ -11,7 +11,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { highestEpoch, LOST_EPOCHS, otherSlots, withLostSlots } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
-import { memberName, shardNumber } from '../render/names.ts';
+import { memberName } from '../render/names.ts';
 import { restoreSourceOf } from '../render/restore-source.ts';
 import { reportOf } from './facts.ts';
 import { confirmationFor, shardSubjectOf, unusedName } from './confirmations.ts';
@@ -61,13 +61,13 @@ export function awaitsRestore(first: Facts, shard: number): boolean {
 /** @param shards starting with shard 0 @param isListComplete no shard has volumes but no StorageShard */
 export function planShardRestores(cluster: StorageCluster, shards: readonly Facts[], isListComplete: boolean): RestoresPlan {
   const named = restorePointIn(shards[0] && reportOf(shards[0])?.directory);
-  const restored = shards.filter((facts) => shardNumber(facts.cluster) < (named?.shards ?? 0) && reportOf(facts) !== null);
+  const restored = shards.filter((facts) => facts.shard.number < (named?.shards ?? 0) && reportOf(facts) !== null);
   const point = restored.length === named?.shards ? null : named;
-  const lost = shards.flatMap((facts) => lostShard(cluster, facts) ?? []);
+  const lost = shards.flatMap((facts) => lostShard(facts) ?? []);
   const replacing = planReplacement(cluster, shards, lost, isListComplete);
   const restores = [...furtherRestores(cluster, shards, point), ...replacing.restores];
   const problems = restores.flatMap(({ shard }) => {
-    const report = shards.find((facts) => shardNumber(facts.cluster) === shard)?.observation.archiver;
+    const report = shards.find((facts) => facts.shard.number === shard)?.observation.archiver;
     if (report?.ok !== true)
       return { isFailing: false, text: `shard ${shard}: ${report?.reason ?? 'its archiver has not started'}` };
     return report.value.task === 'restore' && report.value.problem !== null
@@ -108,11 +108,11 @@ function furtherRestores(
   point: RestorePoint | null,
 ): readonly ShardRestoreStatus[] {
   return shards.slice(1).flatMap((facts) => {
-    const shard = shardNumber(facts.cluster);
+    const shard = facts.shard.number;
     if (facts.identity !== null || facts.observation.otherShards?.awaitsRestore !== true) return [];
     // Neither a member that is busy with the data nor an election in shard 0 may interrupt a restore.
     const before = cluster.status?.sharding?.restores?.find((each) => each.shard === shard);
-    const memberId = emptyMember(facts, memberName(facts.cluster, 0));
+    const memberId = emptyMember(facts, memberName(facts.shard, 0));
     if (memberId === null || point === null) return before ?? [];
     const { shards: count, timeMs, clusterId } = point;
     return {
@@ -127,20 +127,19 @@ function furtherRestores(
 }
 
 /** Silence proves nothing: every member must answer that it is empty. */
-function lostShard(cluster: StorageCluster, facts: Facts): LostShard | null {
+function lostShard(facts: Facts): LostShard | null {
   const { identity, configuration } = facts;
-  const memberId = emptyMember(facts, memberName(facts.cluster, 0));
+  const memberId = emptyMember(facts, memberName(facts.shard, 0));
   if (identity === null || configuration === null || memberId === null || facts.observation.leader !== null) return null;
   // The operator first tries to bring back the volumes that it has kept (restoring.ts).
   if (
     configuration.members.some((listed) => emptyMember(facts, listed.name) === null || recordedVolumeOf(facts, listed) !== null)
   )
     return null;
-  // The annotation is the cluster's, and the status is the shard's.
-  const [view, subject] = [{ ...facts.cluster, metadata: cluster.metadata }, shardSubjectOf(facts)];
-  const request = confirmationFor(view, ANNOTATIONS.lostShards, subject)?.split('=')[1];
-  const name = unusedName(view, ANNOTATIONS.lostShards, subject);
-  return { facts, number: shardNumber(facts.cluster), identity, memberId, name, request };
+  const subject = shardSubjectOf(facts);
+  const request = confirmationFor(facts.shard, ANNOTATIONS.lostShards, subject)?.split('=')[1];
+  const name = unusedName(facts.shard, ANNOTATIONS.lostShards, subject);
+  return { facts, number: facts.shard.number, identity, memberId, name, request };
 }
 
 /** One at a time, so that each gets only slots that no other shard has. Restores come first, because an empty shard takes all that are left. */
@@ -153,8 +152,8 @@ function planReplacement(
   const owners = isListComplete ? ownersOf(cluster, shards, lost) : null;
   const running = (cluster.status?.sharding?.restores ?? []).filter(({ generation }) => generation !== undefined);
   const isRunning = ({ shard, memberId }: ShardRestoreStatus): boolean => {
-    const facts = shards.find((each) => shardNumber(each.cluster) === shard);
-    const member = facts && memberNamed(facts.observation, memberName(facts.cluster, 0));
+    const facts = shards.find((each) => each.shard.number === shard);
+    const member = facts && memberNamed(facts.observation, memberName(facts.shard, 0));
     const status = member && answerOf(member);
     // A member that is busy with the data may not answer.
     return status ? lost.some((each) => each.memberId === memberId && each.request === 'restore') : facts?.leader === null;
@@ -186,7 +185,7 @@ function planReplacement(
     featureLevel: cluster.status?.featureLevel ?? 1,
     slots: withLostSlots(owners, number, otherSlots(owners), knownEpoch),
   };
-  return { restores: [], calls: [{ type: 'empty-shard', shard: number, member: memberName(facts.cluster, 0), request }] };
+  return { restores: [], calls: [{ type: 'empty-shard', shard: number, member: memberName(facts.shard, 0), request }] };
 }
 
 /**

@@ -10,7 +10,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { planShards } from './slot-moves.ts';
 import type { ShardCall, ShardObservation, ShardPlan } from './slot-moves.ts';
 import { countSlots, slotsText } from '../../base/slots.ts';
-import { shardNamed, shardNumber, statefulSetName } from '../render/names.ts';
+import { shardNamed, statefulSetName } from '../render/names.ts';
 import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import { nameTaken } from './children.ts';
 import { reportOf, votersOf } from './facts.ts';
@@ -26,7 +26,7 @@ import type { EmptyShardCall } from './shard-restores.ts';
 import { isExclusive } from './step.ts';
 
 /** Maximum number of shards that one reconcile adds, or deletes. */
-const SHARD_CHANGES_MAX = 32;
+export const SHARD_CHANGES_MAX = 32;
 const NAMED_MAX = 8;
 
 export interface PlannedShard {
@@ -53,7 +53,7 @@ export type ShardingStep =
   | EmptyShardCall
   /** `clusterId` null: the executor chooses a new one. */
   | { readonly type: 'add-shard'; readonly shard: number; readonly clusterId: string | null; readonly because: string }
-  /** `remove-shard` records the decision, and `delete-shard` is repeated until nothing of the shard is left. */
+  /** `remove-shard` records the decision, and `delete-shard` stands for the next steps of its teardown (teardown.ts). */
   | { readonly type: 'own-shard' | 'remove-shard' | 'delete-shard'; readonly shard: number; readonly because: string };
 
 export interface ShardingPlan {
@@ -149,7 +149,7 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
 }
 
 export function numberOf({ facts }: PlannedShard): number {
-  return shardNumber(facts.cluster);
+  return facts.shard.number;
 }
 
 /** All members are healthy, and none is about to be disrupted. */
@@ -267,7 +267,7 @@ function progressText(
   { slotsLeft, calls }: ShardPlan,
   moves: readonly MoveStatus[],
 ): string | null {
-  const unformed = shards.filter(({ facts }) => facts.cluster.shard !== undefined && facts.configuration === null).map(numberOf);
+  const unformed = shards.filter(({ facts }) => facts.shard.number > 0 && facts.configuration === null).map(numberOf);
   const leaving = [...shards.map(numberOf).filter((number) => number >= cluster.spec.shards), ...removing];
   const parts = [
     ...(missing.length + unformed.length > 0 ? [`adding ${shardsText([...unformed, ...missing])}`] : []),

@@ -1,6 +1,7 @@
 /** Descriptions of plan steps, for `kubectl quorate explain` and for failed steps in status. */
 import { assertNever } from '../../base/assert.ts';
 import type { Action } from './step.ts';
+import { countSlots } from '../../base/slots.ts';
 
 /** An imperative phrase without the reason, which is in `step.because`. */
 export function stepText(step: Action): string {
@@ -12,6 +13,7 @@ export function stepText(step: Action): string {
     case 'apply-child':
       return `apply ${step.kind} ${step.name}`;
     case 'delete-child':
+    case 'delete-companion':
       return `delete ${step.kind} ${step.name}`;
     case 'generate-password':
       return `create the Secret ${step.name} with a random password`;
@@ -84,6 +86,32 @@ export function stepText(step: Action): string {
       return step.keepForever
         ? `remove volume ${step.kept.volume} from status, without deleting the volume`
         : `restore the reclaim policy of the volume ${step.kept.volume}`;
+    case 'directory':
+      return `tell shard ${step.shard} where the other shards are`;
+    case 'move-slots':
+      return `move ${countSlots(step.request.slots)} slots from shard ${step.shard} to shard ${step.request.target}`;
+    case 'cancel-move':
+      return `cancel the move of slots from shard ${step.shard}`;
+    case 'assign-slots':
+      return `assign ${countSlots(step.request.slots)} slots to shard ${step.shard}, without their keys`;
+    case 'empty-shard':
+      return `start shard ${step.shard} again without its data`;
+    case 'add-shard':
+      return `create the StorageShard of shard ${step.shard}`;
+    case 'own-shard':
+      return `make this resource the owner of StorageShard ${step.name}`;
+    case 'remove-shard':
+      return `record in StorageShard ${step.name} that the shard is removed`;
+    case 'tear-down':
+    case 'delete-shard':
+      return `delete ${step.kind} ${step.name}${volumesText(step.volumes, step.keepsVolumes)}`;
+    case 'apply-companion':
+      return `apply ${step.object.kind} ${step.object.metadata.name}`;
+    case 'record-autoscale':
+      return 'record the decision of spec.autoscale in status';
+    case 'record-restore':
+      if (step.restore === undefined) return 'remove the restore in place from status';
+      return `record the state ${step.restore.state} of the restore in place${step.erasesIdentity ? ', and forget the old members' : ''}`;
     default:
       return assertNever(step);
   }
@@ -93,4 +121,10 @@ function statefulSetText(replicas: number, before: number | null): string {
   if (before === null) return `create the StatefulSet with ${replicas} pods`;
   if (before === replicas) return 'update the StatefulSet; new pods use the change';
   return `scale the StatefulSet from ${before} to ${replicas} pods`;
+}
+
+function volumesText(volumes: readonly { readonly volume: string }[], isKept: boolean): string {
+  if (volumes.length === 0) return '';
+  const names = `${volumes.length === 1 ? 'volume' : 'volumes'} ${volumes.map(({ volume }) => volume).join(', ')}`;
+  return isKept ? `, but keep the ${names}` : `, and release the ${names}`;
 }

@@ -9,6 +9,7 @@ import { assertNever } from '../../base/assert.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import type { RolledBack } from './observation.ts';
 import type { TlsAction } from './tls.ts';
+import type { ClusterAction } from './cluster-step.ts';
 
 export interface InitialMember {
   readonly id: MemberId;
@@ -34,6 +35,7 @@ export type UserAction =
 export type Action =
   | TlsAction
   | UserAction
+  | ClusterAction
   | { readonly type: 'create-secret'; readonly purpose: SecretPurpose }
   /** Make this resource the owner of the Secret, or release it. */
   | { readonly type: 'own-secret'; readonly purpose: SecretPurpose; readonly uid: string }
@@ -215,6 +217,20 @@ export function isDisruptive(step: Action): boolean {
     case 'issue-authority':
     case 'update-tls':
     case 'publish-authorities':
+    case 'directory':
+    case 'move-slots':
+    case 'cancel-move':
+    case 'assign-slots':
+    case 'empty-shard':
+    case 'add-shard':
+    case 'own-shard':
+    case 'remove-shard':
+    case 'tear-down':
+    case 'delete-shard':
+    case 'apply-companion':
+    case 'delete-companion':
+    case 'record-autoscale':
+    case 'record-restore':
       return false;
     default:
       return assertNever(step);

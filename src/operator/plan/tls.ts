@@ -64,7 +64,8 @@ const REASONS: Readonly<Record<CertificateChange, string>> = {
 };
 
 export function planTls(facts: Facts, nowMs: number): Proposal {
-  const { tls, cluster } = facts.observation;
+  const { cluster } = facts;
+  const { tls } = facts.observation;
   if (tls === undefined) return NOTHING;
   const { conflict, source, deployed } = tls;
   if (conflict?.isLeaving) return proposal({ activity: awaitDeletion(`Secret ${conflict.secret}`) });

@@ -21,7 +21,7 @@ export function inTurn({ observation }: Facts, planned: Proposal): Proposal {
 export function unlessFailedElsewhere({ observation, cluster, statefulSet }: Facts, update: Proposal): Proposal {
   const shard = observation.otherShards?.rolledBack ?? null;
   if (shard === null || (observation.statefulSet?.rolledBack ?? null) !== null) return update;
-  const revision = cluster.status?.lastHealthyTemplate?.revision;
+  const revision = observation.shard.status.lastHealthyTemplate?.revision;
   // Otherwise, a pod that is deleted for any reason would come back with the failed template.
   if (
     statefulSet?.updateRevision &&

@@ -40,7 +40,7 @@ export function storedRecords({ metadata }: StorageCluster, { secrets }: UsersOb
 
 /** The default user and those of the spec; none if clients need no password. */
 export function userFactsOf(observation: Observation, seen: UsersObservation, nowMs: number): readonly UserFacts[] {
-  const [{ cluster }, members] = [observation, membersOfAllShards(observation)];
+  const [{ cluster }, members] = [observation.shard, membersOfAllShards(observation)];
   if (!cluster.spec.auth.enabled) return [];
   const records = storedRecords(cluster, seen);
   return [{ name: DEFAULT_USER, rules: ALL_PERMISSIONS }, ...(cluster.spec.users ?? [])].map(({ name, rules: text }) => {

@@ -1,7 +1,4 @@
-/**
- * The archiver of a shard: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. `cluster.shard`
- * selects a further shard, while the spec and the status are those of the whole cluster.
- */
+/** The archiver of a shard: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
 import type { ShardRestoreStatus } from '../../api/sharding-fields.ts';
 import { LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
@@ -12,7 +9,7 @@ import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
-import { archiverLabels, memberName, ordinalOf, shardNumber } from './names.ts';
+import { archiverLabels, memberName, shardNamed } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { restoreSourceOf } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -32,8 +29,14 @@ export function archiverName(cluster: string, shard = 0): string {
   return shard === 0 ? `${cluster}-archiver` : `${cluster}-archiver-${shard}`;
 }
 
-export function archiveSettingsHash({ metadata, spec, shard }: StorageCluster): string {
-  return hashOf([metadata.uid, spec.backup, spec.restoreFrom, ...(shard ? [shard.number] : [])]);
+/** Null if it is not the name of an archiver of this cluster. */
+export function shardOfArchiver(cluster: string, deployment: string): number | null {
+  const shard = Number(/-archiver-(\d+)$/.exec(deployment)?.[1] ?? 0);
+  return archiverName(cluster, shard) === deployment ? shard : null;
+}
+
+export function archiveSettingsHash({ metadata, spec }: StorageCluster, shard = 0): string {
+  return hashOf([metadata.uid, spec.backup, spec.restoreFrom, ...(shard > 0 ? [shard] : [])]);
 }
 
 /**
@@ -45,10 +48,11 @@ export function archiverDeployment(
   cluster: StorageCluster,
   members: PodTemplateSpec,
   current: Deployment | null,
+  shard = 0,
 ): RenderedObject | null {
-  const task = taskOf(cluster);
+  const task = taskOf(cluster, shard);
   if (task === null) return null;
-  const [{ name }, shard] = [cluster.metadata, shardNumber(cluster)];
+  const { name } = cluster.metadata;
   return renderedObject(
     cluster,
     { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name, shard) },
@@ -56,7 +60,7 @@ export function archiverDeployment(
       replicas: 1,
       strategy: strategyOf(task, current),
       selector: { matchLabels: archiverLabels(name, shard) },
-      template: companionTemplate(cluster, members, companionOf(cluster, task)),
+      template: companionTemplate(cluster, members, companionOf(cluster, shard, task)),
     },
   );
 }
@@ -75,24 +79,24 @@ function strategyOf(task: Task, current: Deployment | null): JsonObject {
 }
 
 /** Admits the operator, even if the namespace denies connections by default. */
-export function archiverPolicy(cluster: StorageCluster): RenderedObject {
-  const [{ name }, shard] = [cluster.metadata, shardNumber(cluster)];
+export function archiverPolicy(cluster: StorageCluster, shard = 0): RenderedObject {
+  const { name } = cluster.metadata;
   const ingress = [ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring)];
   const spec = { podSelector: { matchLabels: archiverLabels(name, shard) }, policyTypes: ['Ingress'], ingress };
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }
 
-function taskOf(cluster: StorageCluster): Task | null {
+function taskOf(cluster: StorageCluster, shard: number): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
   if (spec.hibernate && status.replicas === 0) return null;
-  const shard = shardNumber(cluster);
+  const named = shardNamed(metadata.name, shard);
   const order = status.sharding?.restores?.find((each) => each.shard === shard);
-  if (order !== undefined) return shardRestoreOf(cluster, order, memberAddress(cluster, memberName(cluster, 0)));
+  if (order !== undefined) return shardRestoreOf(cluster, order, memberAddress(cluster, memberName(named, 0)));
   if (shard === 0 && restoreFrom !== undefined && status.restore?.memberId !== undefined) {
     const flags = {
-      address: memberAddress(cluster, memberName(cluster, 0)),
+      address: memberAddress(cluster, memberName(named, 0)),
       'member-id': status.restore.memberId,
       'new-cluster-id': status.restoreInPlace?.clusterId ?? uid,
       'new-generation': status.restoreInPlace?.generation,
@@ -107,14 +111,8 @@ function taskOf(cluster: StorageCluster): Task | null {
     return { command: 'seed', storage: restoreFrom.storage, source, flags };
   }
   if (backup === undefined || status.configuration === undefined) return null;
-  // Status lists the members of shard 0, and all shards are scaled alike.
-  const members = status.configuration.members.map((member) => ({
-    ...member,
-    name: memberName(cluster, ordinalOf({ metadata }, member.name) ?? 0),
-  }));
-  const address = memberAddresses({ ...cluster, status: { configuration: { ...status.configuration, members } } });
   const flags = {
-    address,
+    address: memberAddresses(cluster, shard),
     ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
     'recovery-window': backup.recoveryWindow,
     'log-interval': backup.logIntervalSeconds,
@@ -150,12 +148,12 @@ function shardRestoreOf(cluster: StorageCluster, order: ShardRestoreStatus, addr
   };
 }
 
-function companionOf(cluster: StorageCluster, { command, storage, source, flags }: Task): Companion {
+function companionOf(cluster: StorageCluster, shard: number, { command, storage, source, flags }: Task): Companion {
   const podAffinity = storage.volume && besideArchiver(archiverLabels(source.name));
   return {
     container: LABEL_VALUES.componentArchiver,
-    labels: archiverLabels(cluster.metadata.name, shardNumber(cluster)),
-    annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster) },
+    labels: archiverLabels(cluster.metadata.name, shard),
+    annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster, shard) },
     command: ['archive', command, archiveLocation(storage, source)],
     flags,
     archive: { storage, isReadOnly: command === 'seed', podAffinity },

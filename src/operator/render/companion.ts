@@ -11,7 +11,7 @@ import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
 import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
-import { memberName, SECRET_KEYS, secretName } from './names.ts';
+import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
 
@@ -48,11 +48,13 @@ export function memberAddress({ metadata }: StorageCluster, member: string): str
   return `${memberHost(metadata, member)}:${PORTS.http}`;
 }
 
-/** Those that the spec wants, and those that are still members. */
-export function memberAddresses(cluster: StorageCluster): readonly string[] {
-  const wanted = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => memberName(cluster, ordinal));
-  const listed = cluster.status?.configuration?.members.map(({ name }) => name) ?? [];
-  return [...new Set([...wanted, ...listed])].map((member) => memberAddress(cluster, member));
+/** Those that the spec wants, and those that are still members. Status lists the members of shard 0, and all shards are scaled alike. */
+export function memberAddresses(cluster: StorageCluster, shard = 0): readonly string[] {
+  const { metadata, spec, status } = cluster;
+  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
+  const listed = status?.configuration?.members.map(({ name }) => ordinalOf(shardNamed(metadata.name, 0), name) ?? 0) ?? [];
+  const names = [...new Set([...wanted, ...listed])].map((ordinal) => memberName(shardNamed(metadata.name, shard), ordinal));
+  return names.map((member) => memberAddress(cluster, member));
 }
 
 /** @param members a template with which the members work */

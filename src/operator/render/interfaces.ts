@@ -3,14 +3,15 @@ import { interfacesOf, sentinelPortsOf } from '../../api/interfaces.ts';
 import type { InterfaceName } from '../../api/interfaces.ts';
 import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { shardNumber } from './names.ts';
+import type { Shard } from '../shard.ts';
 
 /**
  * The ports that the pods of this shard open for `spec.interfaces`. Services refer to them by name, so they leave out the pods of
  * other shards, and those that have not been updated yet.
  */
-export function interfacePortsOf(cluster: StorageCluster): readonly (InterfaceName | 'chunk' | 'sentinel' | 'replica')[] {
-  if (shardNumber(cluster) !== 0) return interfacesOf(cluster.spec).includes('s3') ? ['chunk'] : [];
+export function interfacePortsOf(shard: Shard): readonly (InterfaceName | 'chunk' | 'sentinel' | 'replica')[] {
+  const { cluster } = shard;
+  if (shard.number !== 0) return interfacesOf(cluster.spec).includes('s3') ? ['chunk'] : [];
   const apis = interfacesOf(cluster.spec).flatMap((name) => (name === 's3' ? ([name, 'chunk'] as const) : [name]));
   return [...apis, ...sentinelPortsOf(cluster.spec)];
 }

@@ -11,23 +11,19 @@ export const APPLIED_ANNOTATION = 'quorate.io/applied';
 export const SECRET_KEYS = { client: 'password', admin: 'token', peer: 'secret' } as const;
 export type SecretPurpose = keyof typeof SECRET_KEYS;
 
-/** One shard of a cluster; shard 0 if `shard` is absent. */
+/** As much of a shard as names depend on. */
 export interface ShardName {
-  readonly metadata: { readonly name: string };
-  readonly shard?: { readonly number: number } | undefined;
+  readonly cluster: { readonly metadata: { readonly name: string } };
+  readonly number: number;
 }
 
 export function shardNamed(cluster: string, number: number): ShardName {
-  return { metadata: { name: cluster }, shard: { number } };
-}
-
-export function shardNumber({ shard }: ShardName): number {
-  return shard?.number ?? 0;
+  return { cluster: { metadata: { name: cluster } }, number };
 }
 
 /** Also the name of the shard's StorageShard. */
-export function statefulSetName(cluster: ShardName): string {
-  return `${cluster.metadata.name}-shard-${shardNumber(cluster)}`;
+export function statefulSetName({ cluster, number }: ShardName): string {
+  return `${cluster.metadata.name}-shard-${number}`;
 }
 
 /** The number of the shard in a member's name, or null if it is not the name of a member of this cluster. */
@@ -42,8 +38,8 @@ export function memberOfClaim(claim: string): string {
   return claim.startsWith(prefix) ? claim.slice(prefix.length) : '';
 }
 
-export function memberName(cluster: ShardName, ordinal: number): string {
-  return `${statefulSetName(cluster)}-${ordinal}`;
+export function memberName(shard: ShardName, ordinal: number): string {
+  return `${statefulSetName(shard)}-${ordinal}`;
 }
 
 export function claimName(member: string): string {
@@ -63,21 +59,21 @@ export function secretName(cluster: string, purpose: SecretPurpose): string {
 }
 
 /** The ordinal in a member's name, or null if it does not belong to this shard's StatefulSet. */
-export function ordinalOf(cluster: ShardName, member: string): number | null {
-  const prefix = `${statefulSetName(cluster)}-`;
+export function ordinalOf(shard: ShardName, member: string): number | null {
+  const prefix = `${statefulSetName(shard)}-`;
   if (!member.startsWith(prefix)) return null;
   const digits = member.slice(prefix.length);
   return /^(0|[1-9]\d{0,5})$/.test(digits) ? Number(digits) : null;
 }
 
 /** The ordinal of the member that a claim belongs to, or null for other claims. */
-export function ordinalOfClaim(cluster: ShardName, claim: string): number | null {
-  return ordinalOf(cluster, memberOfClaim(claim));
+export function ordinalOfClaim(shard: ShardName, claim: string): number | null {
+  return ordinalOf(shard, memberOfClaim(claim));
 }
 
 /** The selector is immutable, so it only identifies the cluster and the shard. */
-export function selectorLabels(cluster: ShardName): Record<string, string> {
-  return { ...memberLabels(cluster.metadata.name), [LABELS.shard]: String(shardNumber(cluster)) };
+export function selectorLabels({ cluster, number }: ShardName): Record<string, string> {
+  return { ...memberLabels(cluster.metadata.name), [LABELS.shard]: String(number) };
 }
 
 /** Selects the members of all shards. */

@@ -13,11 +13,12 @@ import { isAsynchronous } from '../../base/protocol-name.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { extendedMemberPod, RESTRICTED_CONTAINER, serviceAccountFields } from './extensions.ts';
 import { interfacePortsOf } from './interfaces.ts';
-import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels, shardNumber } from './names.ts';
+import { childLabels, CLAIM_TEMPLATE, memberLabels, SECRET_KEYS, secretName, selectorLabels } from './names.ts';
 import type { SecretPurpose } from './names.ts';
 import type { RenderSettings } from './settings.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
 import { ACL_VOLUME, aclSecretName, USERS_FILE } from './users.ts';
+import type { Shard } from '../shard.ts';
 
 export const CONTAINER = 'node';
 export const DATA_PATH = '/data';
@@ -31,20 +32,21 @@ const UNIX_ID = 65_532;
 /** Readable only by the owner and the group, to which the process belongs. */
 const SECRET_FILE_MODE = 0o440;
 
-export function imageOf(cluster: StorageCluster, settings: RenderSettings): string {
-  const { image, version } = cluster.spec;
-  const proven = cluster.status?.lastHealthyTemplate?.image;
+export function imageOf(shard: Shard, settings: RenderSettings): string {
+  const { image, version } = shard.cluster.spec;
+  const proven = shard.status.lastHealthyTemplate?.image;
   // A new image repository of the operator must not restart every cluster at once.
   if (image === undefined && proven?.endsWith(`:${version}`) === true) return proven;
   return image ?? `${settings.imageRepository}:${present(version, 'a valid spec has a version or an image')}`;
 }
 
-export function podTemplate(cluster: StorageCluster, settings: RenderSettings): JsonObject {
+export function podTemplate(shard: Shard, settings: RenderSettings): JsonObject {
+  const { cluster } = shard;
   const { name } = cluster.metadata;
   const { metadata, spec } = cluster.spec.podTemplate;
   return {
     metadata: {
-      labels: { ...metadata.labels, ...childLabels(name), ...selectorLabels(cluster) },
+      labels: { ...metadata.labels, ...childLabels(name), ...selectorLabels(shard) },
       ...(metadata.annotations === undefined ? {} : { annotations: metadata.annotations }),
     },
     spec: extendedMemberPod(
@@ -53,18 +55,18 @@ export function podTemplate(cluster: StorageCluster, settings: RenderSettings): 
         enableServiceLinks: false,
         terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
         securityContext: podSecurityContext(cluster, settings),
-        affinity: spec.affinity ?? preferredAntiAffinity(cluster),
-        topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(cluster),
+        affinity: spec.affinity ?? preferredAntiAffinity(shard),
+        topologySpreadConstraints: spec.topologySpreadConstraints ?? preferredSpread(shard),
         ...optional('tolerations', spec.tolerations),
         ...optional('nodeSelector', spec.nodeSelector),
         ...serviceAccountFields(spec.serviceAccountName),
         ...optional('priorityClassName', spec.priorityClassName),
         ...optional('imagePullSecrets', spec.imagePullSecrets),
-        containers: [container(cluster, settings)],
+        containers: [container(shard, settings)],
         volumes: [
           ...secretPurposes(cluster).map((purpose) => secretVolume(name, purpose)),
           ...aclVolumes(cluster),
-          ...clientCaVolumes(cluster),
+          ...clientCaVolumes(shard),
           { name: 'tls', secret: { secretName: tlsSecretName(name, 'members-tls'), defaultMode: SECRET_FILE_MODE } },
         ],
       },
@@ -78,20 +80,21 @@ export function secretPurposes(cluster: StorageCluster): readonly SecretPurpose[
   return cluster.spec.auth.enabled ? ['client', 'admin', 'peer'] : ['admin', 'peer'];
 }
 
-function container(cluster: StorageCluster, settings: RenderSettings): JsonObject {
+function container(shard: Shard, settings: RenderSettings): JsonObject {
+  const { cluster } = shard;
   const { resources } = cluster.spec.podTemplate.spec;
   return {
     name: CONTAINER,
-    image: imageOf(cluster, settings),
+    image: imageOf(shard, settings),
     imagePullPolicy: cluster.spec.imagePullPolicy,
     args: ['node'],
-    env: environment(cluster),
+    env: environment(shard),
     ports: [
       { name: 'client', containerPort: PORTS.client, protocol: 'TCP' },
       { name: 'cluster', containerPort: PORTS.cluster, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },
       { name: 'http', containerPort: PORTS.http, protocol: 'TCP' },
-      ...interfacePortsOf(cluster).map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
+      ...interfacePortsOf(shard).map((name) => ({ name, containerPort: PORTS[name], protocol: 'TCP' })),
     ],
     resources: { requests: { memory: resources.limits.memory, ...resources.requests }, limits: resources.limits },
     // Replaying a long log may take time, so the liveness probe starts after up to two minutes.
@@ -104,7 +107,7 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
       { name: CLAIM_TEMPLATE, mountPath: DATA_PATH },
       { name: 'tls', mountPath: TLS_PATH, readOnly: true },
       ...secretPurposes(cluster).map((purpose) => ({ name: purpose, mountPath: `${SECRETS_PATH}/${purpose}`, readOnly: true })),
-      ...[...aclVolumes(cluster), ...clientCaVolumes(cluster)].map(({ name }) => ({
+      ...[...aclVolumes(cluster), ...clientCaVolumes(shard)].map(({ name }) => ({
         name,
         mountPath: `${SECRETS_PATH}/${name}`,
         readOnly: true,
@@ -113,32 +116,33 @@ function container(cluster: StorageCluster, settings: RenderSettings): JsonObjec
   };
 }
 
-export function isBecomingSynchronous({ spec, status }: StorageCluster): boolean {
-  return isAsynchronous(status?.protocol) && !isAsynchronous(spec.replication.protocol);
+export function isBecomingSynchronous({ cluster, status }: Shard): boolean {
+  return isAsynchronous(status.protocol) && !isAsynchronous(cluster.spec.replication.protocol);
 }
 
 /** The settings of the node (src/api/node-settings.ts). */
-function environment(cluster: StorageCluster): readonly JsonObject[] {
+function environment(shard: Shard): readonly JsonObject[] {
+  const { cluster } = shard;
   const { limits, auth, podTemplate: template, replication, databases, eviction } = cluster.spec;
   // The spec can no longer contain the setting, but a pod that restarts before the switch needs it. It waits for a majority.
-  const minReplicasToAck = isBecomingSynchronous(cluster) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
+  const minReplicasToAck = isBecomingSynchronous(shard) ? REPLICAS_TO_ACK_MAX : replication.minReplicasToAck;
   const memory = environmentOfMemory(template.spec.resources.limits.memory);
-  const masterNames = interfacePortsOf(cluster).includes('sentinel') && cluster.spec.interfaces?.sentinel?.masterNames;
+  const masterNames = interfacePortsOf(shard).includes('sentinel') && cluster.spec.interfaces?.sentinel?.masterNames;
   const secretFile = (purpose: SecretPurpose) => `${SECRETS_PATH}/${purpose}/${SECRET_KEYS[purpose]}`;
   const setting = (key: NodeSettingKey, source: JsonObject): JsonObject => ({ name: variableOf(key), ...source });
   const value = (key: NodeSettingKey, text: string | number): JsonObject => setting(key, { value: String(text) });
   return [
     setting('name', { valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } }),
     value('dataFolder', DATA_PATH),
-    value('shard', shardNumber(cluster)),
+    value('shard', shard.number),
     value('peers', memberHost(cluster.metadata, '{name}')),
     value('clientPort', PORTS.client),
     value('clusterPort', PORTS.cluster),
     value('peerPort', PORTS.peer),
     value('httpPort', PORTS.http),
-    ...interfacePortsOf(cluster).map((name) => value(`${name}Port`, PORTS[name])),
+    ...interfacePortsOf(shard).map((name) => value(`${name}Port`, PORTS[name])),
     ...(masterNames ? [value('sentinelMasterNames', masterNames.join(','))] : []),
-    ...clientCaVolumes(cluster).map(({ name }) =>
+    ...clientCaVolumes(shard).map(({ name }) =>
       value(name === CLIENT_CA_VOLUME ? 'clientCaFile' : 'etcdClientCaFile', `${SECRETS_PATH}/${name}/${CLIENT_CA_FILE}`),
     ),
     // The plugin and the console connect through port forwarding, which ends inside the pod.
@@ -183,7 +187,7 @@ export function podSecurityContext(cluster: StorageCluster, { openshift }: Rende
 }
 
 /** The members of a shard avoid each other first. Among the machines that are left, those with fewer members of any shard win. */
-function preferredAntiAffinity(cluster: StorageCluster): JsonObject {
+function preferredAntiAffinity(shard: Shard): JsonObject {
   const term = (weight: number, topologyKey: string, matchLabels: JsonObject): JsonObject => ({
     weight,
     podAffinityTerm: { topologyKey, labelSelector: { matchLabels } },
@@ -191,21 +195,21 @@ function preferredAntiAffinity(cluster: StorageCluster): JsonObject {
   return {
     podAntiAffinity: {
       preferredDuringSchedulingIgnoredDuringExecution: [
-        term(100, 'kubernetes.io/hostname', selectorLabels(cluster)),
-        term(50, 'topology.kubernetes.io/zone', selectorLabels(cluster)),
-        term(1, 'kubernetes.io/hostname', memberLabels(cluster.metadata.name)),
+        term(100, 'kubernetes.io/hostname', selectorLabels(shard)),
+        term(50, 'topology.kubernetes.io/zone', selectorLabels(shard)),
+        term(1, 'kubernetes.io/hostname', memberLabels(shard.cluster.metadata.name)),
       ],
     },
   };
 }
 
 /** Constraints of a pod replace the scheduler's defaults, so they have to include zones as well as nodes. */
-function preferredSpread(cluster: StorageCluster): readonly JsonObject[] {
+function preferredSpread(shard: Shard): readonly JsonObject[] {
   return ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map((topologyKey) => ({
     maxSkew: 1,
     topologyKey,
     whenUnsatisfiable: 'ScheduleAnyway',
-    labelSelector: { matchLabels: selectorLabels(cluster) },
+    labelSelector: { matchLabels: selectorLabels(shard) },
   }));
 }
 
@@ -223,13 +227,13 @@ function aclVolumes({ metadata, spec }: StorageCluster): readonly { readonly nam
  * Mounts only the certificate, because the Secret may also have the key of the authority. If it is missing, the members start
  * anyway and report the problem, unless they would have to reject every client.
  */
-function clientCaVolumes(cluster: StorageCluster): readonly { readonly name: string; readonly secret: JsonObject }[] {
-  const { interfaces, tls } = cluster.spec;
+function clientCaVolumes(shard: Shard): readonly { readonly name: string; readonly secret: JsonObject }[] {
+  const { interfaces, tls } = shard.cluster.spec;
   const items = [{ key: CLIENT_CA_FILE, path: CLIENT_CA_FILE }];
   const volume = (name: string, source: string | undefined, isOptional: boolean) =>
     source ? [{ name, secret: { secretName: source, items, optional: isOptional, defaultMode: SECRET_FILE_MODE } }] : [];
   return [
-    ...(interfacePortsOf(cluster).includes('etcd') ? volume('etcd-client-ca', interfaces?.etcd?.clientCASecretName, true) : []),
+    ...(interfacePortsOf(shard).includes('etcd') ? volume('etcd-client-ca', interfaces?.etcd?.clientCASecretName, true) : []),
     ...volume(CLIENT_CA_VOLUME, tls.clientCASecretName, tls.clientCertificates !== 'Required'),
   ];
 }

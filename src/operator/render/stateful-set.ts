@@ -4,7 +4,6 @@
  * membership (S4).
  */
 import { ANNOTATIONS, LABELS } from '../../api/storage-cluster.ts';
-import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { APPLIED_ANNOTATION, childLabels, CLAIM_TEMPLATE, membersServiceName, selectorLabels, statefulSetName } from './names.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
@@ -13,6 +12,7 @@ import { inheriting, inheritingTemplate, SAME_REVISIONS_ANNOTATION } from './inh
 import { imageOf, podTemplate } from './pod-template.ts';
 import { OPENSHIFT_ANNOTATION, VERSION_IMAGE_ANNOTATION } from './settings.ts';
 import type { RenderSettings } from './settings.ts';
+import type { Shard } from '../shard.ts';
 
 /**
  * Settings that do not come from the resource: the number of pods that the plan needs now, and the size in an immutable claim
@@ -40,9 +40,10 @@ export interface KeptTemplate {
   readonly note: string;
 }
 
-export function statefulSet(cluster: StorageCluster, settings: RenderSettings, shape: StatefulSetShape): RenderedObject {
+export function statefulSet(shard: Shard, settings: RenderSettings, shape: StatefulSetShape): RenderedObject {
+  const { cluster } = shard;
   const { name } = cluster.metadata;
-  const template = shape.kept ? inheritingTemplate(shape.kept.template, undefined) : podTemplate(cluster, settings);
+  const template = shape.kept ? inheritingTemplate(shape.kept.template, undefined) : podTemplate(shard, settings);
   const spec = {
     replicas: shape.replicas,
     serviceName: membersServiceName(name),
@@ -50,18 +51,16 @@ export function statefulSet(cluster: StorageCluster, settings: RenderSettings, s
     updateStrategy: { type: 'OnDelete' },
     persistentVolumeClaimRetentionPolicy: { whenScaled: 'Retain', whenDeleted: 'Retain' },
     revisionHistoryLimit: 10,
-    selector: { matchLabels: selectorLabels(cluster) },
+    selector: { matchLabels: selectorLabels(shard) },
     template: inheritingTemplate(template, cluster.spec.inheritedMetadata),
-    volumeClaimTemplates: [claimTemplate(cluster, shape.claims)],
+    volumeClaimTemplates: [claimTemplate(shard, shape.claims)],
   };
-  const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(cluster) }, spec);
+  const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(shard) }, spec);
   // The hash does not include replicas, the size of claims and inherited metadata: none of them makes the pods outdated.
   const annotations = {
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
     ...(shape.kept === null ? {} : { [ANNOTATIONS.rolledBack]: shape.kept.note }),
-    ...(shape.kept === null && cluster.spec.image === undefined
-      ? { [VERSION_IMAGE_ANNOTATION]: imageOf(cluster, settings) }
-      : {}),
+    ...(shape.kept === null && cluster.spec.image === undefined ? { [VERSION_IMAGE_ANNOTATION]: imageOf(shard, settings) } : {}),
     ...(shape.sameRevisions?.length ? { [SAME_REVISIONS_ANNOTATION]: shape.sameRevisions.join(',') } : {}),
     ...(settings.openshift === true ? { [OPENSHIFT_ANNOTATION]: 'true' } : {}),
   };
@@ -72,19 +71,19 @@ export function statefulSet(cluster: StorageCluster, settings: RenderSettings, s
  * Omits `app.kubernetes.io/instance`: Argo CD treats objects with that label and without an owner as its own and prunes them.
  * Claims lose their owner, the StatefulSet, when it is deleted or recreated.
  */
-export function claimLabels(cluster: StorageCluster): Readonly<Record<string, string>> {
-  const labels = Object.entries(childLabels(cluster.metadata.name)).filter(([label]) => label !== LABELS.instance);
-  return { ...Object.fromEntries(labels), ...selectorLabels(cluster) };
+export function claimLabels(shard: Shard): Readonly<Record<string, string>> {
+  const labels = Object.entries(childLabels(shard.cluster.metadata.name)).filter(([label]) => label !== LABELS.instance);
+  return { ...Object.fromEntries(labels), ...selectorLabels(shard) };
 }
 
-function claimTemplate(cluster: StorageCluster, stored: StoredClaimTemplate | null): JsonObject {
-  const { storageClassName, size } = cluster.spec.storage;
+function claimTemplate(shard: Shard, stored: StoredClaimTemplate | null): JsonObject {
+  const { storageClassName, size } = shard.cluster.spec.storage;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: stored
       ? { name: CLAIM_TEMPLATE, labels: stored.labels, ...(stored.annotations && { annotations: stored.annotations }) }
-      : inheriting({ name: CLAIM_TEMPLATE, labels: claimLabels(cluster) }, cluster.spec.inheritedMetadata),
+      : inheriting({ name: CLAIM_TEMPLATE, labels: claimLabels(shard) }, shard.cluster.spec.inheritedMetadata),
     spec: {
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: stored?.size ?? size } },

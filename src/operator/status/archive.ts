@@ -19,9 +19,11 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 export type ArchiveStatuses = Pick<StorageClusterStatus, 'backup' | 'restore' | 'restoreInPlace' | 'restoreDrill'>;
 
 export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): ArchiveStatuses {
+  // They concern the whole cluster.
+  if (facts.shard.number > 0) return {};
   const restore = restoreStatus(facts, plan, nowMs);
   const restoreDrill = drillStatus(facts.cluster, reportOf(facts, 'archive').report, nowMs);
-  const restoreInPlace = facts.cluster.status?.restoreInPlace;
+  const restoreInPlace = facts.shard.status.restoreInPlace;
   return {
     ...(facts.cluster.spec.backup && { backup: backupStatus(facts, nowMs) }),
     ...(restore && { restore }),
@@ -67,7 +69,7 @@ export function stateOf<State extends string>(
 
 function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
   const isStopped = mayHibernate(facts) || facts.configuration === null;
-  const previous = isStopped ? facts.cluster.status?.backup : statusOfThisSpec(facts).backup;
+  const previous = isStopped ? facts.shard.status.backup : statusOfThisSpec(facts).backup;
   const { report, silence } = reportOf(facts, 'archive');
   const is = (state: ArchiveStatus['state'], message: string | null): ArchiveStatus => ({
     ...stateOf(previous, state, message, nowMs),
@@ -82,10 +84,10 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
 }
 
 function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): RestoreStatus | undefined {
-  const before = facts.cluster.status?.restore;
+  const before = facts.shard.status.restore;
   if (before?.state === 'Completed') return before;
   const memberId = activity?.restoreInto ?? before?.memberId;
-  const startsEmpty = facts.cluster.status?.bootstrap !== undefined || steps.some(({ type }) => type === 'record-bootstrap');
+  const startsEmpty = facts.shard.status.bootstrap !== undefined || steps.some(({ type }) => type === 'record-bootstrap');
   if (memberId === undefined || startsEmpty) return undefined;
   const { report, silence } = reportOf(facts, 'restore');
   const previous = statusOfThisSpec(facts).restore;

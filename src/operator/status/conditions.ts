@@ -53,7 +53,8 @@ export interface Snapshot {
 }
 
 export function conditionsOf(snapshot: Snapshot, nowMs: number): readonly StorageClusterCondition[] {
-  const { metadata, status } = snapshot.facts.cluster;
+  const { metadata } = snapshot.facts.cluster;
+  const { status } = snapshot.facts.shard;
   const quorum = quorumAvailable(snapshot);
   const ready = readiness(snapshot, quorum, nowMs);
   const problem = degraded(snapshot, quorum);
@@ -73,7 +74,7 @@ export function conditionsOf(snapshot: Snapshot, nowMs: number): readonly Storag
     ready.reason === 'Hibernated';
   return Object.entries(findings)
     .filter(([type]) => type !== 'Ready' || !omitsReady)
-    .map(([type, finding]) => condition(type as ConditionType, finding, status?.conditions ?? [], metadata.generation, nowMs));
+    .map(([type, finding]) => condition(type as ConditionType, finding, status.conditions ?? [], metadata.generation, nowMs));
 }
 
 export function condition(
@@ -98,7 +99,7 @@ function isDeleting({ facts }: Snapshot): boolean {
 }
 
 function quorumAvailable(snapshot: Snapshot): Finding<'QuorumAvailable'> {
-  const { leader, identity, configuration, cluster, caughtUp, observation } = snapshot.facts;
+  const { leader, identity, configuration, cluster, shard, caughtUp, observation } = snapshot.facts;
   if (isDeleting(snapshot)) return { status: 'Unknown', reason: 'Deleting', message: 'The cluster is being deleted.' };
   if (cluster.spec.hibernate && observation.members.every(({ pod }) => pod === null)) {
     const lost = votersWithoutClaim(snapshot.facts);
@@ -111,7 +112,7 @@ function quorumAvailable(snapshot: Snapshot): Finding<'QuorumAvailable'> {
     return { status: 'True', reason: 'QuorumConfirmed', message };
   }
   if (identity === null && hasExistingData(snapshot.facts)) return quorumWithoutLeader(snapshot, []);
-  if (identity === null || (configuration === null && cluster.status?.bootstrap !== undefined)) {
+  if (identity === null || (configuration === null && shard.status.bootstrap !== undefined)) {
     return { status: 'False', reason: 'NotCreated', message: 'The cluster has not been created yet.' };
   }
   return quorumWithoutLeader(snapshot, configuration === null ? [] : votersOf(configuration).map(({ name }) => name));
@@ -253,7 +254,10 @@ function unfinishedRestore(facts: Facts): string | null {
   const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
   const chunks = chunksLackingCopies - chunksWithoutCopies;
   const isWaiting =
-    chunks > 0 && (facts.cluster.spec.restoreFrom ?? facts.cluster.status?.restore) !== undefined && !wasTrue(facts, 'Ready');
+    chunks > 0 &&
+    facts.shard.number === 0 &&
+    (facts.cluster.spec.restoreFrom ?? facts.shard.status.restore) !== undefined &&
+    !wasTrue(facts, 'Ready');
   return isWaiting ? lackingText(chunks) : null;
 }
 
@@ -269,7 +273,7 @@ function unfinishedGrowth(snapshot: Snapshot): string | null {
 const waitsForUser: ReadonlySet<ConditionReason> = new Set(['UpdatePaused', 'AwaitingPodDeletion']);
 
 export function desiredMembers(facts: Facts): readonly string[] {
-  return Array.from({ length: facts.target }, (_, ordinal) => memberName(facts.cluster, ordinal));
+  return Array.from({ length: facts.target }, (_, ordinal) => memberName(facts.shard, ordinal));
 }
 
 /** The leader lists the member as a voter under the id that it reports, and its pod is ready and not terminating. */
@@ -298,9 +302,9 @@ const ALL_UPDATED: Finding<'Updated'> = {
 };
 
 /** Whether the condition was already True for this generation. */
-export function wasTrue({ cluster }: Pick<Facts, 'cluster'>, type: ConditionType): boolean {
-  const before = cluster.status?.conditions?.find((condition) => condition.type === type);
-  return before?.status === 'True' && before.observedGeneration === cluster.metadata.generation;
+export function wasTrue({ shard }: Pick<Facts, 'shard'>, type: ConditionType): boolean {
+  const before = shard.status.conditions?.find((condition) => condition.type === type);
+  return before?.status === 'True' && before.observedGeneration === shard.cluster.metadata.generation;
 }
 
 function updated(snapshot: Snapshot): Finding<'Updated'> {

@@ -91,7 +91,7 @@ function stalledByGate(snapshot: Snapshot, nowMs: number): Finding<'Stalled'> | 
 
 /** A stalled cluster gets a new deadline when its spec changes. Otherwise, the change that fixes it would be reported as failed. */
 function isOverdue({ facts }: Snapshot, { gate, member }: Gate, nowMs: number): boolean {
-  const { conditions = [], blockedBy = [], observedGeneration } = facts.cluster.status ?? {};
+  const { conditions = [], blockedBy = [], observedGeneration } = facts.shard.status;
   if (observedGeneration !== facts.cluster.metadata.generation) return false;
   const isOld = (time: string | undefined): boolean => time !== undefined && nowMs - Date.parse(time) >= PROGRESS_DEADLINE_MS;
   if (!isOld(blockedBy.find((closed) => closed.gate === gate && (closed.member ?? null) === member)?.since)) return false;

@@ -36,22 +36,22 @@ const TEMPLATE_CHARACTERS_MAX = 65_536;
 
 export function deriveStatus(observation: Observation, plan: Plan, outcome: Outcome, nowMs: number): StorageClusterStatus {
   const facts = factsOf(observation);
-  const previous = observation.cluster.status ?? {};
+  const previous = observation.shard.status;
   const gates = distinctGates([...plan.blockedBy, ...outcome.blockedBy]);
   const usersStatus = usersStatusOf(observation, nowMs);
   const archive = archiveStatuses(facts, plan, nowMs);
   const site = sitesStatusOf(facts, nowMs);
   const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, users: usersStatus.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
-  const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(observation.cluster, site.sites, nowMs)];
+  const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(facts.shard, site.sites, nowMs)];
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
     ...countsOf(facts),
     ...tlsStatusOf(observation),
     ...leadershipOf(facts),
-    observedGeneration: observation.cluster.metadata.generation,
+    observedGeneration: observation.shard.cluster.metadata.generation,
     ...(outcome.operator === null ? {} : { operator: outcome.operator }),
-    selector: selectorText(selectorLabels(observation.cluster)),
+    selector: selectorText(selectorLabels(observation.shard)),
     members: memberStatuses(facts),
     ...usersStatus,
     ...endpointsOf(observation),
@@ -89,9 +89,9 @@ function isFresh(previous: StorageClusterStatus, next: StorageClusterStatus, now
 
 /** Identity and initial members change only by an explicit record; the configuration only moves forward. */
 function identityOf(facts: Facts, { recorded }: Outcome): StorageClusterStatus {
-  const { clusterId, generation, bootstrap } = facts.cluster.status ?? {};
+  const { clusterId, generation, bootstrap } = facts.shard.status;
   const identity = recorded ?? { clusterId, generation, bootstrap: bootstrap ?? null };
-  const configuration = facts.leader === null ? facts.cluster.status?.configuration : configurationOf(facts.leader);
+  const configuration = facts.leader === null ? facts.shard.status.configuration : configurationOf(facts.leader);
   return {
     ...(identity.clusterId === undefined ? {} : { clusterId: identity.clusterId }),
     ...(identity.generation === undefined ? {} : { generation: identity.generation }),
@@ -101,9 +101,9 @@ function identityOf(facts: Facts, { recorded }: Outcome): StorageClusterStatus {
 }
 
 /** Like the initial members, these are kept until they are explicitly removed (S9). */
-function keptOf({ cluster, configuration }: Facts, { written }: Outcome): StorageClusterStatus {
-  const { retainedVolumes = [], replaceRequests = [], autoscale } = { ...cluster.status, ...written };
-  const requests = withWithdrawals(replaceRequests, cluster, configuration);
+function keptOf({ shard, configuration }: Facts, { written }: Outcome): StorageClusterStatus {
+  const { retainedVolumes = [], replaceRequests = [], autoscale } = { ...shard.status, ...written };
+  const requests = withWithdrawals(replaceRequests, shard, configuration);
   return {
     ...(retainedVolumes.length === 0 ? {} : { retainedVolumes }),
     ...(autoscale === undefined ? {} : { autoscale }),
@@ -165,10 +165,10 @@ function membersToRemove({ observation, configuration, target }: Facts): readonl
 }
 
 function leadershipOf(facts: Facts): StorageClusterStatus {
-  const { leader, cluster, caughtUp, configuration } = facts;
+  const { leader, shard, caughtUp, configuration } = facts;
   const version = lowestVersion(facts);
-  const featureLevel = leader?.status.featureLevel ?? cluster.status?.featureLevel;
-  const protocol = leader?.status.guarantees.protocol ?? cluster.status?.protocol;
+  const featureLevel = leader?.status.featureLevel ?? shard.status.featureLevel;
+  const protocol = leader?.status.guarantees.protocol ?? shard.status.protocol;
   const reads = readsOf(facts);
   return {
     ...(leader === null ? {} : { leader: leader.member.name, term: leader.replication.term }),
@@ -181,8 +181,8 @@ function leadershipOf(facts: Facts): StorageClusterStatus {
 }
 
 /** Rule S22. Members of 0.2.0 ignore the setting, so only the leader's report counts. */
-function readsOf({ leader, cluster }: Facts): string | undefined {
-  if (leader === null) return cluster.status?.reads;
+function readsOf({ leader, cluster, shard }: Facts): string | undefined {
+  if (leader === null) return shard.status.reads;
   const { assumes, consistency } = leader.status.guarantees;
   if (assumes !== undefined) return 'Lease';
   return cluster.spec.replication.reads === 'Lease' && consistency === 'linearizable' ? 'Quorum' : undefined;

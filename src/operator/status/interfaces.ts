@@ -14,16 +14,21 @@ type Interfaces = NonNullable<StorageClusterStatus['interfaces']>;
 export const INTERFACES_REFRESH_MS = 60_000;
 
 /** An endpoint appears once a ready member serves it, and stays during outages, because its address doesn't change. */
-export function endpointsOf({ cluster, members }: Observation): Pick<StorageClusterStatus, 'endpoints'> {
+export function endpointsOf({ shard, members }: Observation): Pick<StorageClusterStatus, 'endpoints'> {
+  const { cluster } = shard;
   const isServed = (name: InterfaceName): boolean =>
-    cluster.status?.endpoints?.[name] !== undefined ||
+    shard.status.endpoints?.[name] !== undefined ||
     members.map(answerOf).some((answer) => answer?.ready === true && answer.interfaces?.includes(name) === true);
   const served = interfacesOf(cluster.spec).filter(isServed);
   return served.length === 0 ? {} : { endpoints: Object.fromEntries(served.map((name) => [name, endpointOf(cluster, name)])) };
 }
 
 /** Only a confirmed leader is known to be up to date. */
-export function interfacesStatusOf({ cluster, members, leader }: Observation): Pick<StorageClusterStatus, 'interfaces'> {
+export function interfacesStatusOf({
+  shard: { cluster },
+  members,
+  leader,
+}: Observation): Pick<StorageClusterStatus, 'interfaces'> {
   const { objects, etcd } = leader?.status ?? {};
   const enabled = interfacesOf(cluster.spec);
   const answers = members.flatMap((member) => answerOf(member) ?? []);

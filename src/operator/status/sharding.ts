@@ -14,8 +14,8 @@ import type { Finding } from './conditions.ts';
 import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
 import { truncate } from './text.ts';
-import { shardNumber } from '../render/names.ts';
 import { interfacesStatusOf } from './interfaces.ts';
+import { firstShard } from '../shard.ts';
 
 export interface ShardStatus {
   readonly number: number;
@@ -105,7 +105,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
 function armedAssignment({ cluster, plan }: ShardingSnapshot, nowMs: number): readonly ConfirmationStatus[] {
   const [annotation, value] = [ANNOTATIONS.assignSlots, cluster.metadata.annotations?.[ANNOTATIONS.assignSlots]];
   if (!plan.isAssignmentArmed || value === undefined) return [];
-  return [inState({ annotation, value, shard: 0 }, 'Armed', recordedConfirmations(cluster, annotation)[0], nowMs)];
+  return [inState({ annotation, value, shard: 0 }, 'Armed', recordedConfirmations(firstShard(cluster), annotation)[0], nowMs)];
 }
 
 /** A restore is only completed once all shards have their data. Without a report, shard 0 can't tell. */
@@ -183,7 +183,7 @@ function ownFindings(
   if (activity) findings.Progressing = { status: 'True', reason: activity.reason, message: activity.message };
   // Slots also move when the load changes. That doesn't make a cluster unready that has reached its spec.
   const hasOtherShards = shards.length !== cluster.spec.shards || removing > 0;
-  const isPending = !isDone && (hasOtherShards || !wasTrue({ cluster }, 'Ready'));
+  const isPending = !isDone && (hasOtherShards || !wasTrue({ shard: firstShard(cluster) }, 'Ready'));
   if (isPending && !cluster.spec.paused && !cluster.spec.hibernate) {
     const message = activity?.message ?? closed?.message ?? 'waiting for a leader in every shard';
     findings.Ready = { status: 'False', reason: 'Updating', message: `The shards do not match the spec yet: ${message}` };
@@ -280,7 +280,7 @@ function shardingOf({ cluster, shards, removing, plan }: ShardingSnapshot): Shar
  */
 function shardedInterfaces(shards: readonly Facts[]): StorageClusterStatus['interfaces'] {
   const [first, ...others] = shards.map((facts) => ({
-    number: shardNumber(facts.cluster),
+    number: facts.shard.number,
     interfaces: interfacesStatusOf(facts.observation).interfaces,
   }));
   const { s3, ...rest } = first?.interfaces ?? {};

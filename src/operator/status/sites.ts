@@ -11,6 +11,7 @@ import { inState, recordedConfirmations } from '../plan/confirmations.ts';
 import type { Facts } from '../plan/facts.ts';
 import { hashOf } from '../render/applied.ts';
 import { truncate } from './text.ts';
+import type { Shard } from '../shard.ts';
 
 /** How long the link may be without an answer, as during a restart. */
 export const LINK_SILENT_MS_MAX = 120_000;
@@ -26,7 +27,7 @@ export function sitesStatusOf(facts: Facts, nowMs: number): { readonly sites?: S
     const fields = { state, since, message: message && truncate(message, MESSAGE_CHARACTERS_MAX), ...rest };
     return { sites: { state, ...Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) } };
   };
-  if (cluster.shard !== undefined) return {};
+  if (facts.shard.number > 0) return {};
   if (cluster.spec.sites === undefined) {
     const message = 'this cluster is a standby and takes no writes; set spec.sites again, and promote it before you remove that';
     return leader?.status.isStandby === true ? is('Failing', message, { role: 'Standby' }) : {};
@@ -68,15 +69,11 @@ function adviceFor({ metadata, spec }: StorageCluster, { role, state, confirmati
 }
 
 /** The link decides when they expire. While it doesn't tell, they count as armed, unless they had expired before. */
-export function siteConfirmationsOf(
-  cluster: StorageCluster,
-  sites: SitesStatus | undefined,
-  nowMs: number,
-): readonly ConfirmationStatus[] {
+export function siteConfirmationsOf(shard: Shard, sites: SitesStatus | undefined, nowMs: number): readonly ConfirmationStatus[] {
   return [ANNOTATIONS.promoteSite, ANNOTATIONS.discardSiteData].flatMap((annotation) => {
-    const value = cluster.metadata.annotations?.[annotation]?.slice(0, CONFIRMATION_CHARACTERS_MAX);
+    const value = shard.cluster.metadata.annotations?.[annotation]?.slice(0, CONFIRMATION_CHARACTERS_MAX);
     if (sites === undefined || !value) return [];
-    const before = recordedConfirmations(cluster, annotation).find((each) => each.value === value);
+    const before = recordedConfirmations(shard, annotation).find((each) => each.value === value);
     const isArmed = sites.confirmation === undefined ? before?.state !== 'Expired' : sites.confirmation === value;
     return inState({ annotation, value, shard: 0 }, isArmed ? 'Armed' : 'Expired', before, nowMs);
   });

@@ -9,7 +9,7 @@ import { timestampOf } from '../../kubernetes/time.ts';
 /** New settings appear only after every running member has loaded them (S20). */
 export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus, 'tls'> {
   const deployed = observation.tls?.deployed ?? null;
-  const previous = observation.cluster.status?.tls;
+  const previous = observation.shard.status.tls;
   if (deployed === null || membersBehind(observation, deployed.revision).length > 0) return previous ? { tls: previous } : {};
   const modes = membersOfAllShards(observation)
     .flatMap((member) => answerOf(member) ?? [])
@@ -25,7 +25,7 @@ export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus
 
 export function unfinishedTlsChange(observation: Observation): string | null {
   const { tls } = tlsStatusOf(observation);
-  const wanted = observation.cluster.spec.tls;
+  const wanted = observation.shard.cluster.spec.tls;
   if (tls === undefined) return null;
   if (!sameModes(tls, wanted)) return 'Not all members use the modes in spec.tls yet.';
   const isApplied =

@@ -14,7 +14,8 @@ import { timestampOf } from '../../kubernetes/time.ts';
 const MESSAGE_CHARACTERS_MAX = 1024;
 
 export function usersStatusOf(observation: Observation, nowMs: number): Pick<StorageClusterStatus, 'users' | 'binding'> {
-  const { cluster, users: seen } = observation;
+  const { cluster } = observation.shard;
+  const seen = observation.users;
   if (seen === undefined) return {};
   const bindingOf = (user: string): Pick<UserStatus, 'binding'> => {
     const name = bindingName(cluster.metadata.name, user);
@@ -32,7 +33,7 @@ export function usersStatusOf(observation: Observation, nowMs: number): Pick<Sto
   return { ...bindingOf(DEFAULT_USER), ...(users.length === 0 ? {} : { users }) };
 }
 
-function stateOf({ cluster, members, users }: Observation, user: UserFacts): Pick<UserStatus, 'state' | 'message'> {
+function stateOf({ shard: { cluster }, members, users }: Observation, user: UserFacts): Pick<UserStatus, 'state' | 'message'> {
   const { record, password, problems, awaited } = user;
   if (problems.length > 0) return { state: 'Failed', message: truncate(problems.join('; '), MESSAGE_CHARACTERS_MAX) };
   if (password === null) return { state: 'Pending', message: 'waiting for a generated password' };
@@ -44,8 +45,8 @@ function stateOf({ cluster, members, users }: Observation, user: UserFacts): Pic
 }
 
 function removedUsers(observation: Observation, declared: readonly UserStatus[]): readonly UserStatus[] {
-  const [{ cluster }, members] = [observation, membersOfAllShards(observation)];
-  const known = [...(cluster.status?.users ?? []), ...members.flatMap((member) => answerOf(member)?.users?.loaded ?? [])];
+  const [{ shard }, members] = [observation, membersOfAllShards(observation)];
+  const known = [...(shard.status.users ?? []), ...members.flatMap((member) => answerOf(member)?.users?.loaded ?? [])];
   return [...new Set(known.map(({ name }) => truncate(name, 63)))].flatMap((name): readonly UserStatus[] => {
     if (declared.some((user) => user.name === name)) return [];
     const awaited = members.filter((member) => mayDiffer(member, name, undefined));

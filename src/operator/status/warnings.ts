@@ -11,6 +11,7 @@ import { isSentinelUndecided } from '../render/services.ts';
 /** Warns if the failure of one node or zone would cost the quorum. The scheduler only prefers to spread the members. */
 export function placementWarningOf({
   cluster,
+  shard,
   configuration,
   observation,
 }: Facts): Pick<StorageClusterStatus, 'placementWarning'> {
@@ -25,19 +26,20 @@ export function placementWarningOf({
   const zones = nodes.flatMap((node) => observation.zones?.get(node) ?? []);
   // While members join or restart, their final places are not known.
   const isSettled = nodes.length === cluster.spec.replicas && voters.length === nodes.length;
-  const placementWarning = isSettled ? (crowded('node', nodes) ?? crowded('zone', zones)) : cluster.status?.placementWarning;
+  const placementWarning = isSettled ? (crowded('node', nodes) ?? crowded('zone', zones)) : shard.status.placementWarning;
   return placementWarning === undefined ? {} : { placementWarning };
 }
 
 /** Either way, the user should know: the port is open to everyone, or applications can't find it at the usual address. */
-export function sentinelWarningOf({ cluster, keepsSentinel }: Observation): Pick<StorageClusterStatus, 'sentinelWarning'> {
-  if (cluster.shard !== undefined || !isSentinelUndecided(cluster)) return {};
+export function sentinelWarningOf({ shard, keepsSentinel }: Observation): Pick<StorageClusterStatus, 'sentinelWarning'> {
+  const { cluster } = shard;
+  if (shard.number > 0 || !isSentinelUndecided(cluster)) return {};
   const { name } = cluster.metadata;
   const state =
     keepsSentinel === true
       ? `The Service ${name} publishes port ${PORTS.sentinel} of Sentinel outside Kubernetes, and that port needs no password.`
       : `The Service ${name} lacks port ${PORTS.sentinel} of Sentinel, because it would publish it without a password.`;
-  const address = `${memberName(cluster, 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
+  const address = `${memberName(shard, 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
   return {
     sentinelWarning: `${state} Give applications the addresses of the members, such as ${address}, and set spec.service.publishSentinel to false. To publish the port, set it to true.`,
   };
@@ -54,9 +56,9 @@ const CROSS_SLOT_WARNING =
 export function crossSlotWarningOf(observation: Observation): Pick<StorageClusterStatus, 'crossSlotWarning'> {
   const answers = membersOfAllShards(observation).map(answerOf);
   const isReported = answers.some((answer) => (answer?.crossSlotCommands ?? 0) > 0);
-  const { spec, status } = observation.cluster;
+  const { spec } = observation.shard.cluster;
   // Autoscaling restarts the members when it raises their memory, and must still remember it when it considers shards.
   const mayBeSharded = spec.shards === 1 && (spec.autoscale?.shardsMax ?? 1) > 1;
-  const mayRemain = status?.crossSlotWarning !== undefined && (mayBeSharded || answers.includes(null));
+  const mayRemain = observation.shard.status.crossSlotWarning !== undefined && (mayBeSharded || answers.includes(null));
   return isReported || mayRemain ? { crossSlotWarning: CROSS_SLOT_WARNING } : {};
 }

@@ -22,6 +22,7 @@ import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
+import { firstShard } from '../../../src/operator/shard.ts';
 
 const NAMESPACE = 'shop';
 const program = buildProgram();
@@ -223,7 +224,7 @@ describe('explain', () => {
     const parsed = parseStorageCluster(stored);
     if (!parsed.ok) throw new Error(parsed.reason);
     const rendered = present(
-      renderedChildren(parsed.value).find(({ kind }) => kind === 'NetworkPolicy'),
+      renderedChildren(firstShard(parsed.value)).find(({ kind }) => kind === 'NetworkPolicy'),
       'a cluster has a NetworkPolicy',
     );
     const collection = 'networking.k8s.io/v1/networkpolicies';

@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
 import { podTemplate } from '../../../src/operator/render/pod-template.ts';
 import { withSources } from '../../releases/releases.ts';
+import { firstShard } from '../../../src/operator/shard.ts';
 import { clusterOf } from '../../support/operator-observation.ts';
 
 const SPECS: readonly StorageClusterSpecInput[] = [
@@ -34,6 +35,6 @@ test('an operator upgrade from 0.3.0 restarts no member', () => {
   const released = withSources('0.3.0', (cwd) =>
     execFileSync(process.execPath, ['--input-type=module'], { cwd, input: RENDER, encoding: 'utf8' }),
   );
-  const current = JSON.stringify(CASES.map(({ spec, settings }) => podTemplate(clusterOf(spec), settings)));
+  const current = JSON.stringify(CASES.map(({ spec, settings }) => podTemplate(firstShard(clusterOf(spec)), settings)));
   expect(JSON.parse(current)).toEqual(JSON.parse(released));
 });

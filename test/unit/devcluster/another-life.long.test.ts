@@ -21,6 +21,7 @@ import { field } from '../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 import { TlsCache } from '../../../src/operator/observe/tls.ts';
 import { systemClock } from '../../../src/system/clock.ts';
+import { firstShard } from '../../../src/operator/shard.ts';
 
 const orders = `${clusters}/orders`;
 const shop = '/api/v1/namespaces/shop';
@@ -48,7 +49,7 @@ beforeEach(async () => {
   const parsed = parseStorageCluster(model.get(orders));
   if (!parsed.ok) throw new Error(parsed.reason);
   const statefulSet = await api.get(STATEFUL_SETS, { namespace: 'shop', name: 'orders-shard-0' });
-  target = { cluster: parsed.value, statefulSet, pods: new Map(), token: null, ca: null };
+  target = { shard: firstShard(parsed.value), statefulSet, pods: [], token: null, ca: null };
 });
 afterEach(async () => {
   await model.stop();
@@ -126,7 +127,7 @@ describe('a new object with the same name as an old one', () => {
   });
 
   test('S6: a StorageCluster that was created again gets no status or annotation of the old one', async () => {
-    const { cluster } = target;
+    const { cluster } = target.shard;
     model.call('DELETE', orders);
     const metadata = { name: 'orders', namespace: 'shop' };
     model.apply(orders, { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata, spec: { version: '0.1.0' } });

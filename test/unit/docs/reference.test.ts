@@ -15,7 +15,7 @@ import {
 } from '../../../src/system/command.ts';
 import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
-import { announcementOf } from '../../../src/operator/reconcile-plan.ts';
+import { announcementOf } from '../../../src/operator/execute/step-events.ts';
 import type { Action, ActionType } from '../../../src/operator/plan/step.ts';
 import { NodeHttpServer } from '../../../src/server/http-server.ts';
 import type { HttpBackend } from '../../../src/server/http-server.ts';
@@ -118,6 +118,20 @@ describe('docs/reference/events.md', () => {
       },
       ...{ 'recreate-stateful-set': true, 'roll-back': true, 'accept-replacement': true, 'record-retained-volume': true },
       ...{ 'retain-volume': true, 'protect-volume': true, 'restore-claim': true, 'release-volume': true },
+      directory: true,
+      'move-slots': true,
+      'cancel-move': true,
+      'assign-slots': true,
+      'empty-shard': true,
+      'add-shard': true,
+      'own-shard': true,
+      'remove-shard': true,
+      'tear-down': true,
+      'delete-shard': true,
+      'apply-companion': true,
+      'delete-companion': true,
+      'record-autoscale': true,
+      'record-restore': true,
     };
     // Use a scale-in, because a scale-out disrupts nothing and is not announced.
     const announced = Object.keys(types).map((type) => announcementOf({ type, replicas: 3, replicasBefore: 5 } as Action));

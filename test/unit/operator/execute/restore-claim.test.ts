@@ -8,6 +8,7 @@ import { restoreClaim } from '../../../../src/operator/execute/volumes.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { ModelFixture } from '../../../support/model-api.ts';
 import { CLUSTER_ID, clusterOf, idOf, nameOf } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const VOLUME = '/api/v1/persistentvolumes/volume-0';
 const CLAIMS = '/api/v1/namespaces/shop/persistentvolumeclaims';
@@ -42,7 +43,7 @@ async function restored(): Promise<boolean> {
   const transport = new ModelTransport({ api: model.api, user: ADMIN, userAgent: 'test/1' });
   const api = new KubernetesClient({ transport, clock: model.clock, random: new SeededRandom(1) });
   const step = { type: 'restore-claim', kept, clusterId: CLUSTER_ID, because: 'S9' } as const;
-  return restoreClaim(api, clusterOf(), step, new AbortController().signal);
+  return restoreClaim(api, firstShard(clusterOf()), step, new AbortController().signal);
 }
 
 test.each([

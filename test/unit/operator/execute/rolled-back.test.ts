@@ -11,6 +11,7 @@ import {
 } from '../../../../src/operator/execute/rolled-back.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
 import { ObjectWorld } from '../../../support/operator-store.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const rolledBack = { generation: 2, member: 'orders-shard-0-2', reason: 'crashing: exit 1' };
 const wanted = { spec: { containers: [{ name: 'node', image: 'wanted' }] } };
@@ -46,9 +47,9 @@ describe('the annotation', () => {
   test('status replaces it if the StatefulSet is lost, but not for another template', () => {
     const note = noteOf(rolledBack, wanted);
     const lost = clusterOf({}, { rolledBack: { note, template: '{"spec":{}}' } });
-    expect(lastKeptTemplateOf(lost, wanted)).toEqual({ note, template: { spec: {} } });
-    expect(lastKeptTemplateOf(lost, { spec: {} })).toBeNull();
-    expect(lastKeptTemplateOf(clusterOf(), wanted)).toBeNull();
+    expect(lastKeptTemplateOf(firstShard(lost), wanted)).toEqual({ note, template: { spec: {} } });
+    expect(lastKeptTemplateOf(firstShard(lost), { spec: {} })).toBeNull();
+    expect(lastKeptTemplateOf(firstShard(clusterOf()), wanted)).toBeNull();
   });
 
   test('truncates a long reason', () => {

@@ -18,6 +18,7 @@ import {
   stepsOf,
   voter,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const { clusterId, generation } = formedStatus([voter(0)]);
 const identity = { clusterId, generation };
@@ -25,7 +26,7 @@ const absent = { pod: null, node: { kind: 'absent' } } as const;
 const only = (changes: Partial<MemberObservation>): Observation => healthy(3, {}, (ordinal) => (ordinal === 2 ? changes : {}));
 const unformed = (member: Partial<MemberObservation>, changes: Partial<Observation> = {}): Observation => ({
   ...healthy(3, {}, (ordinal) => ({ claim: claimOf(ordinal, { clusterId: null, memberId: null, volumeName: null }), ...member })),
-  cluster: clusterOf({}, {}),
+  shard: firstShard(clusterOf({}, {})),
   leader: null,
   ...changes,
 });
@@ -64,7 +65,7 @@ describe('a member that does not participate is reported with the reason', () =>
     const members = [voter(0), voter(1)];
     const observation = {
       ...only({ pod: deleted, node: SILENT, claim: claimOf(2, { terminating: true }) }),
-      cluster: clusterOf({}, formedStatus(members)),
+      shard: firstShard(clusterOf({}, formedStatus(members))),
       leader: leaderOf({ members }),
     };
     const status = deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS);
@@ -82,7 +83,11 @@ describe('a member that does not participate is reported with the reason', () =>
     ['an existing one', formedStatus([voter(0), voter(1), voter(2)])],
   ])('if the members of %s cannot reach each other, a gate and the condition Progressing say so', (_which, status) => {
     const pod = (ordinal: number) => podOf(ordinal, { ready: false, readySinceMs: null, notReadySinceMs: NOW_MS - 120_000 });
-    const observation = { ...healthy(3, {}, (ordinal) => ({ pod: pod(ordinal) })), cluster: clusterOf({}, status), leader: null };
+    const observation = {
+      ...healthy(3, {}, (ordinal) => ({ pod: pod(ordinal) })),
+      shard: firstShard(clusterOf({}, status)),
+      leader: null,
+    };
     const { blockedBy, conditions } = deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS);
     expect(blockedBy).toContainEqual(expect.objectContaining({ gate: 'Reachable', message: expect.stringContaining('7946') }));
     const progressing = { type: 'Progressing', message: expect.stringContaining('7946') };
@@ -113,7 +118,7 @@ describe('a member that does not participate is reported with the reason', () =>
     const pending = (ordinal: number) => podOf(ordinal, { ready: false, problem: { kind: 'pending', message: 'unbound' } });
     const seen = (spec: object, changes: Partial<ClaimObservation> = {}): Observation => ({
       ...healthy(1, {}, () => ({ claim: claimOf(0, { ...waiting, ...changes }), pod: pending(0), node: SILENT })),
-      cluster: clusterOf({ replicas: 1, ...spec }, {}),
+      shard: firstShard(clusterOf({ replicas: 1, ...spec }, {})),
       leader: null,
     });
     const recreated = [`delete-claim data-${nameOf(0)} claim-0`, `delete-broken-pod ${nameOf(0)} pod-0`];
@@ -121,7 +126,7 @@ describe('a member that does not participate is reported with the reason', () =>
     expect(stepsOf(seen({}))).toEqual(recreated);
     expect(stepsOf(seen({ storage: { storageClassName: 'fast-ssd' } }))).toEqual([]);
     expect(stepsOf(seen({ storage: { storageClassName: 'fast' } }, { volumeName: 'volume-0' }))).toEqual([]);
-    const formed = { ...seen({ storage: { storageClassName: 'fast' } }), cluster: healthy(1).cluster };
+    const formed = { ...seen({ storage: { storageClassName: 'fast' } }), shard: firstShard(healthy(1).shard.cluster) };
     expect(stepsOf(formed).filter((step) => step.startsWith('delete'))).toEqual([]);
   });
 
@@ -134,7 +139,7 @@ describe('a member that does not participate is reported with the reason', () =>
     const waiting = { clusterId: null, memberId: null, volumeName: null, storageClassName: 'fast-wffc', ...changes };
     const observation = {
       ...healthy(3, {}, (ordinal) => ({ claim: claimOf(ordinal, waiting), pod: null, node: { kind: 'absent' } as const })),
-      cluster: clusterOf({ storage: { storageClassName: 'fast' }, ...spec }, {}),
+      shard: firstShard(clusterOf({ storage: { storageClassName: 'fast' }, ...spec }, {})),
       leader: null,
     };
     expect(stepsOf(observation).filter((step) => step.startsWith('delete'))).toEqual([]);

@@ -24,7 +24,9 @@ import {
   stepsOf,
   voter,
   voters,
+  shardOf,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const unlabelled = { clusterId: null, memberId: null };
 const OTHER = 'previous-cluster' as ClusterId;
@@ -40,7 +42,7 @@ interface Situation {
 
 function seen({ spec = {}, status, annotations, pods = 3, members, leader = null }: Situation): Observation {
   return {
-    cluster: clusterOf(spec, status, annotations === undefined ? {} : { annotations }),
+    shard: firstShard(clusterOf(spec, status, annotations === undefined ? {} : { annotations })),
     statefulSet: pods === null ? null : statefulSetOf(pods),
     children: [],
     secrets: [],
@@ -106,12 +108,11 @@ describe('S6: creating a cluster', () => {
     const otherShards = { hasTurn: false, rolledBack: null, featureLevelMax, members: [] };
     const first = { ...seen({ spec: { replicas: 1 }, pods: 1, members: [fresh(0)] }), otherShards };
     expect(levelsOf(first)).toEqual([undefined]);
-    const shard = { number: 1, clusterId: CLUSTER_ID, uid: 'shard', resourceVersion: '1' };
     const name = 'orders-shard-1-0';
-    const further = { ...first, cluster: { ...first.cluster, shard }, members: [fresh(0, { name })] };
+    const further = { ...first, shard: shardOf(first.shard.cluster, 1, CLUSTER_ID), members: [fresh(0, { name })] };
     expect(levelsOf(further)).toEqual([expected]);
     const recorded = { ...bootstrapped, bootstrap: { epoch: 1, members: [{ id: idOf(0), name }] } };
-    expect(levelsOf({ ...further, cluster: { ...further.cluster, status: recorded } })).toEqual([expected]);
+    expect(levelsOf({ ...further, shard: { ...further.shard, status: recorded } })).toEqual([expected]);
   });
 
   test('a majority is enough: one first member with another id does not stop the other two', () => {
@@ -225,7 +226,7 @@ describe('S6: status is empty, but there is old data', () => {
     expect(gatesOf(observation)).toEqual(['ExpectedVolumes']);
   });
 
-  test('a confirmed leader names the cluster: its identity is recorded, and no cluster is created', () => {
+  test('a confirmed leader names the shard: firstShard(its identity is recorded), and no cluster is created', () => {
     const observation = seen({ members: [memberOf(0), memberOf(1), memberOf(2)], leader: leaderOf({ members: voters(3) }) });
     expect(stepsOf(observation)).toEqual([`record-identity ${CLUSTER_ID}`]);
   });
@@ -287,7 +288,7 @@ describe('S5: volumes of another cluster', () => {
     const creationTimestamp = new Date(NOW_MS - 600_000).toISOString();
     const served = (spec: StorageClusterSpecInput, changes: Partial<Observation> = {}): Observation => ({
       ...seen({ members: [0, 1, 2].map((ordinal) => restarted(ordinal)) }),
-      cluster: clusterOf(spec, undefined, { creationTimestamp }),
+      shard: firstShard(clusterOf(spec, undefined, { creationTimestamp })),
       ...changes,
     });
     const restarted = (ordinal: number) =>

@@ -19,6 +19,7 @@ import {
   voters,
 } from '../../../support/operator-observation.ts';
 import { timestampOf } from '../../../../src/kubernetes/time.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const SECOND_MS = 1000;
 
@@ -43,7 +44,10 @@ function trial({ closedFor, pod = {}, node, spec = {}, count = 3, others = () =>
   if (closedFor === null) return observation;
   const since = timestampOf(NOW_MS - closedFor * SECOND_MS);
   const blockedBy = [{ gate: 'Canary' as const, member: nameOf(canary), since, message: '', unblock: '' }];
-  return { ...observation, cluster: { ...observation.cluster, status: { ...observation.cluster.status, blockedBy } } };
+  return {
+    ...observation,
+    shard: firstShard({ ...observation.shard.cluster, status: { ...observation.shard.cluster.status, blockedBy } }),
+  };
 }
 
 const moving = (observation: Observation) =>

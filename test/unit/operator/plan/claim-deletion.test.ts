@@ -23,6 +23,7 @@ import {
   stepsOf,
   voter,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const kept = { kind: 'present', uid: 'volume-uid', reclaimPolicy: 'Retain', unreachable: null } as const;
 
@@ -38,10 +39,11 @@ function deleted(ordinals: readonly number[], spec: StorageClusterSpecInput = {}
 
 /** The same observation, but status doesn't list the volumes of the deleted claims. */
 function unrecorded(observation: Observation): Observation {
-  const { cluster, members } = observation;
+  const { members } = observation;
+  const { cluster } = observation.shard;
   const isDeleted = (name: string) => members.some((member) => member.name === name && member.claim?.terminating === true);
   const retainedVolumes = (cluster.status?.retainedVolumes ?? []).filter(({ member }) => !isDeleted(member));
-  return { ...observation, cluster: { ...cluster, status: { ...cluster.status, retainedVolumes } } };
+  return { ...observation, shard: firstShard({ ...cluster, status: { ...cluster.status, retainedVolumes } }) };
 }
 
 const conditionsOf = (observation: Observation) =>
@@ -77,7 +79,7 @@ describe('S9: the claim of a running member was deleted', () => {
     const removed = [{ id: idOf(2), index: 60 }];
     const leader = leaderOf({ members: [voter(0), voter(1)], index: 60, removed });
     const cluster = clusterOf({}, formedStatus([voter(0), voter(1)], 60));
-    expect(stepsOf({ ...gone, cluster, leader })).toContain(`delete-broken-pod ${nameOf(2)} pod-2`);
+    expect(stepsOf({ ...gone, shard: firstShard(cluster), leader })).toContain(`delete-broken-pod ${nameOf(2)} pod-2`);
   });
 
   test('these members are replaced one at a time, followers first', () => {
@@ -148,10 +150,10 @@ describe('the volumes of members, before anybody deletes a claim', () => {
         ...(ordinal === 1 ? { volume: { ...kept, reclaimPolicy } } : {}),
       }),
     }));
-    const { cluster } = observation;
+    const { cluster } = observation.shard;
     const retainedVolumes =
       whenDeleted === 'Delete' ? [] : cluster.status?.retainedVolumes?.filter(({ volume }) => volume !== 'volume-1');
-    return { ...observation, cluster: { ...cluster, status: { ...cluster.status, retainedVolumes } } };
+    return { ...observation, shard: firstShard({ ...cluster, status: { ...cluster.status, retainedVolumes } }) };
   };
 
   test('are recorded and set to Retain, if they are kept when the cluster is deleted', () => {

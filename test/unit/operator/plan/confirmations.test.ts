@@ -5,15 +5,17 @@ import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.t
 import { confirmationFor, confirmationsOf, unusedName } from '../../../../src/operator/plan/confirmations.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Facts } from '../../../../src/operator/plan/facts.ts';
-import { planShardRestores } from '../../../../src/operator/plan/shard-restores.ts';
-import { CLUSTER_ID, healthy, idOf, NOW_MS } from '../../../support/operator-observation.ts';
-import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
+import { CLUSTER_ID, healthy, idOf, NOW_MS, shardOf } from '../../../support/operator-observation.ts';
+import { lostShard, restoresOf, runningShard, shardedCluster } from './shard-facts.ts';
 
 function seen(facts: Facts, annotations: Record<string, string>, status: StorageClusterStatus): Facts {
   const { cluster } = facts;
   return {
     ...facts,
-    cluster: { ...cluster, metadata: { ...cluster.metadata, annotations }, status: { ...cluster.status, ...status } },
+    shard: shardOf(
+      { ...cluster, metadata: { ...cluster.metadata, annotations }, status: { ...cluster.status, ...status } },
+      facts.shard.number,
+    ),
   };
 }
 
@@ -43,17 +45,17 @@ test.each([
     expect(after(annotations, ...series).confirmations).toMatchObject([{ annotation, value: subject + action, state: 'Armed' }]);
   const status = after(annotations, incident, healed, incident);
   expect(status.confirmations).toMatchObject([{ state: 'Expired' }]);
-  const { cluster } = seen(incident, annotations, status);
-  expect(confirmationFor(cluster, annotation, subject)).toBeUndefined();
-  const renewed = unusedName(cluster, annotation, subject) + action;
-  expect(confirmationFor(seen(incident, { [annotation]: renewed }, status).cluster, annotation, subject)).toBe(renewed);
+  const { shard } = seen(incident, annotations, status);
+  expect(confirmationFor(shard, annotation, subject)).toBeUndefined();
+  const renewed = unusedName(shard, annotation, subject) + action;
+  expect(confirmationFor(seen(incident, { [annotation]: renewed }, status).shard, annotation, subject)).toBe(renewed);
 });
 
 test('a shard whose volumes came back is not given up when it is lost again', () => {
   const request = `${CLUSTER_ID}.1/1=give-up`;
   const status = after({ 'quorate.io/lost-shards': request }, lostShard(1), runningShard(1, {}));
   const shards = [runningShard(0, { owned: [{ first: 0, last: 99, epoch: 3 }] }), seen(lostShard(1), {}, status)];
-  const planWith = (requests: string) => planShardRestores(shardedCluster({ shards: 2 }, requests), shards, true);
+  const planWith = (requests: string) => restoresOf(shardedCluster({ shards: 2 }, requests), shards, true);
   const renewed = `${CLUSTER_ID}.1/1@2=give-up`;
   expect(planWith(request)).toMatchObject({ calls: [], blockedBy: [{ unblock: expect.stringContaining(renewed) }] });
   expect(planWith(renewed).calls).toHaveLength(1);

@@ -4,6 +4,7 @@ import { memberStatuses } from '../../../../src/operator/status/members.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { answered, healthy, leaderOf, nodeStatus, planOf, voter } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 /** @param reported the number that status already contains */
 function afterFailover(discardedCommands: number, reported?: number): Observation {
@@ -16,7 +17,10 @@ function afterFailover(discardedCommands: number, reported?: number): Observatio
   const members = memberStatuses(factsOf(observation)).map((member) =>
     member.discardedWrites === undefined ? member : { ...member, discardedWrites: reported },
   );
-  return { ...observation, cluster: { ...observation.cluster, status: { ...observation.cluster.status, members } } };
+  return {
+    ...observation,
+    shard: firstShard({ ...observation.shard.cluster, status: { ...observation.shard.cluster.status, members } }),
+  };
 }
 
 test('status and one event say that a failover has lost writes', () => {

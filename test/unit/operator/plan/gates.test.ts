@@ -31,6 +31,7 @@ import {
   SILENT,
   statefulSetOf,
   voters,
+  shardOf,
 } from '../../../support/operator-observation.ts';
 import { failure } from '../../../support/operator-store.ts';
 import type { ShardReport } from '../../../../src/api/shards.ts';
@@ -40,13 +41,14 @@ import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const outdated = (spec: object = {}) => healthy(3, spec, (ordinal) => ({ pod: podOf(ordinal, { revision: 'old' }) }));
 const only = (ordinal: number, changes: Partial<MemberObservation>, spec: object = {}) =>
   healthy(3, spec, (other) => (other === ordinal ? changes : {}));
 const annotated = (observation: Observation, annotations: Record<string, string>): Observation => ({
   ...observation,
-  cluster: { ...observation.cluster, metadata: { ...observation.cluster.metadata, annotations } },
+  shard: firstShard({ ...observation.shard.cluster, metadata: { ...observation.shard.cluster.metadata, annotations } }),
 });
 const halted = (reason: 'UnknownFormat' | 'StateDiverged') =>
   answered(nodeStatus(2, { state: 'halted', halt: { reason, message: 'as it says', needsReplacement: false } }));
@@ -57,7 +59,7 @@ const rollWith = (node: MemberObservation['node']) =>
 const bootstrap = { epoch: 1, members: [0, 1, 2].map((ordinal) => ({ id: idOf(ordinal), name: nameOf(ordinal) })) };
 const unformed = (status: StorageClusterStatus, member: (ordinal: number) => Partial<MemberObservation>): Observation => ({
   ...healthy(3, {}, member),
-  cluster: clusterOf({}, status),
+  shard: firstShard(clusterOf({}, status)),
   leader: null,
 });
 const identity = { clusterId: CLUSTER_ID, generation: { number: 1, id: '0000000000000000' } };
@@ -68,12 +70,11 @@ function twoShards(wanted: number, ...reports: readonly Partial<ShardReport>[]):
     const whole = healthy(3, { shards: wanted });
     const { leader } = whole;
     const shard = { number, directory: null, owned: [], load: [], outgoing: null, ...changes };
-    const reference = { number, clusterId: CLUSTER_ID, uid: 'shard', resourceVersion: '1' };
     const observation = { ...whole, leader: leader && { ...leader, status: { ...leader.status, shard } } };
-    const facts = { ...factsOf(observation), cluster: { ...whole.cluster, ...(number > 0 && { shard: reference }) } };
+    const facts = { ...factsOf(observation), shard: shardOf(whole.shard.cluster, number, CLUSTER_ID) };
     return { number, facts, plan: planOf(observation), status: statusOf(observation) };
   });
-  const { cluster } = healthy(3, { shards: wanted });
+  const { cluster } = healthy(3, { shards: wanted }).shard;
   const plan = planSharding({
     cluster,
     shards,
@@ -128,7 +129,10 @@ test.each([
 test('a loss that was accepted for a cancelled scale-in opens no later gate (S26)', () => {
   const accepting = (replicas: 3 | 5, status?: StorageClusterStatus): Observation => {
     const observation = withNeededChunks(annotated(healthy(5, { replicas }), { 'quorate.io/accept-object-loss': idOf(4) }));
-    return { ...observation, cluster: { ...observation.cluster, status: status ?? observation.cluster.status } };
+    return {
+      ...observation,
+      shard: firstShard({ ...observation.shard.cluster, status: status ?? observation.shard.cluster.status }),
+    };
   };
   const statusOf = (observation: Observation, afterMs: number) =>
     deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS + afterMs);
@@ -153,7 +157,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   },
   ValidUsers: {
     ...healthy(3),
-    cluster: clusterOf({ users: [{ name: 'app', rules: '+gte' }] }, healthy(3).cluster.status),
+    shard: firstShard(clusterOf({ users: [{ name: 'app', rules: '+gte' }] }, healthy(3).shard.cluster.status)),
     users: { secrets: new Map(), adminToken: null, authorities: '' },
   },
   ConfirmedLeader: { ...outdated(), leader: null },

@@ -16,6 +16,7 @@ import {
   stepsOf,
   voter,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const SECOND: Generation = { number: 2, id: 'a'.repeat(16) };
 const RIVAL: Generation = { number: 2, id: 'b'.repeat(16) };
@@ -32,10 +33,13 @@ function recovered(recorded: Generation, older: 'serve' | 'halted' | 'silent', l
   const removed = [0, 1, 2].map((ordinal) => ({ id: idOf(ordinal), index }));
   const alone = leaderOf({ ordinal: 2, members: [voter(2, 2)], index, removed, status });
   const isFollowed = recorded.number === 2;
-  const configuration = isFollowed ? { index, members: [voter(2, 2)] } : before.cluster.status?.configuration;
+  const configuration = isFollowed ? { index, members: [voter(2, 2)] } : before.shard.cluster.status?.configuration;
   return {
     ...before,
-    cluster: { ...before.cluster, status: { ...before.cluster.status, generation: recorded, configuration } },
+    shard: firstShard({
+      ...before.shard.cluster,
+      status: { ...before.shard.cluster.status, generation: recorded, configuration },
+    }),
     members: before.members.map((member) => ({ ...member, node: node(member.ordinal) })),
     leader: { ...alone, member: voter(2, 2) },
   };
@@ -55,9 +59,12 @@ describe('S5: a manual recovery has started a new generation', () => {
   });
 
   test('volumes of the old generation are not recorded, because a record would release them later', () => {
-    const { cluster, ...others } = recovered(FIRST, 'silent');
+    const {
+      shard: { cluster },
+      ...others
+    } = recovered(FIRST, 'silent');
     const unrecorded = { ...cluster, status: { ...cluster.status, retainedVolumes: [] } };
-    const steps = stepsOf({ ...others, cluster: unrecorded });
+    const steps = stepsOf({ ...others, shard: firstShard(unrecorded) });
     expect(steps).toContain('retain-volume volume-0');
     expect(steps.filter((step) => step.startsWith('record-retained-volume'))).toEqual([]);
   });
@@ -103,8 +110,8 @@ describe('S5: a manual recovery has started a new generation', () => {
 
   test('nothing is replaced before status contains the new generation and its configuration', () => {
     const observation = recovered(SECOND, 'halted');
-    const status = { ...observation.cluster.status, configuration: { index: 50, members: [voter(0), voter(1), voter(2)] } };
-    const unsettled = { ...observation, cluster: { ...observation.cluster, status } };
+    const status = { ...observation.shard.cluster.status, configuration: { index: 50, members: [voter(0), voter(1), voter(2)] } };
+    const unsettled = { ...observation, shard: firstShard({ ...observation.shard.cluster, status }) };
     expect(stepsOf(unsettled).filter((step) => step.startsWith('delete'))).toEqual([]);
   });
 
@@ -116,7 +123,10 @@ describe('S5: a manual recovery has started a new generation', () => {
 
   test('a confirmed leader of a lower generation is ignored', () => {
     const before = healthy(3);
-    const observation = { ...before, cluster: { ...before.cluster, status: { ...before.cluster.status, generation: SECOND } } };
+    const observation = {
+      ...before,
+      shard: firstShard({ ...before.shard.cluster, status: { ...before.shard.cluster.status, generation: SECOND } }),
+    };
     const steps = planOf(observation).steps;
     expect(steps.map(({ type }) => type)).toEqual(['join-node', 'join-node', 'join-node']);
   });
@@ -124,7 +134,7 @@ describe('S5: a manual recovery has started a new generation', () => {
 
 describe('S5: members that start later learn of the newest generation from a file', () => {
   const withFile = (observation: Observation, text: string | null) => {
-    const name = `generation-${observation.cluster.status?.clusterId}`;
+    const name = `generation-${observation.shard.cluster.status?.clusterId}`;
     return { ...observation, generationFiles: { 'generation-another-shard': '7', ...(text !== null && { [name]: text }) } };
   };
   const announcements = (observation: Observation) => stepsOf(observation).filter((step) => step.startsWith('announce'));
@@ -143,8 +153,11 @@ describe('S5: members that start later learn of the newest generation from a fil
   });
 
   test('a number that is too high is lowered, but only with a confirmed leader or before new members have data', () => {
-    const { cluster, ...before } = healthy(3, {}, () => ({ pod: null, claim: null, node: { kind: 'absent' } }));
-    const erased = { ...before, cluster: { ...cluster, status: {} }, leader: null };
+    const {
+      shard: { cluster },
+      ...before
+    } = healthy(3, {}, () => ({ pod: null, claim: null, node: { kind: 'absent' } }));
+    const erased = { ...before, shard: firstShard({ ...cluster, status: {} }), leader: null };
     expect(announcements({ ...erased, generationFiles: { [`generation-${cluster.metadata.uid}`]: '2' } })).toEqual([
       'announce-generation 1',
     ]);

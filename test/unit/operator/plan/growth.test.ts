@@ -13,6 +13,7 @@ import {
   statefulSetOf,
   stepsOf,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const growing = (changes: Partial<ClaimObservation> = {}): Observation =>
   healthy(3, { storage: { size: '20Gi' } }, (ordinal) => ({ claim: claimOf(ordinal, { growable: true, ...changes }) }));
@@ -35,7 +36,7 @@ describe('volumes grow', () => {
       })),
     };
     expect(stepsOf(observation)).toEqual([...allGrow, 'recreate-stateful-set set']);
-    expect(stepsOf({ ...observation, cluster: clusterOf({ storage: { size: '20Gi' } }) })).toEqual(
+    expect(stepsOf({ ...observation, shard: firstShard(clusterOf({ storage: { size: '20Gi' } })) })).toEqual(
       expect.arrayContaining([...allGrow, 'recreate-stateful-set set']),
     );
   });

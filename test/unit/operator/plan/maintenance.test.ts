@@ -18,10 +18,11 @@ import {
   stepsOf,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const annotated = (observation: Observation, annotations: Record<string, string>): Observation => ({
   ...observation,
-  cluster: { ...observation.cluster, metadata: { ...observation.cluster.metadata, annotations } },
+  shard: firstShard({ ...observation.shard.cluster, metadata: { ...observation.shard.cluster.metadata, annotations } }),
 });
 const kept = (ordinal: number, mode?: string) => ({
   'quorate.io/maintenance': mode === undefined ? nameOf(ordinal) : `${nameOf(ordinal)}=${mode}`,
@@ -60,7 +61,7 @@ describe('hands-off', () => {
       ),
       2,
     ],
-    ['it is not scaled in', { ...healthy(5), cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))) }, 4],
+    ['it is not scaled in', { ...healthy(5), shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))) }, 4],
     [
       'a learner is not promoted',
       {
@@ -68,7 +69,7 @@ describe('hands-off', () => {
         members: membersUpTo(3, (ordinal): Partial<MemberObservation> =>
           ordinal === 2 ? { pod: podOf(2, { ready: false, role: 'learner' }) } : {},
         ),
-        cluster: clusterOf({}, formedStatus([...voters(2), learner(2)])),
+        shard: firstShard(clusterOf({}, formedStatus([...voters(2), learner(2)]))),
         leader: leaderOf({ members: [...voters(2), learner(2)] }),
       },
       2,
@@ -126,16 +127,16 @@ test('an annotation on a pod takes precedence over the resource', () => {
 describe('spec.paused', () => {
   const paused = (observation: Observation): Observation => ({
     ...observation,
-    cluster: { ...observation.cluster, spec: { ...observation.cluster.spec, paused: true } },
+    shard: firstShard({ ...observation.shard.cluster, spec: { ...observation.shard.cluster.spec, paused: true } }),
   });
 
   test.each<[string, Observation]>([
     ['a rolling update', outdated],
-    ['a scale-in', { ...healthy(5), cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))) }],
+    ['a scale-in', { ...healthy(5), shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))) }],
     ['hibernation', healthy(3, { hibernate: true })],
     ['volume growth', healthy(3, { storage: { size: '20Gi' } })],
     ['a missing StatefulSet', { ...healthy(3), statefulSet: null, leader: null }],
-    ['a cluster that is not formed', { ...healthy(3), cluster: clusterOf(), leader: null, statefulSet: null }],
+    ['a cluster that is not formed', { ...healthy(3), shard: firstShard(clusterOf()), leader: null, statefulSet: null }],
   ])('%s waits, and a gate says so', (_name, observation) => {
     expect(stepsOf(observation)).not.toEqual([]);
     expect(planOf(paused(observation))).toMatchObject({ steps: [], activity: null, blockedBy: [{ gate: 'Paused' }] });

@@ -23,6 +23,7 @@ import {
   statefulSetOf,
   voter,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 type VolumeKind = 'present' | 'gone' | 'unreachable' | 'unknown';
 
@@ -87,9 +88,11 @@ const anObservation: fc.Arbitrary<Observation> = fc
     const listed = roles.map((role, ordinal) => (role === 'voter' || ordinal === 0 ? voter(ordinal) : learner(ordinal)));
     const spec = { replicas, hibernate, paused, storage: { retention: { whenScaled } } } as const;
     return {
-      cluster: clusterOf(spec, formedStatus(listed, recordedIndex), {
-        annotations: { 'quorate.io/replace': replaced.map((ordinal) => idOf(ordinal)).join(',') },
-      }),
+      shard: firstShard(
+        clusterOf(spec, formedStatus(listed, recordedIndex), {
+          annotations: { 'quorate.io/replace': replaced.map((ordinal) => idOf(ordinal)).join(',') },
+        }),
+      ),
       statefulSet: statefulSetOf(pods),
       children: [],
       secrets: [],
@@ -116,7 +119,7 @@ const aRoll: fc.Arbitrary<Observation> = fc
     });
     const ordinal = leads % count;
     return {
-      cluster: clusterOf({ replicas: count }, formedStatus(listed)),
+      shard: firstShard(clusterOf({ replicas: count }, formedStatus(listed))),
       statefulSet: statefulSetOf(count),
       children: [],
       secrets: [],
@@ -131,8 +134,8 @@ const aLoss: fc.Arbitrary<Observation> = fc
   .tuple(aRoll, fc.subarray([0, 1, 2, 3, 4, 5, 6], { maxLength: 2 }))
   .map(([observation, replaced]) => {
     const annotations = { 'quorate.io/replace': replaced.map((ordinal) => idOf(ordinal)).join(',') };
-    const { metadata } = observation.cluster;
-    return { ...observation, cluster: { ...observation.cluster, metadata: { ...metadata, annotations } } };
+    const { metadata } = observation.shard.cluster;
+    return { ...observation, shard: firstShard({ ...observation.shard.cluster, metadata: { ...metadata, annotations } }) };
   });
 
 test('S8: a plan has at most one disruptive step, and never together with a membership change', () => {
@@ -173,7 +176,7 @@ test('S8: a pod is evicted only if the other running and caught-up voters form a
 test('S1: without a confirmed leader, no membership, volume or pod is removed', () => {
   fc.assert(
     fc.property(anObservation, (observation) => {
-      fc.pre(!observation.cluster.spec.hibernate);
+      fc.pre(!observation.shard.cluster.spec.hibernate);
       const forbidden = planOf({ ...observation, leader: null }).steps.filter(
         (step) =>
           ['add-learner', 'promote', 'remove-member', 'delete-claim', 'evict-pod', 'transfer-leadership', 'label-pod'].includes(
@@ -190,7 +193,8 @@ test('S1: without a confirmed leader, no membership, volume or pod is removed', 
 test('S7: there are never more pods than desired, listed or existing (TiDB once grew from 3 to 45)', () => {
   fc.assert(
     fc.property(anObservation, (observation) => {
-      const { cluster, statefulSet, leader } = observation;
+      const { statefulSet, leader } = observation;
+      const { cluster } = observation.shard;
       const ordinals = [
         ...(cluster.status?.configuration?.members ?? []),
         ...(leader?.replication.committedConfiguration.members ?? []),
@@ -214,7 +218,7 @@ test('S4: a claim is deleted only if the committed configuration contains neithe
         const owner = observation.members.find(({ claim }) => claim?.uid === step.uid);
         expect(listed.some(({ id, name }) => name === owner?.name || id === owner?.claim?.memberId)).toBe(false);
         // A replaced member's claim may be deleted while its pod exists. After a scale-in, the pod must be gone first.
-        expect(owner?.pod === null || (owner?.ordinal ?? 0) < observation.cluster.spec.replicas).toBe(true);
+        expect(owner?.pod === null || (owner?.ordinal ?? 0) < observation.shard.cluster.spec.replicas).toBe(true);
         expect(step.retainVolume || owner?.pod === null || owner?.claim?.volume.kind === 'gone').toBe(true);
       }
     }),
@@ -265,7 +269,7 @@ test('a member in maintenance is not removed, evicted, deleted or promoted, and 
 test('spec.paused: only labels change', () => {
   fc.assert(
     fc.property(anObservation, (observation) => {
-      fc.pre(observation.cluster.spec.paused);
+      fc.pre(observation.shard.cluster.spec.paused);
       expect(planOf(observation).steps.filter(({ type }) => type !== 'label-pod')).toEqual([]);
     }),
     { numRuns: 300 },

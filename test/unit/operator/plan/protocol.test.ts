@@ -13,6 +13,7 @@ import {
   stepsOf,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const spec = { replication: { protocol: 'MultiPaxos' } } as const;
 
@@ -58,7 +59,7 @@ test('a cluster leaves PrimaryReplica before members join that would not wait fo
 test('after leaving PrimaryReplica, no member restarts until status, and so the pod template, has the new protocol', () => {
   const switched = healthy(3, {}, (ordinal) => ({ pod: podOf(ordinal, { revision: 'old' }) }));
   const status = { ...formedStatus(voters(3)), protocol: 'PrimaryReplica' };
-  const observation = { ...switched, cluster: { ...switched.cluster, status } };
+  const observation = { ...switched, shard: firstShard({ ...switched.shard.cluster, status }) };
   expect(stepsOf(switched)).not.toEqual([]);
   expect(stepsOf(observation)).toEqual([]);
   expect(planOf(observation).activity).toMatchObject({ reason: 'SwitchingProtocol' });

@@ -29,6 +29,7 @@ import {
   voter,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const gone: ClaimObservation['volume'] = { kind: 'gone' };
 const unreachable = (ordinal: number): ClaimObservation['volume'] => ({
@@ -44,7 +45,7 @@ function down(ordinal: number, changes: Partial<MemberObservation>, annotations:
   const observation = healthy(3, {}, (other) => (other === ordinal ? { pod: null, node: { kind: 'absent' }, ...changes } : {}));
   return {
     ...observation,
-    cluster: clusterOf({}, formedStatus(voters(3)), { annotations }),
+    shard: firstShard(clusterOf({}, formedStatus(voters(3)), { annotations })),
     leader: leaderOf({ members: voters(3), behind: [ordinal] }),
   };
 }
@@ -55,7 +56,7 @@ function removed(ordinal: number, changes: Partial<MemberObservation>, annotatio
   const observation = down(ordinal, changes, annotations);
   return {
     ...observation,
-    cluster: clusterOf({}, formedStatus(left), { annotations }),
+    shard: firstShard(clusterOf({}, formedStatus(left), { annotations })),
     leader: leaderOf({ members: left, removed: [{ id: idOf(ordinal), index: 50 }] }),
   };
 }
@@ -113,7 +114,7 @@ describe('S9: evidence', () => {
     const two = [voter(0), voter(1)];
     const ofTwo = {
       ...down(1, { claim: claimOf(1, { volume: gone }) }),
-      cluster: clusterOf({}, formedStatus(two)),
+      shard: firstShard(clusterOf({}, formedStatus(two))),
       leader: leaderOf({ members: two, behind: [1] }),
     };
     expect(steps(ofTwo)).toContain(`remove-member ${nameOf(1)} 11 @50`);
@@ -121,7 +122,9 @@ describe('S9: evidence', () => {
     expect(
       steps({
         ...only,
-        cluster: clusterOf({ replicas: 1 }, formedStatus(voters(1)), { annotations: { 'quorate.io/replace': idOf(0) } }),
+        shard: firstShard(
+          clusterOf({ replicas: 1 }, formedStatus(voters(1)), { annotations: { 'quorate.io/replace': idOf(0) } }),
+        ),
       }),
     ).toEqual([]);
   });
@@ -189,17 +192,19 @@ describe('S9: requested replacements', () => {
   const request = (value: string) => ({ 'quorate.io/replace': value });
   const requested = (value: string): Observation => ({
     ...healthy(3),
-    cluster: clusterOf({}, formedStatus(voters(3)), { annotations: request(value) }),
+    shard: firstShard(clusterOf({}, formedStatus(voters(3)), { annotations: request(value) })),
   });
 
   test("a request by name is recorded with the member's id, and runs once, however often it is applied", () => {
     expect(steps(requested(nameOf(1)))).toEqual([`accept-replacement ${nameOf(1)}=${idOf(1)}`]);
     const accepted = (annotation: string, id: MemberId): Observation => ({
       ...healthy(3),
-      cluster: clusterOf(
-        {},
-        { ...formedStatus(voters(3)), replaceRequests: [{ request: nameOf(1), memberId: id }] },
-        { annotations: request(annotation) },
+      shard: firstShard(
+        clusterOf(
+          {},
+          { ...formedStatus(voters(3)), replaceRequests: [{ request: nameOf(1), memberId: id }] },
+          { annotations: request(annotation) },
+        ),
       ),
     });
     expect(steps(accepted(nameOf(1), idOf(1)))).toEqual([`remove-member ${nameOf(1)} 11 @50`]);
@@ -217,7 +222,9 @@ describe('S9: requested replacements', () => {
     }));
     const observed = (annotation: string): Observation => ({
       ...healthy(3),
-      cluster: clusterOf({}, { ...formedStatus(voters(3)), replaceRequests: past }, { annotations: request(annotation) }),
+      shard: firstShard(
+        clusterOf({}, { ...formedStatus(voters(3)), replaceRequests: past }, { annotations: request(annotation) }),
+      ),
     });
     const [step] = planOf(observed(`${nameOf(1)}@0,${nameOf(2)}`)).steps;
     const requests = step?.type === 'accept-replacement' ? step.requests.map((known) => known.request) : [];
@@ -233,7 +240,7 @@ describe('S9: requested replacements', () => {
     expect(steps(requested(idOf(1)))).toEqual([`remove-member ${nameOf(1)} 11 @50`]);
     const done: Observation = {
       ...requested(idOf(1)),
-      cluster: clusterOf({}, formedStatus([voter(0), voter(1, 2), voter(2)]), { annotations: request(idOf(1)) }),
+      shard: firstShard(clusterOf({}, formedStatus([voter(0), voter(1, 2), voter(2)]), { annotations: request(idOf(1)) })),
       members: membersUpTo(3, (ordinal) =>
         ordinal === 1
           ? {
@@ -256,7 +263,7 @@ describe('S9: requested replacements', () => {
 
   test('a request that is withdrawn before it was executed can be made again', () => {
     const replaceRequests = [{ request: nameOf(1), memberId: idOf(1) }];
-    const withdrawn = { ...healthy(3), cluster: clusterOf({}, { ...formedStatus(voters(3)), replaceRequests }) };
+    const withdrawn = { ...healthy(3), shard: firstShard(clusterOf({}, { ...formedStatus(voters(3)), replaceRequests })) };
     expect(deriveStatus(withdrawn, planOf(withdrawn), NOTHING_DONE, NOW_MS).replaceRequests).toBeUndefined();
   });
 
@@ -283,17 +290,17 @@ describe('S9: requested replacements', () => {
     const members = [voter(0), voter(1)];
     const removal = [{ id: idOf(2), index: 40 }];
     const recorded = `accept-replacement ${nameOf(2)}=${idOf(2)}`;
-    const unlisted = { ...healthy(3), cluster: cluster({}), leader: leaderOf({ members, removed: removal }) };
+    const unlisted = { ...healthy(3), shard: firstShard(cluster({})), leader: leaderOf({ members, removed: removal }) };
     expect(steps(unlisted)).toContain(recorded);
     const retainedVolumes = [{ volume: 'volume-2', member: nameOf(2), memberId: idOf(2) }];
     const joining = leaderOf({ members: [...members, learner(2, 2)], removed: removal });
-    expect(steps({ ...healthy(3), cluster: cluster({ retainedVolumes }), leader: joining })).toContain(recorded);
+    expect(steps({ ...healthy(3), shard: firstShard(cluster({ retainedVolumes })), leader: joining })).toContain(recorded);
   });
 
   test('a request that is removed and added again does nothing, and a gate says how to repeat it', () => {
     const observed = (annotation: string, status: StorageClusterStatus): Observation => ({
       ...healthy(3),
-      cluster: clusterOf({}, { ...formedStatus(voters(3)), ...status }, { annotations: request(annotation) }),
+      shard: firstShard(clusterOf({}, { ...formedStatus(voters(3)), ...status }, { annotations: request(annotation) })),
     });
     const replaceRequests = [{ request: nameOf(1), memberId: idOf(1, 7) }];
     const off = observed('', { replaceRequests });
@@ -365,7 +372,7 @@ describe('S9: after the committed removal', () => {
   test('a claim that a scale-in left behind is kept, whatever happened to its machine', () => {
     const observation = {
       ...removed(2, { claim: claimOf(2, { volume: unreachable(2) }) }),
-      cluster: clusterOf({ replicas: 1 }, formedStatus([voter(0)])),
+      shard: firstShard(clusterOf({ replicas: 1 }, formedStatus([voter(0)]))),
       leader: leaderOf({ members: [voter(0)] }),
       statefulSet: statefulSetOf(1),
       members: [memberOf(0), memberOf(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: unreachable(2) }) })],
@@ -388,7 +395,7 @@ describe('S9: after the committed removal', () => {
             }
           : {},
       ),
-      cluster: clusterOf({}, { ...formedStatus(members), ...status }),
+      shard: firstShard(clusterOf({}, { ...formedStatus(members), ...status })),
       leader: leaderOf({ members }),
       ...changes,
     };
@@ -409,7 +416,7 @@ describe('S9: after the committed removal', () => {
     const retainedVolumes = [...(left.retainedVolumes ?? []), kept];
     const observation = (whenScaled: 'Retain' | 'Delete'): Observation => ({
       ...healthy(1),
-      cluster: clusterOf({ replicas: 1, storage: { retention: { whenScaled } } }, { ...left, retainedVolumes }),
+      shard: firstShard(clusterOf({ replicas: 1, storage: { retention: { whenScaled } } }, { ...left, retainedVolumes })),
     });
     expect(steps(observation('Retain'))).toEqual(['release-volume volume-old for good']);
     expect(steps(observation('Delete'))).toEqual(['release-volume volume-old']);
@@ -435,7 +442,7 @@ describe('S12: an old copy of a disk is recognized by its volume', () => {
       volumeUid,
     })),
   });
-  const seen = (uids: readonly string[]): Observation => ({ ...healthy(3), cluster: clusterOf({}, remembering(uids)) });
+  const seen = (uids: readonly string[]): Observation => ({ ...healthy(3), shard: firstShard(clusterOf({}, remembering(uids))) });
   const same = ['volume-uid-0', 'volume-uid-1', 'volume-uid-2'];
 
   test('if the member runs on another volume than status recorded', () => {

@@ -23,6 +23,7 @@ import {
   voter,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const retained = { kind: 'present', uid: 'volume-uid', reclaimPolicy: 'Retain', unreachable: null } as const;
 const broken = {
@@ -54,7 +55,7 @@ interface Lost {
 function lost({ members, kept = [0, 1].map(keptOf), spec = {}, pods = null }: Lost): Observation {
   const seen = healthy(3, {}, (ordinal) => (ordinal < 2 ? members(ordinal) : {}));
   const cluster = clusterOf({ replicas: 3, ...spec }, { ...formedStatus(voters(3)), retainedVolumes: [...kept, keptOf(2)] });
-  return { ...seen, cluster, leader: null, statefulSet: pods === null ? null : statefulSetOf(pods) };
+  return { ...seen, shard: firstShard(cluster), leader: null, statefulSet: pods === null ? null : statefulSetOf(pods) };
 }
 
 describe('S9: claims were deleted, and there is no quorum', () => {
@@ -105,7 +106,11 @@ describe('S9: claims were deleted, and there is no quorum', () => {
     const { leader, ...others } = healthy(3);
     const status = formedStatus(voters(3));
     const steps = (whenDeleted: 'Retain' | 'Delete'): readonly string[] =>
-      stepsOf({ ...others, leader, cluster: clusterOf({ replicas: 3, storage: { retention: { whenDeleted } } }, status) });
+      stepsOf({
+        ...others,
+        leader,
+        shard: firstShard(clusterOf({ replicas: 3, storage: { retention: { whenDeleted } } }, status)),
+      });
     expect(steps('Delete')).toContain('release-volume volume-1');
     expect(steps('Retain')).toEqual([]);
   });

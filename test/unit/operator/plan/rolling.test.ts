@@ -20,6 +20,7 @@ import {
   stepsOf,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 interface Rolling {
   readonly outdated: readonly number[];
@@ -143,10 +144,10 @@ describe('S8: rolling updates', () => {
 
   test('scaling out or in finishes before the update continues', () => {
     const outdated = rolling({ outdated: [0, 1, 2] });
-    const growing = { ...outdated, cluster: clusterOf({ replicas: 5 }, formedStatus(voters(3))) };
+    const growing = { ...outdated, shard: firstShard(clusterOf({ replicas: 5 }, formedStatus(voters(3)))) };
     expect(stepsOf(growing)).toEqual(['apply-stateful-set 3->4']);
     const all = rolling({ outdated: [0, 1, 2, 3, 4], count: 5 });
-    const shrinking = { ...all, cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))) };
+    const shrinking = { ...all, shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))) };
     expect(stepsOf(shrinking)).toEqual([`remove-member ${nameOf(4)} 14 @50`]);
   });
 
@@ -174,7 +175,7 @@ describe('S8: broken pods', () => {
   test('a broken pod is deleted even before the cluster exists, so a typo in the first image can be fixed', () => {
     const observation: Observation = {
       ...rolling({ outdated: [0], pods: { 0: waiting }, nodes: { 0: SILENT } }),
-      cluster: clusterOf(),
+      shard: firstShard(clusterOf()),
       leader: null,
       members: [memberOf(0, { pod: podOf(0, { revision: 'old', ...waiting }), node: SILENT, claim: null })],
     };
@@ -242,8 +243,8 @@ describe('S16: the feature level', () => {
       const observation = rolling({ outdated: [], nodes, spec: { update: { featureLevel: { soakSeconds: 600, hold } } } });
       const lastTransitionTime = new Date(NOW_MS - seconds * 1000).toISOString();
       const updated = { type: 'Updated', status: 'True', reason: 'AllMembersUpdated', message: '', lastTransitionTime } as const;
-      const { cluster } = observation;
-      return { ...observation, cluster: { ...cluster, status: { ...cluster.status, conditions: [updated] } } };
+      const { cluster } = observation.shard;
+      return { ...observation, shard: firstShard({ ...cluster, status: { ...cluster.status, conditions: [updated] } }) };
     };
     expect(stepsOf(after(599, false))).toEqual([]);
     expect(gatesOf(after(599, false))).toEqual(['FeatureLevelSoak']);

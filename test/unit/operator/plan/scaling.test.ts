@@ -23,6 +23,7 @@ import {
   voter,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const absent: Partial<MemberObservation> = { pod: null, claim: null, node: { kind: 'absent' } };
 const newPod = {
@@ -68,7 +69,7 @@ describe('scale out', () => {
     const members = [...voters(3), learner(3), learner(4)];
     const observation: Observation = {
       ...healthy(5),
-      cluster: clusterOf({ replicas: 5 }, formedStatus(members)),
+      shard: firstShard(clusterOf({ replicas: 5 }, formedStatus(members))),
       members: membersUpTo(5, (ordinal) => (ordinal < 3 ? {} : { pod: podOf(ordinal, { ready: false, role: 'learner' }) })),
       leader: leaderOf({ members }),
     };
@@ -90,7 +91,7 @@ describe('scale out', () => {
     const members = [...voters(3), learner(3)];
     const observation: Observation = {
       ...healthy(5),
-      cluster: clusterOf({ replicas: 5 }, formedStatus(members)),
+      shard: firstShard(clusterOf({ replicas: 5 }, formedStatus(members))),
       members: [...membersUpTo(4), memberOf(4, absent)],
       statefulSet: statefulSetOf(4),
     };
@@ -120,7 +121,7 @@ describe('scale out', () => {
 describe('scale in', () => {
   const shrinking = (changes: Partial<Observation> = {}): Observation => ({
     ...healthy(5, {}),
-    cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))),
+    shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))),
     ...changes,
   });
 
@@ -140,7 +141,7 @@ describe('scale in', () => {
 
   test('S1: the pod is removed only when the committed configuration no longer contains the member', () => {
     const gone = shrinking({
-      cluster: clusterOf({ replicas: 3 }, formedStatus(voters(4))),
+      shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(4)))),
       leader: leaderOf({ members: voters(4) }),
     });
     expect(stepsOf(gone)[0]).toBe('apply-stateful-set 5->4');
@@ -158,7 +159,7 @@ describe('scale in', () => {
     expect(stepsOf({ ...observation, leader: null })).toEqual([]);
     const stillListed = {
       ...observation,
-      cluster: clusterOf(spec, formedStatus(voters(4))),
+      shard: firstShard(clusterOf(spec, formedStatus(voters(4)))),
       leader: leaderOf({ members: voters(4) }),
     };
     expect(stepsOf(stillListed).filter((step) => step.startsWith('delete-claim'))).toEqual([]);
@@ -168,7 +169,7 @@ describe('scale in', () => {
     expect(stepsOf({ ...observation, leader: inFlight })).toEqual([]);
     const reborn = leaderOf({ members: [...voters(3), voter(3, 2)] });
     expect(stepsOf({ ...observation, leader: reborn }).filter((step) => step.startsWith('delete-claim'))).toEqual([]);
-    const kept = { ...observation, cluster: clusterOf({ replicas: 3 }, formedStatus(voters(3))) };
+    const kept = { ...observation, shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(3)))) };
     expect(stepsOf(kept)).toEqual([]);
   });
 
@@ -207,7 +208,7 @@ describe('scale in', () => {
     const members = [...voters(3), learner(3)];
     const observation: Observation = {
       ...healthy(3),
-      cluster: clusterOf({ replicas: 3 }, formedStatus(members)),
+      shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(members))),
       statefulSet: statefulSetOf(4),
       members: membersUpTo(4, (ordinal) => (ordinal === 3 ? { pod: podOf(3, { role: 'learner' }) } : {})),
       leader: leaderOf({ members, behind: [3] }),
@@ -228,7 +229,7 @@ describe('S7: pods that must run', () => {
   test('after hibernation with 5 members, all 5 start although 3 are desired; then the cluster scales in', () => {
     const observation: Observation = {
       ...healthy(5),
-      cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))),
+      shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))),
       statefulSet: statefulSetOf(0),
       members: membersUpTo(5, () => ({ pod: null, node: { kind: 'absent' } })),
       leader: null,
@@ -274,7 +275,7 @@ describe('S9: dead members', () => {
     expect(stepsOf(observation).filter((step) => !step.startsWith('label-pod'))).toEqual([`remove-member ${nameOf(1)} 11 @50`]);
     const removed: Observation = {
       ...observation,
-      cluster: clusterOf({ replicas: 3 }, formedStatus([voter(0), voter(2)])),
+      shard: firstShard(clusterOf({ replicas: 3 }, formedStatus([voter(0), voter(2)]))),
       leader: leaderOf({ members: [voter(0), voter(2)], removed: [{ id: idOf(1), index: 50 }] }),
     };
     expect(stepsOf(removed)).toContain(`add-learner ${nameOf(1)} 21 @50`);
@@ -311,7 +312,7 @@ describe('S9: dead members', () => {
 test('a resource that is being deleted is left to its owner references', () => {
   const observation = {
     ...healthy(3),
-    cluster: clusterOf({ replicas: 5 }, formedStatus(voters(3)), { deletionTimestamp: '2026-01-01T00:00:00Z' }),
+    shard: firstShard(clusterOf({ replicas: 5 }, formedStatus(voters(3)), { deletionTimestamp: '2026-01-01T00:00:00Z' })),
   };
   expect(planOf(observation)).toMatchObject({ steps: [], activity: { reason: 'Deleting' } });
 });

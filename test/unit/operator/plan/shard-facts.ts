@@ -5,10 +5,12 @@ import { parseClusterId } from '../../../../src/base/ids.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Facts } from '../../../../src/operator/plan/facts.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
-import { answered, CLUSTER_ID, freshStatus, healthy, SILENT } from '../../../support/operator-observation.ts';
+import { answered, CLUSTER_ID, freshStatus, healthy, SILENT, shardOf } from '../../../support/operator-observation.ts';
+import { planShardRestores } from '../../../../src/operator/plan/shard-restores.ts';
+import type { RestoresPlan } from '../../../../src/operator/plan/shard-restores.ts';
 
 export function shardedCluster(spec: object, lostShards = ''): StorageCluster {
-  const { cluster } = healthy(3, { shards: 3, ...spec });
+  const { cluster } = healthy(3, { shards: 3, ...spec }).shard;
   return { ...cluster, metadata: { ...cluster.metadata, annotations: { 'quorate.io/lost-shards': lostShards } } };
 }
 
@@ -24,7 +26,7 @@ function asShard(number: number, observation: Observation): Facts {
     identity: { ...facts.identity!, clusterId },
     configuration: { index: 1, members: facts.configuration!.members.map(named) },
     observation: { ...observation, members: observation.members.map(named) },
-    cluster: { ...facts.cluster, ...(number > 0 && { shard: { number, clusterId, uid: 'shard', resourceVersion: '1' } }) },
+    shard: shardOf(facts.cluster, number),
   };
 }
 
@@ -38,4 +40,10 @@ export function runningShard(number: number, report: Partial<ShardReport>): Fact
 export function lostShard(number: number, empty = 3): Facts {
   const observation = healthy(3, {}, (ordinal) => ({ node: ordinal < empty ? answered(freshStatus(ordinal, 2)) : SILENT }));
   return asShard(number, { ...observation, leader: null });
+}
+
+/** Plans the restores of these shards as parts of this cluster. */
+export function restoresOf(cluster: StorageCluster, shards: readonly Facts[], isListComplete: boolean): RestoresPlan {
+  const own = shards.map((facts) => ({ ...facts, cluster, shard: { ...facts.shard, cluster } }));
+  return planShardRestores(cluster, own, isListComplete);
 }

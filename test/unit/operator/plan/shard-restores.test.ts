@@ -3,9 +3,9 @@ import { describe, expect, test } from '@jest/globals';
 import { restoredDirectoryId } from '../../../../src/api/shards.ts';
 import type { ShardReport } from '../../../../src/api/shards.ts';
 import { withLostSlots } from '../../../../src/base/slots.ts';
-import { awaitsRestore, planShardRestores } from '../../../../src/operator/plan/shard-restores.ts';
+import { awaitsRestore } from '../../../../src/operator/plan/shard-restores.ts';
 import { CLUSTER_ID, idOf } from '../../../support/operator-observation.ts';
-import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
+import { lostShard, restoresOf, runningShard, shardedCluster } from './shard-facts.ts';
 
 const backup = { storage: { volume: { claimName: 'archive' } } };
 const owning = (first: number, last: number): Partial<ShardReport> => ({ owned: [{ first, last, epoch: 3 }] });
@@ -15,7 +15,7 @@ const NOTHING = { restores: [], calls: [] };
 describe('a shard whose members are all empty', () => {
   const shards = [runningShard(0, owning(0, 99)), lostShard(1), runningShard(2, owning(200, 16_383))];
   const planWith = (requests: string, seen = shards, spec: object = { backup }) =>
-    planShardRestores(shardedCluster(spec, requests), seen, true);
+    restoresOf(shardedCluster(spec, requests), seen, true);
 
   test('is restored on request, as a new generation that knows the slots of the others', () => {
     expect(planWith(requestFor(1, 'restore')).restores).toMatchObject([
@@ -60,7 +60,7 @@ describe('a shard whose members are all empty', () => {
     const planAfter = (target: number) => {
       const cluster = shardedCluster({ backup }, requestFor(1, action));
       const sharding = { shards: 3, moves: [{ source: 2, target, slots: 100, phase: 'sealed' }] };
-      return planShardRestores({ ...cluster, status: { ...cluster.status, sharding } }, torn, true);
+      return restoresOf({ ...cluster, status: { ...cluster.status, sharding } }, torn, true);
     };
     expect(planAfter(0)).toMatchObject(NOTHING);
     expect(planAfter(1)).not.toMatchObject(NOTHING);
@@ -87,6 +87,6 @@ test('a restored shard 0 keeps the further shards of its restore from starting e
   const point = { shards: 2, timeMs: 1000, clusterId: 'old' };
   const first = runningShard(0, { directory: restoredDirectoryId(point) });
   expect([1, 2].map((shard) => awaitsRestore(first, shard))).toEqual([true, false]);
-  const pointWith = (...others: (typeof first)[]) => planShardRestores(shardedCluster({}), [first, ...others], true).point;
+  const pointWith = (...others: (typeof first)[]) => restoresOf(shardedCluster({}), [first, ...others], true).point;
   expect([pointWith(), pointWith(runningShard(1, {}))]).toEqual([point, null]);
 });

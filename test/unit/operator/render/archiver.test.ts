@@ -7,12 +7,13 @@ import { archiverDeployment } from '../../../../src/operator/render/archiver.ts'
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field } from '../../../support/model-api.ts';
 import { healthy } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const s3 = { bucket: 'backups', credentialsSecret: 's3' };
 
 function rendered(storage: ArchiveStorage, readyReplicas = 0, type = 'Recreate') {
-  const { cluster } = healthy(3, { backup: { storage } });
-  const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
+  const { cluster } = healthy(3, { backup: { storage } }).shard;
+  const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
   return {
     members,
     archiver: archiverDeployment(cluster, members, { spec: { strategy: { type } }, status: { readyReplicas } } as Deployment)!
@@ -78,8 +79,8 @@ test('with webIdentity, the archiver gets a token for STS, and the variables tha
 });
 
 test('the archiver has the service account of the members, unless it has its own', () => {
-  const { cluster } = healthy(3, { backup: { storage: { s3 } }, podTemplate: { spec: { serviceAccountName: 'orders' } } });
-  const members: PodTemplateSpec = podTemplate(cluster, { imageRepository: 'quorate' });
+  const { cluster } = healthy(3, { backup: { storage: { s3 } }, podTemplate: { spec: { serviceAccountName: 'orders' } } }).shard;
+  const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
   const pods = [members.spec, field(archiverDeployment(cluster, members, null), 'spec.template.spec')];
   expect(pods.map((pod) => field(pod, 'serviceAccountName'))).toEqual(['orders', 'orders']);
   // Unless the operator owns this alias, the API server restores a removed name from it.

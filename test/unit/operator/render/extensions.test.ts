@@ -7,6 +7,7 @@ import { listAt, stringAt } from '../../../../src/base/json.ts';
 import { extendedLikeMembers } from '../../../../src/operator/render/extensions.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field, ModelFixture } from '../../../support/model-api.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const namesIn = (value: unknown, list: string): readonly unknown[] => listAt(value, list).map((each) => stringAt(each, 'name'));
 
@@ -14,7 +15,7 @@ function memberPod(spec: object): unknown {
   const metadata = { name: 'orders', namespace: 'shop', uid: 'u', resourceVersion: '1', generation: 1 };
   const parsed = parseStorageCluster({ metadata, spec: { version: '0.3.0', ...spec } });
   if (!parsed.ok) throw new Error(parsed.reason);
-  return podTemplate(parsed.value, { imageRepository: 'quorate' })['spec'];
+  return podTemplate(firstShard(parsed.value), { imageRepository: 'quorate' })['spec'];
 }
 
 const container = (more: object = {}) => ({ name: 'extra', image: 'extra:1', ...more });

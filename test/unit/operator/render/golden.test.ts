@@ -8,6 +8,7 @@ import type { StorageClusterSpecInput } from '../../../../src/api/storage-cluste
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { statefulSet } from '../../../../src/operator/render/stateful-set.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const settings = { imageRepository: 'registry.example/quorate' };
 const folder = new URL('golden/', import.meta.url);
@@ -50,12 +51,16 @@ function golden(name: string, current: unknown): unknown {
 
 describe('golden pod templates: an operator upgrade restarts pods only if one of these files changes', () => {
   test.each(Object.keys(specs).map((name) => [name] as const))('%s', (name) => {
-    const current = asJson(podTemplate(clusterOf(specs[name]), settings));
+    const current = asJson(podTemplate(firstShard(clusterOf(specs[name])), settings));
     expect(current).toEqual(golden(name, current));
   });
 
   test('immutable fields of the StatefulSet match a golden file, because a change would always be rejected', () => {
-    const { spec, metadata } = statefulSet(clusterOf(specs['shaped']), settings, { replicas: 3, claims: null, kept: null });
+    const { spec, metadata } = statefulSet(firstShard(clusterOf(specs['shaped'])), settings, {
+      replicas: 3,
+      claims: null,
+      kept: null,
+    });
     const { replicas: _, template: __, ...fixed } = spec;
     const current = asJson({ name: metadata.name, ...fixed });
     expect(current).toEqual(golden('stateful-set', current));
@@ -68,7 +73,8 @@ describe('golden pod templates: an operator upgrade restarts pods only if one of
 });
 
 describe('placement', () => {
-  const specOf = (input: StorageClusterSpecInput) => (podTemplate(clusterOf(input), settings) as { spec: object }).spec;
+  const specOf = (input: StorageClusterSpecInput) =>
+    (podTemplate(firstShard(clusterOf(input)), settings) as { spec: object }).spec;
 
   test('by default, pods prefer separate nodes and zones, but can start anywhere', () => {
     expect(specOf({})).toMatchObject({

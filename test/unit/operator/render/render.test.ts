@@ -12,6 +12,7 @@ import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { secret } from '../../../../src/operator/render/secrets.ts';
 import { statefulSet } from '../../../../src/operator/render/stateful-set.ts';
 import { clusterOf, formedStatus, voters } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const settings = { imageRepository: 'registry.example/quorate' };
 const golden: unknown = JSON.parse(readFileSync(new URL('golden/default.json', import.meta.url), 'utf8'));
@@ -27,27 +28,28 @@ const owner = {
 describe('the pod template', () => {
   // Any difference restarts every member of every cluster when the operator is upgraded, so it must be intended.
   test('matches the golden file', () => {
-    expect(podTemplate(clusterOf(), settings)).toEqual(golden);
+    expect(podTemplate(firstShard(clusterOf()), settings)).toEqual(golden);
   });
 
   test('makes a restarted member wait for a majority until the cluster has left PrimaryReplica', () => {
-    const templateWith = (protocol: string) => podTemplate(clusterOf({}, { ...formedStatus(voters(3)), protocol }), settings);
+    const templateWith = (protocol: string) =>
+      podTemplate(firstShard(clusterOf({}, { ...formedStatus(voters(3)), protocol })), settings);
     expect(JSON.stringify(templateWith('PrimaryReplica'))).toContain('{"name":"QUORATE_MIN_REPLICAS_TO_ACK","value":"3"}');
     expect(templateWith('Raft')).toEqual(golden);
   });
 
   test('has the settings for leases and scripts only if they differ from the defaults', () => {
     const text = JSON.stringify(
-      podTemplate(clusterOf({ replication: { reads: 'Lease' }, limits: { scriptSecondsMax: 30 } }), settings),
+      podTemplate(firstShard(clusterOf({ replication: { reads: 'Lease' }, limits: { scriptSecondsMax: 30 } })), settings),
     );
     expect(text).toContain('{"name":"QUORATE_READS","value":"Lease"}');
     expect(text).toContain('{"name":"QUORATE_LIMITS_SCRIPT_MS_MAX","value":"30000"}');
-    expect(podTemplate(clusterOf({ replication: { reads: 'Quorum' } }), settings)).toEqual(golden);
+    expect(podTemplate(firstShard(clusterOf({ replication: { reads: 'Quorum' } })), settings)).toEqual(golden);
   });
 
   test('passes spec.eviction to the member, without anything that Kubernetes would expand', () => {
     const eviction = { policy: 'volatile-lfu', databases: [0, 3], prefixes: ['a,b', '$(QUORATE_NAME)$$"é'] } as const;
-    const text = JSON.stringify(podTemplate(clusterOf({ eviction }), settings));
+    const text = JSON.stringify(podTemplate(firstShard(clusterOf({ eviction })), settings));
     const variables = [...text.matchAll(/\{"name":"QUORATE_EVICTION.*?"\}/g)].map(
       ([json]) => Object.values(JSON.parse(json) as object) as [string, string],
     );
@@ -57,7 +59,7 @@ describe('the pod template', () => {
   });
 
   test('passes spec.databases to the member', () => {
-    expect(JSON.stringify(podTemplate(clusterOf({ databases: 32 }), settings))).toContain(
+    expect(JSON.stringify(podTemplate(firstShard(clusterOf({ databases: 32 })), settings))).toContain(
       '{"name":"QUORATE_DATABASES","value":"32"}',
     );
   });
@@ -69,10 +71,10 @@ describe('the pod template', () => {
         { replicas, hibernate: replicas === 7, storage: { retention: { whenDeleted: 'Delete' } } },
         status,
       );
-      expect(podTemplate(cluster, settings)).toEqual(golden);
-      const set = statefulSet(cluster, settings, { replicas, claims: null, kept: null });
+      expect(podTemplate(firstShard(cluster), settings)).toEqual(golden);
+      const set = statefulSet(firstShard(cluster), settings, { replicas, claims: null, kept: null });
       expect(set.metadata.annotations).toEqual(
-        statefulSet(clusterOf(), settings, { replicas: 3, claims: null, kept: null }).metadata.annotations,
+        statefulSet(firstShard(clusterOf()), settings, { replicas: 3, claims: null, kept: null }).metadata.annotations,
       );
     }
   });
@@ -94,7 +96,7 @@ describe('the pod template', () => {
         },
       },
     });
-    const template = podTemplate(cluster, settings);
+    const template = podTemplate(firstShard(cluster), settings);
     expect(template).toMatchObject({
       metadata: { labels: { team: 'shop', 'quorate.io/cluster': 'orders' }, annotations: { note: 'x' } },
       spec: {
@@ -125,14 +127,14 @@ describe('the pod template', () => {
         return Reflect.get(fields, name) as unknown;
       },
     });
-    podTemplate({ ...cluster, spec: { ...spec, podTemplate: { ...spec.podTemplate, spec: podSpec } } }, settings);
+    podTemplate(firstShard({ ...cluster, spec: { ...spec, podTemplate: { ...spec.podTemplate, spec: podSpec } } }), settings);
     expect([...read].sort()).toEqual(Object.keys(podSpecSchema.shape).sort());
   });
 });
 
 describe('the StatefulSet', () => {
   test('S4: uses Parallel and OnDelete, and its claims are never deleted by Kubernetes', () => {
-    const set = statefulSet(clusterOf({ storage: { storageClassName: 'fast' } }), settings, {
+    const set = statefulSet(firstShard(clusterOf({ storage: { storageClassName: 'fast' } })), settings, {
       replicas: 4,
       claims: { size: '5Gi', labels: {} },
       kept: null,
@@ -154,7 +156,9 @@ describe('the StatefulSet', () => {
 });
 
 describe('other children', () => {
-  const children = new Map(renderedChildren(clusterOf()).map((object) => [`${object.kind} ${object.metadata.name}`, object]));
+  const children = new Map(
+    renderedChildren(firstShard(clusterOf())).map((object) => [`${object.kind} ${object.metadata.name}`, object]),
+  );
 
   test('are the following, each owned by the resource', () => {
     expect([...children.keys()]).toEqual([
@@ -191,8 +195,8 @@ describe('other children', () => {
       unhealthyPodEvictionPolicy: 'AlwaysAllow',
     });
     const kinds = (cluster: Parameters<typeof renderedChildren>[0]) => renderedChildren(cluster).map(({ kind }) => kind);
-    expect(kinds(clusterOf({ replicas: 1 }, formedStatus(voters(1))))).not.toContain('PodDisruptionBudget');
-    expect(kinds(clusterOf({ replicas: 1 }, formedStatus(voters(3))))).toContain('PodDisruptionBudget');
+    expect(kinds(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(1)))))).not.toContain('PodDisruptionBudget');
+    expect(kinds(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(3)))))).toContain('PodDisruptionBudget');
   });
 
   test('Secrets contain the generated value, and the client password is kept as long as the volumes', () => {
@@ -207,8 +211,8 @@ describe('other children', () => {
 
 test('S4: no object has a finalizer, so that no deletion waits for an operator', () => {
   const made = [
-    ...renderedChildren(clusterOf()),
-    statefulSet(clusterOf(), settings, { replicas: 3, claims: null, kept: null }),
+    ...renderedChildren(firstShard(clusterOf())),
+    statefulSet(firstShard(clusterOf()), settings, { replicas: 3, claims: null, kept: null }),
     secret(clusterOf(), 'peer', 'x'),
   ];
   expect(made).toHaveLength(7);

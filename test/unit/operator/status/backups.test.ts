@@ -27,6 +27,7 @@ import {
   planOf,
   stepsOf,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const HOUR_MS = 3_600_000;
 const NOW = new Date(NOW_MS).toISOString();
@@ -37,21 +38,24 @@ describe('status.backup', () => {
   const base = healthy(3, { backup: { storage } });
   const working = reporting({ recoverable: { lastBackupTime: NOW, latestRecoverableTime: NOW } });
   function after(status: StorageClusterStatus | undefined, archiver: Observation['archiver'], laterMs = 0): StorageClusterStatus {
-    const observation = { ...base, archiver, cluster: { ...base.cluster, status } };
+    const observation = { ...base, archiver, shard: firstShard({ ...base.shard.cluster, status }) };
     return deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS + laterMs);
   }
 
   test('a cluster is not ready before its first verified backup', () => {
-    expect([reporting({}), working].map((report) => after(base.cluster.status, report).phase)).toEqual(['Updating', 'Ready']);
+    expect([reporting({}), working].map((report) => after(base.shard.cluster.status, report).phase)).toEqual([
+      'Updating',
+      'Ready',
+    ]);
   });
 
   test('a cluster is not ready while a restarted archiver takes long to verify the archive', () => {
-    const restarted = after(after(base.cluster.status, working), reporting({}));
+    const restarted = after(after(base.shard.cluster.status, working), reporting({}));
     expect([restarted.phase, after(restarted, reporting({}), ARCHIVER_SILENT_MS_MAX).phase]).toEqual(['Ready', 'Updating']);
   });
 
   test('a silent archiver degrades the cluster after a while, until it has verified the archive again', () => {
-    const silent = after(after(base.cluster.status, working), refuse('no pod'));
+    const silent = after(after(base.shard.cluster.status, working), refuse('no pod'));
     const overdue = after(silent, refuse('no pod'), ARCHIVER_SILENT_MS_MAX);
     const restarted = after(overdue, reporting({}), HOUR_MS);
     const fixed = after(restarted, working, HOUR_MS);
@@ -64,7 +68,7 @@ describe('status.backup', () => {
     const registry = new Registry();
     new ReconcileCounters(registry).clusterSeen(
       { namespace: 'shop', name: 'orders' },
-      after(base.cluster.status, reporting({ problem: 'no space' })),
+      after(base.shard.cluster.status, reporting({ problem: 'no space' })),
     );
     expect(await registry.metrics()).toContain('quorate_operator_archive_failing{namespace="shop",cluster="orders"} 1');
   });
@@ -79,13 +83,13 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
   const emptied = { ...healthy(3, spec), members, leader: null };
 
   test('wait for the restore, and form no cluster', () => {
-    const fresh = { ...emptied, cluster: clusterOf(spec) };
+    const fresh = { ...emptied, shard: firstShard(clusterOf(spec)) };
     expect([stepsOf(fresh), planOf(fresh).activity?.restoreInto]).toEqual([[], idOf(0)]);
   });
 
   test('restart if their template is outdated, because the restore may need the change', () => {
     const outdated = { ...members[1]!, pod: { ...members[1]!.pod!, revision: 'older' } };
-    const fresh = { ...emptied, cluster: clusterOf(spec), members: members.with(1, outdated) };
+    const fresh = { ...emptied, shard: firstShard(clusterOf(spec)), members: members.with(1, outdated) };
     expect(planOf(fresh).steps).toContainEqual(expect.objectContaining({ type: 'delete-broken-pod', member: outdated.name }));
     expect(planOf(fresh).activity?.restoreInto).toBeUndefined();
   });
@@ -93,7 +97,7 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
   test('report a long restore as failing only after the archiver was silent for a while', () => {
     let cluster = clusterOf(spec);
     const stateAt = (laterMs: number, archiver: Observation['archiver']) => {
-      const seen = { ...emptied, cluster, archiver };
+      const seen = { ...emptied, shard: firstShard(cluster), archiver };
       cluster = { ...cluster, status: deriveStatus(seen, planOf(seen), NOTHING_DONE, NOW_MS + laterMs) };
       return cluster.status?.restore?.state;
     };
@@ -103,7 +107,11 @@ describe('empty members of a cluster with spec.restoreFrom', () => {
   });
 
   test('get no restore once status or a claim shows that the cluster has existed', () => {
-    const labelled = { ...emptied, cluster: clusterOf(spec), members: members.with(2, { ...members[2]!, claim: claimOf(2) }) };
+    const labelled = {
+      ...emptied,
+      shard: firstShard(clusterOf(spec)),
+      members: members.with(2, { ...members[2]!, claim: claimOf(2) }),
+    };
     for (const seen of [emptied, labelled])
       expect(deriveStatus(seen, planOf(seen), NOTHING_DONE, NOW_MS).restore).toBeUndefined();
   });

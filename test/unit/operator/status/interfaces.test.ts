@@ -16,7 +16,17 @@ import { chunkWarnings, INTERFACES_REFRESH_MS } from '../../../../src/operator/s
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 import { unseenStatus } from '../../../../src/operator/status/unreadable.ts';
-import { answered, healthy, leaderOf, nodeStatus, NOW_MS, planOf, voters } from '../../../support/operator-observation.ts';
+import {
+  answered,
+  healthy,
+  leaderOf,
+  nodeStatus,
+  NOW_MS,
+  planOf,
+  voters,
+  shardOf,
+} from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const [MIB, GIB] = [1024 ** 2, 1024 ** 3];
 const OBJECTS: NodeObjects = {
@@ -39,13 +49,13 @@ function observed(changes: Partial<NodeStatus> = {}, spec: StorageClusterSpecInp
   };
 }
 
-function statusOf(observation: Observation, previous = observation.cluster.status, afterMs = 0): StorageClusterStatus {
-  const later = { ...observation, cluster: { ...observation.cluster, status: previous } };
+function statusOf(observation: Observation, previous = observation.shard.cluster.status, afterMs = 0): StorageClusterStatus {
+  const later = { ...observation, shard: firstShard({ ...observation.shard.cluster, status: previous }) };
   return deriveStatus(later, planOf(later), NOTHING_DONE, NOW_MS + afterMs);
 }
 
 function treeOf(status: StorageClusterStatus, nowMs = NOW_MS): string {
-  const tree = statusTree(clusterView({ ...observed().cluster, status }, nowMs), plain, nowMs);
+  const tree = statusTree(clusterView({ ...observed().shard.cluster, status }, nowMs), plain, nowMs);
   return tree.slice(tree.indexOf('├─ S3 API'));
 }
 
@@ -74,7 +84,7 @@ describe('status', () => {
 
   test('shows etcd keys that clients cannot read, because the API is not enabled', () => {
     const status = statusOf(observed({}, { interfaces: {} }));
-    const tree = statusTree(clusterView({ ...observed().cluster, status }, NOW_MS), plain, NOW_MS);
+    const tree = statusTree(clusterView({ ...observed().shard.cluster, status }, NOW_MS), plain, NOW_MS);
     expect(tree).toMatch(/etcd API {2}not served; clients need spec.interfaces.etcd.enabled .*\n.*310 keys/);
   });
 
@@ -127,12 +137,11 @@ describe('status with two shards', () => {
   function statusWith(second: Observation): StorageClusterStatus {
     const shard = { number: 0, directory: null, owned: [], load: [], outgoing: null, objectShards: [{ number: 1, blobs: 9 }] };
     const own = observed({ shard, clockOffsetMs: 60_000 }, { shards: 2 });
-    const reference = { number: 1, clusterId: 'other', uid: 'shard', resourceVersion: '1' };
     const shards = [own, second].map((observation, number) => {
-      const facts = { ...factsOf(observation), cluster: { ...own.cluster, ...(number > 0 && { shard: reference }) } };
+      const facts = { ...factsOf(observation), shard: shardOf(own.shard.cluster, number) };
       return { number, facts, plan: planOf(observation), status: statusOf(observation) };
     });
-    const { cluster } = own;
+    const { cluster } = own.shard;
     const others = { removing: [], lost: new Map(), unowned: [], taken: new Map() };
     const plan = planSharding({ cluster, shards, ...others });
     return shardedStatus({ cluster, shards, removing: 0, plan, failure: null }, NOW_MS);
@@ -156,7 +165,7 @@ describe('status with two shards', () => {
 describe('autoscaling', () => {
   const planFor = (report: Partial<NodeStatus>, autoscale: NonNullable<StorageClusterSpecInput['autoscale']>) => {
     const observation = observed(report, { autoscale, storage: { size: '2Gi' } });
-    return planAutoscale(observation.cluster, [observation]);
+    return planAutoscale(observation.shard.cluster, [observation]);
   };
 
   test('grows a volume before uploads fail, although more than half of it is free', () => {

@@ -16,6 +16,7 @@ import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
 import { LINK_SILENT_MS_MAX } from '../../../../src/operator/status/sites.ts';
 import { field } from '../../../support/model-api.ts';
 import { healthy, leaderOf, NOW_MS, planOf, voters } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 const WEST: Sites = { self: 'west', primary: 'east', peer: { address: 'east.example.com:7948' }, keySecret: 'site-key' };
 const FOLLOWING: LinkReport = {
@@ -28,8 +29,8 @@ const FOLLOWING: LinkReport = {
 };
 const SETTINGS = { imageRepository: 'quorate' };
 
-function statusOf(observation: Observation, previous = observation.cluster.status, afterMs = 0): StorageClusterStatus {
-  const later = { ...observation, cluster: { ...observation.cluster, status: previous } };
+function statusOf(observation: Observation, previous = observation.shard.cluster.status, afterMs = 0): StorageClusterStatus {
+  const later = { ...observation, shard: firstShard({ ...observation.shard.cluster, status: previous }) };
   return deriveStatus(later, planOf(later), NOTHING_DONE, NOW_MS + afterMs);
 }
 
@@ -85,18 +86,18 @@ test('a standby whose spec.sites was removed is not Ready', () => {
 
 test('spec.sites changes no member, and spec.sites.primary does not restart the link', () => {
   const [plain, standby, primary] = [healthy(3), reporting(FOLLOWING), reporting(FOLLOWING, 'west')].map(
-    ({ cluster }) => cluster,
+    ({ shard }) => shard.cluster,
   );
-  const members = podTemplate(plain!, SETTINGS);
-  expect(podTemplate(standby!, SETTINGS)).toEqual(members);
+  const members = podTemplate(firstShard(plain!), SETTINGS);
+  expect(podTemplate(firstShard(standby!), SETTINGS)).toEqual(members);
   expect(linkDeployment(primary!, members)).toEqual(linkDeployment(standby!, members));
   expect([linkDeployment(plain!, members), linkDeployment(standby!, members)?.metadata.name]).toEqual([null, 'orders-link']);
 });
 
 test("with the guide's example of an archive, the link reads the other site's folder, and has no Service", () => {
   const [, yaml = ''] = /```yaml(.*?)```/s.exec(readFileSync('docs/guides/standby.md', 'utf8')) ?? [];
-  const { cluster } = healthy(3, load(yaml) as { sites: Sites });
-  const pod = field(linkDeployment(cluster, podTemplate(cluster, SETTINGS)), 'spec.template.spec');
+  const { cluster } = healthy(3, load(yaml) as { sites: Sites }).shard;
+  const pod = field(linkDeployment(cluster, podTemplate(firstShard(cluster), SETTINGS)), 'spec.template.spec');
   expect(field(pod, 'containers.0.args')).toEqual(
     expect.arrayContaining(['s3://backups/east/orders', '--keys=/etc/quorate/keys']),
   );
@@ -107,8 +108,8 @@ test.each(['promote-site', 'discard-site-data'])('status shows whether %s is sti
   const annotation = `quorate.io/${name}`;
   const stateWith = (report: LinkReport): string | undefined => {
     const observation = reporting(report);
-    const metadata = { ...observation.cluster.metadata, annotations: { [annotation]: 'h-0' } };
-    return statusOf({ ...observation, cluster: { ...observation.cluster, metadata } }).confirmations?.[0]?.state;
+    const metadata = { ...observation.shard.cluster.metadata, annotations: { [annotation]: 'h-0' } };
+    return statusOf({ ...observation, shard: firstShard({ ...observation.shard.cluster, metadata }) }).confirmations?.[0]?.state;
   };
   expect([stateWith(FOLLOWING), stateWith({ ...FOLLOWING, confirmation: 'h-1' })]).toEqual(['Armed', 'Expired']);
 });

@@ -31,6 +31,7 @@ import {
   statefulSetOf,
   voters,
 } from '../../../support/operator-observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 
 function derive(observation: Observation, outcome: Outcome = NOTHING_DONE, nowMs = NOW_MS): StorageClusterStatus {
   return deriveStatus(observation, planOf(observation), outcome, nowMs);
@@ -42,11 +43,11 @@ function conditionsIn(status: StorageClusterStatus): Record<string, string> {
 
 /** The same observation, with this status already on the resource. */
 function carrying(observation: Observation, status: StorageClusterStatus): Observation {
-  return { ...observation, cluster: { ...observation.cluster, status } };
+  return { ...observation, shard: firstShard({ ...observation.shard.cluster, status }) };
 }
 
 const NEVER_SEEN: Observation = {
-  cluster: clusterOf(),
+  shard: firstShard(clusterOf()),
   statefulSet: null,
   children: [],
   secrets: [],
@@ -162,7 +163,7 @@ describe('S20: conditions', () => {
     ],
     [
       'a scale-in',
-      { ...healthy(5), cluster: clusterOf({ replicas: 3 }, formedStatus(voters(5))) },
+      { ...healthy(5), shard: firstShard(clusterOf({ replicas: 3 }, formedStatus(voters(5)))) },
       { Ready: 'False Updating', Progressing: 'True ScalingIn' },
       'Scaling',
     ],
@@ -216,7 +217,7 @@ describe('S20: conditions', () => {
     ],
     [
       'deletion',
-      { ...healthy(3), cluster: clusterOf({}, formedStatus(voters(3)), { deletionTimestamp: '2026-01-01T00:00:00Z' }) },
+      { ...healthy(3), shard: firstShard(clusterOf({}, formedStatus(voters(3)), { deletionTimestamp: '2026-01-01T00:00:00Z' })) },
       { Ready: 'False Deleting', Progressing: 'True Deleting' },
       'Deleting',
     ],

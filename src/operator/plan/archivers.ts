@@ -1,0 +1,25 @@
+/** Each shard has its own archiver. That of shard 0 reports what can be restored of the whole cluster. */
+import { refuse, succeed } from '../../base/result.ts';
+import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
+import type { Observation } from './observation.ts';
+
+type Report = Observation['archiver'];
+
+/** The report of shard 0, with the first problem of another shard. @param shards starting with shard 0 */
+export function combinedReport([first, ...others]: readonly Observation[]): Report {
+  const report = first?.archiver;
+  if (report?.ok !== true || report.value.task !== 'archive' || report.value.problem !== null) return report;
+  if (report.value.directory === undefined && others.length > 0)
+    return succeed({ task: 'archive', problem: SHARDS_NOT_ARCHIVED });
+  for (const { shard, archiver } of others) {
+    if (shard.status.configuration === undefined || archiver === undefined) continue;
+    const named = (text: string): string => `shard ${shard.number}: ${text}`;
+    if (!archiver.ok) return refuse(named(archiver.reason));
+    const { task, problem, recoverable } = archiver.value;
+    // A new archiver may have started before its shard had a leader.
+    if (task !== 'archive' || recoverable === undefined)
+      return refuse(named(problem ?? 'the archiver has not verified a backup yet'));
+    if (problem !== null) return succeed({ ...report.value, problem: named(problem) });
+  }
+  return report;
+}

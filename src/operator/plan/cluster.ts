@@ -1,0 +1,177 @@
+/** Plans a whole cluster: each of its shards (plan.ts), what concerns several (sharding.ts), its archivers and its link. */
+import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
+import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { assertNever, present } from '../../base/assert.ts';
+import { hashOf } from '../render/applied.ts';
+import { combinedReport } from './archivers.ts';
+import { planAutoscale } from './autoscale.ts';
+import type { ClusterObservation, SeveralShards } from './cluster-observation.ts';
+import { planCompanions } from './companions.ts';
+import { factsOf } from './facts.ts';
+import { planLeaderSpread } from './leader-spread.ts';
+import type { Observation, OtherShards } from './observation.ts';
+import { plan } from './plan.ts';
+import type { PlannedEvent } from './proposal.ts';
+import { nextRestoreState, withState } from './restore-in-place.ts';
+import { awaitsRestore } from './shard-restores.ts';
+import { numberOf, planSharding } from './sharding.ts';
+import type { PlannedShard, ShardingPlan, ShardingStep } from './sharding.ts';
+import type { Step } from './step.ts';
+import { planTeardown, teardownOfRestore } from './teardown.ts';
+import type { Remains, Teardown } from './teardown.ts';
+
+export interface ClusterPlan {
+  /** In order, starting with shard 0. Empty if there are no members, or if a decision has to be recorded before anything else. */
+  readonly shards: readonly PlannedShard[];
+  /** Null if there is only shard 0. */
+  readonly sharding: ShardingPlan | null;
+  /** They follow the steps of the shards. The lists are independent of each other. */
+  readonly sequences: readonly (readonly Step[])[];
+  /** The rest of a teardown. It is only shown, and planned again when its turn comes. */
+  readonly later: readonly Step[];
+  readonly events: readonly PlannedEvent[];
+  /** The steps of one shard include a transfer that spreads the leaders. */
+  readonly spreadsLeaders: boolean;
+  /** The progress of a restore in place while the cluster has no members. */
+  readonly withoutMembers: RestoreInPlaceStatus | null;
+}
+
+const NO_PLAN: ClusterPlan = {
+  shards: [],
+  sharding: null,
+  sequences: [],
+  later: [],
+  events: [],
+  spreadsLeaders: false,
+  withoutMembers: null,
+};
+
+/** @param nowMs wall time */
+export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPlan {
+  const { cluster, sharding, remains } = seen;
+  const restore = nextRestoreState(seen, nowMs);
+  if (hashOf([restore]) !== hashOf([cluster.status?.restoreInPlace])) return recording(restore, false);
+  if (restore !== undefined && remains !== undefined) return planDeletion(restore, remains, nowMs);
+  if (seen.shards.length === 0) return { ...NO_PLAN, withoutMembers: restore ?? null };
+  const autoscale = planAutoscale(cluster, seen.shards);
+  if (autoscale?.type === 'grow') {
+    const { decisions, because } = autoscale;
+    return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because }]] };
+  }
+  const members =
+    sharding === null
+      ? { ...NO_PLAN, shards: seen.shards.map((observation) => planShard(observation, nowMs)) }
+      : planSeveral(seen, sharding, nowMs);
+  const companions = planCompanions(seen.companions);
+  const limited: readonly PlannedEvent[] =
+    autoscale === null ? [] : [{ type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note: autoscale.because }];
+  return { ...members, sequences: [...members.sequences, ...companions.sequences], events: [...limited, ...companions.events] };
+}
+
+/** All steps that are executed now, in their order. */
+export function stepsOf({ shards, sequences }: ClusterPlan): readonly Step[] {
+  return [...shards.flatMap((shard) => shard.plan.steps), ...sequences.flat()];
+}
+
+function recording(restore: RestoreInPlaceStatus | undefined, erasesIdentity: boolean): ClusterPlan {
+  const because =
+    restore === undefined ? 'spec.restoreInPlace was removed' : (restore.message ?? 'the cluster has the restored data');
+  return { ...NO_PLAN, sequences: [[{ type: 'record-restore', restore, erasesIdentity, because }]] };
+}
+
+function planDeletion(restore: RestoreInPlaceStatus, remains: Remains, nowMs: number): ClusterPlan {
+  const { steps, later, awaited } = teardownOfRestore(remains);
+  if (awaited === null) return recording(withState(restore, 'Restoring', 'creating new members', nowMs), true);
+  const withoutMembers = withState(restore, 'Deleting', awaited, nowMs);
+  return { ...NO_PLAN, sequences: steps.map((step) => [step]), later, withoutMembers };
+}
+
+function planShard(observation: Observation, nowMs: number): PlannedShard {
+  return { facts: factsOf(observation), plan: plan(observation, nowMs) };
+}
+
+function planSeveral({ cluster, shards: observed }: ClusterObservation, several: SeveralShards, nowMs: number): ClusterPlan {
+  const { list, maySpreadLeaders } = several;
+  const contextOf = otherShardsOf(cluster, observed);
+  const shards = observed.map((observation) => {
+    const { number } = observation.shard;
+    const archiver = number === 0 ? combinedReport(observed) : observation.archiver;
+    return planShard({ ...observation, archiver, otherShards: contextOf(number) }, nowMs);
+  });
+  const sharding = planSharding({ ...list, cluster, shards, removing: list.removing.map(({ number }) => number) });
+  const expanded = sharding.steps.map((step) => withTargets(step, cluster, shards, several));
+  const isQuiet = sharding.isDone && sharding.disrupted.length === 0;
+  const transfer = maySpreadLeaders && isQuiet ? planLeaderSpread(shards, nowMs) : null;
+  const withTransfer = (shard: PlannedShard): PlannedShard =>
+    numberOf(shard) === transfer?.shard
+      ? { ...shard, plan: { ...shard.plan, steps: [...shard.plan.steps, transfer.step] } }
+      : shard;
+  return {
+    ...NO_PLAN,
+    shards: shards.map(withTransfer),
+    sharding,
+    sequences: expanded.flatMap(({ steps }) => steps.map((step) => [step])),
+    later: expanded.flatMap(({ later }) => later),
+    spreadsLeaders: transfer !== null,
+  };
+}
+
+export function teardownOfShard({ spec }: StorageCluster, number: number, remains: Remains): Teardown {
+  return planTeardown(remains, spec.storage.retention.whenScaled !== 'Delete', `shard ${number} was removed`);
+}
+
+/** Turns a decision about a shard into steps that name their member or object. */
+function withTargets(
+  step: ShardingStep,
+  cluster: StorageCluster,
+  shards: readonly PlannedShard[],
+  { list, remains }: SeveralShards,
+): Pick<Teardown, 'steps' | 'later'> {
+  const only = (single: Step): Pick<Teardown, 'steps' | 'later'> => ({ steps: [single], later: [] });
+  const leader = (): string =>
+    present(shards.find((shard) => numberOf(shard) === step.shard)?.facts.leader, 'a call goes to a shard that has reported')
+      .status.name;
+  switch (step.type) {
+    case 'add-shard':
+      return only(step);
+    case 'move-slots':
+    case 'cancel-move':
+      return only({ ...step, member: leader() });
+    case 'directory':
+      return only({ ...step, member: leader(), because: 'its directory is outdated' });
+    case 'assign-slots':
+      return only({ ...step, member: leader(), because: 'no shard owns them, and their loss was confirmed' });
+    case 'empty-shard':
+      return only({ ...step, because: 'its volumes are lost, and the loss was confirmed' });
+    case 'own-shard':
+    case 'remove-shard': {
+      const shard = [...list.shards, ...list.removing].find(({ number }) => number === step.shard);
+      const { name, uid } = present(shard, 'a step is planned for a listed shard').holder;
+      return only({ ...step, type: step.type, name, uid });
+    }
+    case 'delete-shard':
+      return teardownOfShard(cluster, step.shard, present(remains.get(step.shard), 'the first removed shards are observed'));
+    default:
+      return assertNever(step);
+  }
+}
+
+/** @param observations starting with shard 0 */
+function otherShardsOf({ status }: StorageCluster, observations: readonly Observation[]): (shard: number) => OtherShards {
+  const failed = observations.find(({ statefulSet }) => (statefulSet?.rolledBack ?? null) !== null);
+  const rolledBack = failed === undefined ? null : failed.shard.number;
+  // Once any shard has raised its level, the cluster cannot go back to the previous version. So all of them must run the new one.
+  const isUpdated = observations.every(({ statefulSet, members }) =>
+    members.every(({ pod }) => pod === null || pod.revision === statefulSet?.updateRevision),
+  );
+  const members = observations.slice(1).flatMap((observation) => observation.members);
+  const firstLevelMax = isUpdated && rolledBack === null ? Infinity : 0;
+  const first = observations[0] && factsOf(observations[0]);
+  return (shard) => ({
+    awaitsRestore: first !== undefined && awaitsRestore(first, shard),
+    hasTurn: status?.sharding?.disrupted?.includes(shard) === true,
+    rolledBack,
+    featureLevelMax: shard === 0 ? firstLevelMax : (status?.featureLevel ?? 0),
+    members: shard === 0 ? members : [],
+  });
+}

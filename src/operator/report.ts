@@ -1,0 +1,152 @@
+/** The last part of a reconcile: derives the status of each shard and of the cluster, and writes those that differ. */
+import { CLUSTER_WIDE_STATUS } from '../api/storage-shard.ts';
+import type { StorageClusterStatus } from '../api/storage-cluster.ts';
+import { countSlots } from '../base/slots.ts';
+import type { StoredStorageCluster } from '../kubernetes/objects.ts';
+import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
+import { mapShards, someOf } from './concurrently.ts';
+import { eventSubject } from './execute/execute.ts';
+import type { Executed } from './execute/execute.ts';
+import type { ExecutedCluster } from './execute/plan.ts';
+import { patchStatus } from './execute/status.ts';
+import type { ClusterObservation } from './plan/cluster-observation.ts';
+import type { ClusterPlan } from './plan/cluster.ts';
+import { reportOf } from './plan/facts.ts';
+import { numberOf } from './plan/sharding.ts';
+import type { PlannedShard } from './plan/sharding.ts';
+import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS, requeueAfterMs } from './requeue.ts';
+import { firstShard } from './shard.ts';
+import type { Shard } from './shard.ts';
+import { deriveStatus, withObservedAt } from './status/derive.ts';
+import { statusPatch } from './status/difference.ts';
+import { chunkWarnings } from './status/interfaces.ts';
+import type { Outcome } from './status/outcome.ts';
+import { statusWithoutMembers } from './status/restore-in-place.ts';
+import { shardedStatus } from './status/sharding.ts';
+import { unseenStatus } from './status/unreadable.ts';
+import type { Unobserved } from './status/unreadable.ts';
+import type { ReconcileContext } from './world.ts';
+
+/** Maximum number of shards whose status is updated in one reconcile, besides shard 0 and those that executed steps. */
+const STATUS_WRITES_MAX = 128;
+
+/** Returns when to reconcile again. */
+export async function report(
+  world: ReconcileContext,
+  { cluster, sharding: several }: ClusterObservation,
+  plan: ClusterPlan,
+  executed: ExecutedCluster,
+  signal: AbortSignal,
+): Promise<number> {
+  const nowMs = world.clock.wallMs();
+  // Those of archivers and links are only events (plan/companions.ts).
+  const failed = executed.sequences.flatMap((each) => each.failed).filter(({ step }) => !('noun' in step));
+  const failure = failed.find((each) => !each.failure.isPassing)?.failure.message ?? null;
+  const shards = plan.shards.map((shard) => {
+    const result = executed.shards.get(numberOf(shard)) ?? nothingDone(shard.facts.shard);
+    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, result, nowMs) };
+  });
+  const [first, ...others] = shards;
+  if (first === undefined) return reportWithoutShards(world, firstShard(cluster), plan, failure, signal);
+  const hasActed = ({ result }: typeof first): boolean => result.done.length + result.failed.length > 0;
+  const changed = others.filter((each) => !hasActed(each) && statusPatch(each.facts.shard.status, each.status) !== null);
+  const written = [...others.filter(hasActed), ...someOf(world.random, changed, STATUS_WRITES_MAX)];
+  await mapShards(written, ({ facts, result, status }) => writeStatus(world, facts.shard, result, status, signal));
+  const removing = several?.list.removing.length ?? 0;
+  const whole = plan.sharding && shardedStatus({ cluster, shards, removing, plan: plan.sharding, failure }, nowMs);
+  await writeStatus(world, first.facts.shard, first.result, whole ?? first.status, signal);
+  const isResharding = (plan.sharding?.activity ?? null) !== null && failure === null;
+  const delays = shards.map((shard) => requeueAfterMs(shard, shard.result, shard.status));
+  return Math.min(isResharding || changed.length > STATUS_WRITES_MAX ? BUSY_REQUEUE_MS : IDLE_REQUEUE_MS, ...delays);
+}
+
+/** After a decision was recorded, there is nothing to report: the next reconcile starts from it. */
+async function reportWithoutShards(
+  world: ReconcileContext,
+  shard: Shard,
+  { withoutMembers }: ClusterPlan,
+  failure: string | null,
+  signal: AbortSignal,
+): Promise<number> {
+  const { cluster } = shard;
+  if (failure !== null) {
+    await writeUnobservedStatus(world, cluster, { reason: 'ReconcileFailed', message: failure }, signal);
+    return IDLE_REQUEUE_MS;
+  }
+  const status = withoutMembers && statusWithoutMembers(cluster, withoutMembers, world.clock.wallMs());
+  if (status !== null) await writeStatus(world, shard, nothingDone(shard), status, signal);
+  return BUSY_REQUEUE_MS;
+}
+
+function nothingDone({ holder: { resourceVersion } }: Shard): Executed {
+  return { done: [], failed: [], recorded: null, written: {}, resourceVersion };
+}
+
+function statusOfShard(
+  world: ReconcileContext,
+  { facts, plan }: PlannedShard,
+  executed: Executed,
+  nowMs: number,
+): StorageClusterStatus {
+  const { observation, shard } = facts;
+  const derived = deriveStatus(observation, plan, { ...outcomeOf(executed), operator: world.operatorName }, nowMs);
+  if (observation.otherShards === undefined) return derived;
+  const owned = reportOf(facts)?.owned;
+  const status = { ...derived, slots: owned && countSlots(owned) };
+  // That of shard 0 is the base of the cluster's status.
+  if (shard.number === 0) return status;
+  const own = Object.fromEntries(Object.entries(status).filter(([field]) => !(field in CLUSTER_WIDE_STATUS)));
+  return withObservedAt(shard.status, own, nowMs);
+}
+
+async function writeStatus(
+  world: ReconcileContext,
+  { cluster, number, status, holder }: Shard,
+  { recorded, written, resourceVersion }: Executed,
+  next: StorageClusterStatus,
+  signal: AbortSignal,
+): Promise<void> {
+  if (number === 0) world.metrics.clusterSeen(cluster.metadata, next);
+  const before = {
+    ...status,
+    ...(recorded === null ? {} : { ...recorded, bootstrap: recorded.bootstrap ?? undefined }),
+    ...written,
+  };
+  const patch = statusPatch(before, next);
+  if (patch === null || !(await patchStatus(world, { ...holder, resourceVersion }, patch, signal))) return;
+  for (const warning of chunkWarnings(status.interfaces, next.interfaces)) world.events.event(eventSubject(cluster), warning);
+  if (next.placementWarning !== undefined && next.placementWarning !== status.placementWarning) {
+    const note = number === 0 ? next.placementWarning : `Shard ${number}: ${next.placementWarning}`;
+    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'MembersNotSpread', action: 'Reconcile', note });
+  }
+  const note = next.crossSlotWarning;
+  if (note !== undefined && status.crossSlotWarning === undefined)
+    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'CrossSlotCommands', action: 'Reconcile', note });
+}
+
+function outcomeOf({ recorded, written, failed }: Executed): Omit<Outcome, 'operator'> {
+  const messages = failed.filter(({ failure }) => !failure.isPassing).map(({ failure }) => failure.message);
+  return {
+    recorded,
+    written,
+    blockedBy: failed.flatMap(({ failure }) => failure.gate ?? []),
+    failure: messages.length === 0 ? null : messages.join('; '),
+  };
+}
+
+/** For a cluster about whose members nothing can be said. */
+export async function writeUnobservedStatus(
+  world: ReconcileContext,
+  stored: Pick<StoredStorageCluster, 'metadata' | 'status'>,
+  unseen: Unobserved,
+  signal: AbortSignal,
+): Promise<void> {
+  const { metadata, status } = stored;
+  const next = unseenStatus(status, unseen, metadata.generation ?? 0, world.clock.wallMs());
+  world.metrics.clusterSeen({ namespace: metadata.namespace ?? '', name: metadata.name }, next);
+  const before = typeof status === 'object' && status !== null ? status : {};
+  const known = Object.fromEntries(Object.entries(before).filter(([name]) => name in next));
+  const patch = statusPatch(known, next);
+  if (patch === null) return;
+  await patchStatus(world, { ...metadata, resource: STORAGE_CLUSTERS }, patch, signal);
+}
