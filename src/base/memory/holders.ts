@@ -40,6 +40,8 @@ export class Holders {
   /** With the time when each began, oldest first. */
   readonly #copies = new Map<Copy, number>();
   #overdrawnSinceMs: number | null = null;
+  /** The excess that was left when clients were last ended. Trying again before it has grown would sort them all for nothing. */
+  #unrelievedBytes = 0;
 
   constructor(budget: MemoryBudget, clock: Clock) {
     this.#budget = budget;
@@ -79,25 +81,29 @@ export class Holders {
 
   /** Whether `relieve` must not wait for the next tick. */
   get isUrgent(): boolean {
-    return this.#clientsExcessBytes > this.#budget.marginBytes;
+    return this.#clientsExcessBytes() > this.#unrelievedBytes + this.#budget.marginBytes;
   }
 
-  /** Ending a client frees no copy and no running request, and little of the log. */
-  get #clientsExcessBytes(): number {
+  /**
+   * Ending a client frees no copy and no running request.
+   *
+   * @param passingBytes of the budget's excess, which nobody has to pay for
+   */
+  #clientsExcessBytes(passingBytes = 0): number {
     const budget = this.#budget;
     const heldBytes = budget.bytesOf('requests') + budget.bytesOf('replies') + budget.bytesOf('connections');
-    return (
-      Math.min(budget.excessBytes - budget.bytesOf('copies'), heldBytes - CLIENTS_SHARE * budget.poolBytes) - budget.runningBytes
-    );
+    const excessBytes = budget.excessBytes - budget.bytesOf('copies') - passingBytes;
+    return Math.min(excessBytes, heldBytes - CLIENTS_SHARE * budget.poolBytes) - budget.runningBytes;
   }
 
   /** Call this regularly, and not while a command runs. */
   relieve(): void {
     const nowMs = this.#clock.monotonicMs();
     if (this.#budget.excessBytes > 0) this.#endCopies(nowMs);
-    const excessBytes = this.#clientsExcessBytes;
+    const excessBytes = this.#clientsExcessBytes();
+    this.#unrelievedBytes = Math.max(0, Math.min(this.#unrelievedBytes, excessBytes));
     this.#overdrawnSinceMs = excessBytes > 0 ? (this.#overdrawnSinceMs ?? nowMs) : null;
-    if (this.isUrgent || nowMs - (this.#overdrawnSinceMs ?? nowMs) >= TOLERATED_MS) this.#endClients(excessBytes);
+    if (this.isUrgent || nowMs - (this.#overdrawnSinceMs ?? nowMs) >= TOLERATED_MS) this.#endClients();
   }
 
   #endCopies(nowMs: number): void {
@@ -119,18 +125,25 @@ export class Holders {
   }
 
   /** The largest first. */
-  #endClients(excessBytes: number): void {
-    const holders = [...this.#sources].flatMap((source) => [...source()]).sort((left, right) => right.bytes - left.bytes);
-    let leftBytes = excessBytes;
-    for (const holder of holders) {
-      // Small ones don't pay for the log, which shrinks by itself.
-      if (leftBytes <= (holder.bytes < HOLDER_BYTES_MIN ? this.#budget.bytesOf('log') : 0)) break;
-      leftBytes -= holder.bytes;
+  #endClients(): void {
+    const holders = [...this.#sources].flatMap((source) => [...source()]).map((holder) => ({ holder, bytes: holder.bytes }));
+    // Small ones don't pay for the log, which shrinks by itself.
+    const logBytes = this.#budget.bytesOf('log');
+    const excess = { large: this.#clientsExcessBytes(), small: this.#clientsExcessBytes(logBytes) };
+    let freedBytes = 0;
+    for (const { holder, bytes } of holders.sort((left, right) => right.bytes - left.bytes)) {
+      const isSmall = bytes < HOLDER_BYTES_MIN;
+      // The budget learns of some memory only later, but also of some that its holder didn't know, such as tracked keys.
+      const leftBytes = Math.min(
+        excess[isSmall ? 'small' : 'large'] - freedBytes,
+        this.#clientsExcessBytes(isSmall ? logBytes : 0),
+      );
+      if (leftBytes <= 0 || bytes === 0) break;
+      freedBytes += bytes;
       this.ended += 1;
       holder.end();
-      // It may have held more than it knew, such as tracked keys.
-      leftBytes = Math.min(leftBytes, this.#clientsExcessBytes);
     }
+    this.#unrelievedBytes = Math.max(0, this.#clientsExcessBytes());
     this.#overdrawnSinceMs = null;
   }
 }

@@ -62,6 +62,8 @@ export class CommandHandler implements ReplicaComponent {
   readonly #undone: WaitingOperation[] = [];
   readonly #answers: AnswerOutbox;
   readonly #assemblers = new Map<MemberId, AnswerAssembler>();
+  /** The size of the operations that each follower has forwarded, until their outcome. */
+  readonly #forwardedBytes = new Map<MemberId, number>();
   #diskFull = false;
   #tickInFlight = false;
   /** Nothing that waits here has to go first, and no write needs a check. */
@@ -159,14 +161,31 @@ export class CommandHandler implements ReplicaComponent {
         answer({ type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
         continue;
       }
+      // A follower keeps to its share, but forgets the commands that a slow leader doesn't answer in time.
+      if (this.#memory.isShort && (this.#forwardedBytes.get(from.id) ?? 0) >= this.#shareBytes(status)) {
+        answer({ type: 'refused', code: 'LOADING', message: 'the leader is short of memory' });
+        continue;
+      }
       this.#admission.enter(bytes);
+      this.#countForwarded(from.id, bytes);
       const done = (outcome: Outcome): void => {
         this.#admission.leave(bytes);
+        this.#countForwarded(from.id, -bytes);
         answer(outcome);
       };
       this.#writes.push({ operation, done, deadlineMs, origin: { member: from.id, request } });
     }
     this.#replica.wake();
+  }
+
+  #countForwarded(from: MemberId, bytes: number): void {
+    this.#forwardedBytes.set(from, (this.#forwardedBytes.get(from) ?? 0) + bytes);
+  }
+
+  /** How much one follower may have forwarded before it has to wait for an answer. */
+  #shareBytes({ configuration }: CoreStatus): number {
+    const allBytes = Math.min(this.#limits.requestBytesMax, FORWARDED_SHARE * this.#memory.poolBytes);
+    return allBytes / Math.max(1, configuration.members.length);
   }
 
   /** The follower has checked that it would fit here, but not whether other long commands arrive at the same time. */
@@ -289,11 +308,11 @@ export class CommandHandler implements ReplicaComponent {
     if (!this.#answers.isEmpty) this.#answers.flush(this.#clock.monotonicMs());
   }
 
-  #forward(leader: Member, { term, configuration }: CoreStatus): void {
+  #forward(leader: Member, status: CoreStatus): void {
     if (this.#arrived.length === 0) return;
     const nowMs = this.#clock.monotonicMs();
-    const allBytes = Math.min(this.#limits.requestBytesMax, FORWARDED_SHARE * this.#memory.poolBytes);
-    const shareBytes = allBytes / Math.max(1, configuration.members.length);
+    const { term } = status;
+    const shareBytes = this.#shareBytes(status);
     let requests: ForwardedRequest[] = [];
     let bytes = 0;
     let isReachable = true;

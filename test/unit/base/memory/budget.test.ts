@@ -151,6 +151,23 @@ describe('S17: an overdrawn budget', () => {
     expect(await leftAfter(2000)).toEqual([10, 15]);
   });
 
+  test('ends a crowd of small clients beyond their share, however large the log is', async () => {
+    const { budget, leftAfter } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
+    budget.add('log', 100 * MIB);
+    budget.untouchedBytes = -200 * MIB;
+    expect((await leftAfter(0)).length / 32).toBe(budget.poolBytes / 4 / MIB);
+  });
+
+  test('does not look at all clients again for each piece of input if it could end none', async () => {
+    const { budget, leftAfter } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
+    budget.add('log', 50 * MIB);
+    expect(budget.holders.isUrgent).toBe(true);
+    expect(await leftAfter(0)).toHaveLength(2048);
+    expect(budget.holders.isUrgent).toBe(false);
+    budget.add('requests', budget.marginBytes + 1);
+    expect(budget.holders.isUrgent).toBe(true);
+  });
+
   test('slows writes for a transfer, and ends readers that keep old data', async () => {
     const { budget, leftAfter } = withClients();
     const ended: string[] = [];

@@ -47,6 +47,26 @@ describe('S14: a forwarded write', () => {
     expect(await group.run(heir, 'GET', 'counter')).toBe('0');
   });
 
+  test('is refused beyond the share of its follower if the leader is short of memory (S17)', async () => {
+    const group = await NodeGroup.create(3, { requestBytesMax: 90_000 });
+    const [leader, from] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+    let held: PeerFrame | null = null;
+    group.passes = ({ frame }) => {
+      if (frame.type === 'forward-request') held ??= frame;
+      return true;
+    };
+    expect(await group.run(from, 'SET', 'key', 'x'.repeat(10_000))).toBe('OK');
+    const { admission, memory } = present(leader.node, 'it runs');
+    const sendMany = (): number => {
+      for (let sent = 0; sent < 10; sent += 1) deliver(group, from, leader, present<PeerFrame>(held, 'the frame'));
+      return admission.calls;
+    };
+    expect(sendMany()).toBe(10);
+    await group.until('all are answered', () => admission.calls === 0);
+    memory.add('copies', memory.capacityBytes);
+    expect(sendMany()).toBe(3);
+  });
+
   test('is not forwarded again by a member that does not lead', async () => {
     const group = await NodeGroup.create(3);
     const [follower, other] = group.followers();
