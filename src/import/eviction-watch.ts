@@ -21,9 +21,11 @@ export class EvictionWatch {
     this.#problems = problems;
   }
 
-  async begin(): Promise<void> {
+  /** Returns whether the target may evict keys. */
+  async begin(): Promise<boolean> {
     if (/^maxmemory_policy:(allkeys|volatile)/m.test(await infoOf(this.#target, 'memory')))
       this.#evictedKeys = await this.#count();
+    return this.#evictedKeys !== null;
   }
 
   async check(): Promise<void> {

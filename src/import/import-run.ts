@@ -19,11 +19,12 @@ import type { ReadChunk } from './rdb-file.ts';
 import { Replica } from './replica.ts';
 import { KeyFinder } from './selection.ts';
 import type { Selection } from './selection.ts';
+import { SlotWriter } from './slot-writer.ts';
 import { copySnapshot } from './snapshot-copy.ts';
 import type { CopiedSnapshot, CopyParts, CopyTotals, ExistingKeys } from './snapshot-copy.ts';
 import { SteadyConnection } from './steady-connection.ts';
 import { TargetWriter } from './target.ts';
-import { compareFile, compareServers, databasesOf, infoOf } from './verify.ts';
+import { compareFile, compareServers, databasesOf, infoOf, shardsOf } from './verify.ts';
 import type { ExtraKeys, VerifyParts } from './verify.ts';
 import { WriterPool } from './writer-pool.ts';
 
@@ -106,7 +107,8 @@ class ImportRun {
   readonly #followed = { commands: 0 };
   readonly #compared = { compared: 0, changing: 0, onlyInTarget: 0 };
   /** The first one also writes what follows after the snapshot. */
-  readonly #writers: readonly [TargetWriter, ...TargetWriter[]];
+  #writers: readonly [TargetWriter, ...TargetWriter[]];
+  #shards = 1;
   readonly #open: { close: () => void }[] = [];
   /** For everything but the imported data and the comparison. */
   readonly #target: SteadyConnection;
@@ -120,20 +122,32 @@ class ImportRun {
     this.#plan = plan;
     this.#environment = environment;
     this.#problems = new Problems(plan.report);
+    this.#writers = this.#newWriters(TargetWriter, WRITERS);
+    this.#target = this.#steady(plan.target);
+    this.#evictions = new EvictionWatch(this.#target, this.#problems);
+  }
+
+  #newWriters(Writer: typeof TargetWriter, count: number): readonly [TargetWriter, ...TargetWriter[]] {
+    const { clock, progress } = this.#environment;
     const id = systemRandom.hex(16);
     const writer = (index: number): TargetWriter =>
-      new TargetWriter({
-        endpoint: plan.target,
-        clock: environment.clock,
+      new Writer({
+        endpoint: this.#plan.target,
+        clock,
         problems: this.#problems,
         id: `${id}-${index}`,
         trailer: () => this.#ttlPause?.record ?? [],
-        warn: (text) => environment.progress.say(text),
+        warn: (text) => progress.say(text),
       });
-    this.#writers = [writer(0), ...Array.from({ length: WRITERS - 1 }, (_, index) => writer(index + 1))];
-    this.#open.push(...this.#writers);
-    this.#target = this.#steady(plan.target);
-    this.#evictions = new EvictionWatch(this.#target, this.#problems);
+    const writers = [writer(0), ...Array.from({ length: count - 1 }, (_, index) => writer(index + 1))] as const;
+    this.#open.push(...writers);
+    return writers;
+  }
+
+  /** Call this before the first write. One writer is enough for several shards, and each would need a marker in every slot. */
+  async #learnShards(): Promise<void> {
+    this.#shards = await shardsOf(this.#target);
+    if (this.#shards > 1) this.#writers = this.#newWriters(SlotWriter, 1);
   }
 
   get isCopied(): boolean {
@@ -157,6 +171,7 @@ class ImportRun {
     const stats = statSync(file);
     if (stats.isDirectory()) throw new CommandError(EXIT_FAILED, `${file} is a folder; if it holds an AOF, ${AOF_ADVICE}`);
     await this.#foreignPauses();
+    await this.#learnShards();
     const existing = this.#plan.compareOnly ? null : await this.#existing();
     const check = (): ReadChunk => checkingReader(file, (text) => progress.say(text));
     if (stats.isFile()) {
@@ -178,6 +193,7 @@ class ImportRun {
       await this.#compare(source, (await this.#isShard(control)) ? 'ignore' : 'problem');
       return;
     }
+    await this.#learnShards();
     const existing = await this.#existing();
     // The switchover depends on the offset, so fail before the copy if it can't be read.
     await offsetOf(control);
@@ -318,7 +334,10 @@ class ImportRun {
       problems: this.#problems,
       totals: this.#copied,
     };
-    await this.#evictions.begin();
+    if ((await this.#evictions.begin()) && this.#shards > 1)
+      progress.say(
+        'warning: the target evicts keys when it is full, which the import may not notice in other shards; use --verify',
+      );
     const copied = await copySnapshot(read, parts);
     if (copied === null)
       throw new CommandError(EXIT_FAILED, `interrupted after ${this.#copied.keys} keys; use --replace to start again`);
@@ -371,7 +390,7 @@ class ImportRun {
   /** The two servers count differently, so this is only a warning. */
   async #warnIfTooLarge(source: SteadyConnection): Promise<void> {
     const bytes = await infoNumber(source, 'memory', 'used_memory_dataset');
-    const bytesMax = await infoNumber(this.#target, 'memory', 'maxmemory');
+    const bytesMax = this.#shards * (await infoNumber(this.#target, 'memory', 'maxmemory'));
     if (bytesMax === 0 || bytes <= bytesMax) return;
     this.#environment.progress.say(
       `warning: ${source.label} has ${bytesText(bytes)} of data, and ${this.#target.label} has room for ${bytesText(bytesMax)}`,

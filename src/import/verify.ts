@@ -246,8 +246,26 @@ export async function infoOf(connection: SteadyConnection, section: string): Pro
   throw new Error(`INFO failed: ${reply.message}${hint}`);
 }
 
-/** The number of keys in each database that has some. */
+/** 1 for servers other than Quorate. */
+export async function shardsOf(connection: SteadyConnection): Promise<number> {
+  return Number(/^shards:(\d+)/m.exec(await infoOf(connection, 'quorate'))?.[1] ?? 1);
+}
+
+/** INFO only counts the keys of one shard. */
+async function databasesOfShards(connection: SteadyConnection): Promise<ReadonlyMap<number, number>> {
+  const databases = new Map<number, number>();
+  for (let database = 0; ; database += 1) {
+    const selected = await connection.ask(['SELECT', String(database)]);
+    if (selected.type === 'error' && database > 0) return databases;
+    const size = await connection.ask(['DBSIZE']);
+    if (size.type === 'error') throw new Error(`${connection.label}: DBSIZE failed: ${size.message}`);
+    if (size.type === 'integer' && size.value > 0n) databases.set(database, Number(size.value));
+  }
+}
+
+/** The number of keys in each database that has some. The connection may select another database. */
 export async function databasesOf(connection: SteadyConnection): Promise<ReadonlyMap<number, number>> {
+  if ((await shardsOf(connection)) > 1) return databasesOfShards(connection);
   const text = await infoOf(connection, 'keyspace');
   return new Map([...text.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, database, keys]) => [Number(database), Number(keys)]));
 }

@@ -164,6 +164,7 @@ export class SingleMemberService implements CommandService {
       appliedIndex: this.#index,
       voters: 1,
       learners: 0,
+      shards: 1,
       databases: this.state.databases,
       dataBytes: this.state.dataBytes,
       dataBytesMax: this.state.eviction.limit(this.#dataBytesMax),

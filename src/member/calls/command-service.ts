@@ -57,6 +57,8 @@ export interface NodeFacts {
   readonly appliedIndex: number;
   readonly voters: number;
   readonly learners: number;
+  /** Of the whole cluster. */
+  readonly shards: number;
   readonly databases: readonly { readonly number: number; readonly keys: number; readonly keysWithDeadline: number }[];
   readonly dataBytes: number;
   readonly evictableBytes: number;

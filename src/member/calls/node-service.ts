@@ -139,6 +139,7 @@ export class NodeService implements RequestTarget, LocalNode {
       appliedIndex,
       voters,
       learners: members.filter((member) => member.role === 'learner').length,
+      shards: state.shard?.directory.shards.length ?? 1,
       databases: state.databases,
       dataBytes: state.dataBytes,
       evictableBytes: state.evictableBytes,

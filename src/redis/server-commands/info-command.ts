@@ -220,6 +220,7 @@ function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFac
     ['applied_index', facts.appliedIndex],
     ['voters', facts.voters],
     ['learners', facts.learners],
+    ['shards', facts.shards],
     ['feature_level', facts.featureLevel],
     ['cross_slot_commands', registry.commands.crossSlot],
     ['last_cross_slot_command', registry.commands.lastCrossSlot.name],

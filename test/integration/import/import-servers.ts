@@ -34,9 +34,10 @@ export async function startQuorate(featureLevel = 1): Promise<Server> {
   return serverAt(server.port);
 }
 
-async function serverAt(port: number): Promise<Server> {
+export async function serverAt(port: number, password?: string): Promise<Server> {
   const client = await RespClient.connect({ host: '127.0.0.1', port, commandTimeoutMs: 60_000 });
   cleanups.push(() => client.close());
+  if (password !== undefined) await client.ask('AUTH', password);
   return { port, address: `redis://127.0.0.1:${port}`, run: async (command) => textOf(await client.ask(...command.split(' '))) };
 }
 

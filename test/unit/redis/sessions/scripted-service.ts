@@ -164,6 +164,7 @@ export class ScriptedService implements CommandService {
       appliedIndex: 89,
       voters: this.voters,
       learners: 0,
+      shards: 1,
       databases: [{ number: 0, keys: 7, keysWithDeadline: 2 }],
       dataBytes: 1000,
       dataBytesMax: 2000,
