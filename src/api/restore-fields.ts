@@ -61,6 +61,11 @@ export const restoreInPlaceStatusField = field(
       finalBackupUid: field(z.string().max(64).optional(), 'Identifies the request for that backup.'),
       clusterId: field(clusterId().optional(), 'ID of the restored cluster. It only changes if there have been several shards.'),
       generation: field(z.int().min(2).optional(), 'Number of the generation that the restore starts.', { format: 'int64' }),
+      siteEpoch: field(
+        z.int().min(0).optional(),
+        'With spec.sites: the epoch of the primary, which the restored cluster keeps.',
+        { format: 'int64' },
+      ),
     })
     .optional(),
   'Progress of spec.restoreInPlace. The operator records each state before it acts on it.',

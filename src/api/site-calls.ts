@@ -103,7 +103,13 @@ export const linkAnswer = z.object({ greeting, page: page.nullable() });
 export type LinkAnswer = DeepReadonly<z.output<typeof linkAnswer>>;
 
 /** `spec.sites.primary`, and the values of the annotations that confirm a loss. */
-const linkOrders = z.object({ primary: name, promote: z.string().optional(), discard: z.string().optional() });
+const linkOrders = z.object({
+  primary: name,
+  promote: z.string().optional(),
+  discard: z.string().optional(),
+  /** The cluster was restored in place, and was the primary of this epoch before. */
+  restoredEpoch: count.optional(),
+});
 export type LinkOrders = DeepReadonly<z.output<typeof linkOrders>>;
 
 /** Null keeps the previous orders. */
@@ -129,6 +135,8 @@ export const linkReport = z.object({
   message: printableText.optional(),
   /** The value with which an annotation confirms a loss. It changes with every change of a role, and when an incident ends. */
   confirmation: name.optional(),
+  /** Of its record. Absent before it has one, and up to 0.3.0. */
+  epoch: count.optional(),
   lagMs: count.optional(),
   lagBytes: count.optional(),
   throughMs: count.optional(),

@@ -3505,6 +3505,11 @@ spec:
                       type: integer
                       minimum: 2
                       format: int64
+                    siteEpoch:
+                      description: 'With spec.sites: the epoch of the primary, which the restored cluster keeps.'
+                      type: integer
+                      minimum: 0
+                      format: int64
                   required:
                     - state
                     - request

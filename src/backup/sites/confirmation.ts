@@ -24,7 +24,14 @@ export class Confirmation {
 
   check(orders: LinkOrders | null, state: SiteState): Orders | null {
     const isValid = (value: string | undefined): boolean => value !== undefined && value === this.valueFor(state);
-    return orders && { primary: orders.primary, mayPromote: isValid(orders.promote), mayDiscard: isValid(orders.discard) };
+    return (
+      orders && {
+        primary: orders.primary,
+        mayPromote: isValid(orders.promote),
+        mayDiscard: isValid(orders.discard),
+        restoredEpoch: orders.restoredEpoch,
+      }
+    );
   }
 
   endIncident(): void {

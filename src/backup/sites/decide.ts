@@ -19,6 +19,8 @@ export interface Orders {
   readonly primary: string;
   readonly mayPromote: boolean;
   readonly mayDiscard: boolean;
+  /** Set if the cluster was the primary before a restore in place. */
+  readonly restoredEpoch?: number | undefined;
 }
 
 export interface Situation {
@@ -111,6 +113,9 @@ function firstRole(situation: Situation): Decision {
   const { site, orders, own, peer, newHistory } = situation;
   if (orders === null) return wait('Starting', 'waiting for the operator');
   if (orders.primary !== site) return stepDown(situation, 'spec.sites.primary names the other site');
+  // A person chose this data, even if it is empty. With its old epoch, it still fences an earlier primary, and yields to a later one.
+  if (orders.restoredEpoch !== undefined)
+    return accept(situation, { history: newHistory, epoch: orders.restoredEpoch }, 'this primary was restored in place');
   // A primary that was lost and created again must not hide the data that its standby has.
   if (own.state.isEmpty && typeof peer !== 'string' && peer.state.record !== null && !peer.state.isEmpty)
     return stepDown(situation, 'this cluster is empty, and the other site has data');

@@ -100,7 +100,12 @@ export class Link {
     this.#orders = orders ?? this.#orders;
     const state = this.#state;
     if (!state) return this.#activity;
-    const facts = { ...this.#activity, role: roleOf(state), confirmation: this.#confirmation.valueFor(state) };
+    const facts = {
+      ...this.#activity,
+      role: roleOf(state),
+      confirmation: this.#confirmation.valueFor(state),
+      epoch: state.record?.epoch,
+    };
     if (facts.role === 'Primary')
       return { ...facts, lagMs: this.#recentGreeting()?.lagMs ?? undefined, lostAfterMs: state.record?.lostAfterMs };
     if (state.record?.site === null) return facts;

@@ -24,6 +24,7 @@ import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render
 import { LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
 import { standingRequests } from '../status/restore-drill.ts';
 import { podObservation } from './objects.ts';
+import { restoredEpochOf } from '../plan/restore-in-place.ts';
 
 const CALL_MS = 2000;
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
@@ -71,7 +72,8 @@ export class ArchiverClient {
   async linkReport(cluster: StorageCluster, pods: readonly Pod[], token: string | null): Promise<Result<LinkReport, string>> {
     const [{ name, annotations = {} }, { sites, paused }] = [cluster.metadata, cluster.spec];
     const [promote, discard] = [annotations[ANNOTATIONS.promoteSite], annotations[ANNOTATIONS.discardSiteData]];
-    const orders: LinkOrders | null = sites && !paused ? { primary: sites.primary, promote, discard } : null;
+    const orders: LinkOrders | null =
+      sites && !paused ? { primary: sites.primary, promote, discard, restoredEpoch: restoredEpochOf(cluster) } : null;
     return this.#ask(cluster, pods, token, {
       noun: 'link',
       deployment: linkName(name),

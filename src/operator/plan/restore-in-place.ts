@@ -25,6 +25,7 @@ import type { Step } from './step.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { Observation } from './observation.ts';
+import type { LinkReport } from '../../api/site-calls.ts';
 
 /** How long writes may be rejected for the final backup. */
 export const FROZEN_MS_MAX = 3_600_000;
@@ -32,12 +33,16 @@ export const FROZEN_MS_MAX = 3_600_000;
 const GENERATIONS_SEARCHED_MAX = 1000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const WITHOUT_FINAL_BACKUP = 'to restore without the last writes, set restoreInPlace.finalBackup to false (--no-final-backup)';
+const NOT_THE_PRIMARY =
+  'this site is not the primary, and only gets its data from the other site; restore the primary, or make this site the primary first';
 export const CANNOT_CHECK = 'the archiver cannot check a restore; set spec.version to 0.3.0 or newer';
 
 interface Evidence {
   readonly report: Result<ArchiverReport, string>;
   /** The terms of the leaders of all shards if these are frozen, or what is missing. Read after the report. */
   readonly frozenTerms: Result<string, string>;
+  /** Absent without `spec.sites`. */
+  readonly link: Result<LinkReport, string> | undefined;
   /** The limits for data that members report. The new members will have the same. */
   readonly dataLimits?: readonly number[];
 }
@@ -75,7 +80,8 @@ export function nextRestoreState(seen: ClusterObservation, nowMs: number): Resto
   const dataLimits = shards.flatMap(({ members }) => members.flatMap((member) => answerOf(member)?.dataBytesMax ?? []));
   const frozenTerms =
     restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
-  return followEvidence(cluster, restore, { report, frozenTerms, dataLimits }, nowMs);
+  const link = cluster.spec.sites && (shards[0]?.link ?? refuse('the link has not started yet'));
+  return followEvidence(cluster, restore, { report, frozenTerms, dataLimits, link }, nowMs);
 }
 
 /** @param unobserved shards that have volumes, but no StorageShard yet */
@@ -114,7 +120,7 @@ function obstacleOf({ metadata, spec, status }: StorageCluster, { confirm }: Res
   if (confirm !== expected)
     return `restoreInPlace.confirm is not meant for this cluster and generation (got ${confirm}); remove restoreInPlace${expected === null ? '' : `, or confirm with ${expected}`}`;
   if (spec.backup === undefined) return 'restoreInPlace needs the archive of spec.backup';
-  if (spec.sites !== undefined) return 'the other site would not follow the restored data; remove spec.sites first';
+  if (spec.sites !== undefined && spec.sites.primary !== spec.sites.self) return NOT_THE_PRIMARY;
   return spec.hibernate ? 'the archiver does not run while spec.hibernate is set' : null;
 }
 
@@ -140,11 +146,14 @@ function followEvidence(
   evidence: Evidence,
   nowMs: number,
 ): RestoreInPlaceStatus {
-  const { report, frozenTerms } = evidence;
+  const { report, frozenTerms, link } = evidence;
   const is = (state: RestoreInPlaceStatus['state'], message: string): RestoreInPlaceStatus =>
     withState(restore, state, message, nowMs);
   if (restore.state === 'Frozen' && nowMs - Date.parse(restore.since ?? '') >= FROZEN_MS_MAX)
     return is('Refused', `no final backup within an hour (${restore.message ?? ''}); ${WITHOUT_FINAL_BACKUP}`);
+  const siteEpoch = link?.ok === true ? link.value.epoch : undefined;
+  const doubt = link && doubtAboutRole(cluster, link);
+  if (doubt) return is(doubt.isFinal ? 'Refused' : restore.state, doubt.message);
   if (!report.ok) return is(cluster.status?.backup?.state === 'Failing' ? 'Refused' : restore.state, report.reason);
   const { check, problem, backups = [] } = report.value;
   if (check === undefined) return is('Refused', CANNOT_CHECK);
@@ -152,15 +161,37 @@ function followEvidence(
   if (check?.id !== restore.request) return is(restore.state, 'restoring the data in the archiver first');
   const misfit = check.problem?.replaceAll('restoreFrom.', 'restoreInPlace.') ?? misfitOf(cluster, check, evidence);
   if (misfit !== null) return is('Refused', misfit);
-  if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, restore, check, nowMs);
+  if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, { ...restore, siteEpoch }, check, nowMs);
   if (problem !== null) return is('Refused', `the last writes cannot be archived: ${problem}; ${WITHOUT_FINAL_BACKUP}`);
   if (restore.state === 'Checking' || !frozenTerms.ok)
     return is('Frozen', frozenTerms.ok ? 'rejecting writes' : frozenTerms.reason);
   // A leader that was elected meanwhile may have accepted writes before it was frozen, so each term needs its own backup.
   const finalBackupUid = hashOf([restore.request, restore.since, frozenTerms.value]);
-  if (backups.some(({ uid }) => uid === finalBackupUid)) return deleting(cluster, restore, check, nowMs);
+  if (backups.some(({ uid }) => uid === finalBackupUid)) return deleting(cluster, { ...restore, siteEpoch }, check, nowMs);
   const finalBackup = `before-restore-${(restore.since ?? '').replaceAll(/\D/g, '')}`;
   return { ...is('Frozen', `rejecting writes, and taking the backup ${finalBackup}`), finalBackup, finalBackupUid };
+}
+
+/** Null if this site is the primary. Only the link knows: the spec may name a site that has not taken over yet, or was replaced (S28). */
+function doubtAboutRole(
+  { status }: StorageCluster,
+  link: Result<LinkReport, string>,
+): { readonly isFinal: boolean; readonly message: string } | null {
+  const unknown = (reason: string) => ({
+    isFinal: status?.sites?.state === 'Failing',
+    message: `the link has not confirmed that this site is the primary: ${reason}`,
+  });
+  if (!link.ok) return unknown(link.reason);
+  const { role, epoch, confirmation, state, message } = link.value;
+  if (role === 'Standby' || role === 'Fenced') return { isFinal: true, message: NOT_THE_PRIMARY };
+  if (state === 'TwoPrimaries')
+    return { isFinal: true, message: 'both sites take writes; resolve that first (see status.sites)' };
+  if (epoch !== undefined) return null;
+  if (confirmation === undefined) return unknown(message ?? 'it is starting');
+  return {
+    isFinal: true,
+    message: 'the link of this version cannot continue after a restore; set spec.version to 0.4.0 or newer',
+  };
 }
 
 /** The new members would reject such data, but only after the old ones are gone. */
@@ -194,6 +225,14 @@ function deleting(
 
 function restoredClusterId({ metadata }: StorageCluster, generation: number): ClusterId {
   return present(parseClusterId(hashOf([metadata.uid, generation])), 'a hash is a valid cluster ID');
+}
+
+/** Set if the cluster's data is that of a restore in place, before which it was the primary of two sites. */
+export function restoredEpochOf({ status }: StorageCluster): number | undefined {
+  const restore = status?.restoreInPlace;
+  const isRestored =
+    restore?.state === 'Restoring' || (restore?.state === 'Completed' && restore.generation === status?.generation?.number);
+  return isRestored ? restore.siteEpoch : undefined;
 }
 
 /** The IDs that the cluster may have had before restores in place gave it the current one: the first one, and the latest others. */

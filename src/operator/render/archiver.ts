@@ -13,6 +13,7 @@ import { archiverLabels, memberName, shardNamed } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { restoreSourceOf } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
+import { objectAt } from '../../base/json.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
@@ -63,6 +64,12 @@ export function archiverDeployment(
       template: companionTemplate(cluster, members, companionOf(cluster, shard, task)),
     },
   );
+}
+
+/** Whether the Deployment of an archiver writes to the archive, rather than restores it. */
+export function isArchiving(deployment: Deployment | RenderedObject | null): boolean {
+  const template: PodTemplateSpec = objectAt(deployment?.spec, 'template');
+  return template.spec?.containers[0]?.args?.[1] === 'run';
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import type { RenderedObject } from './applied.ts';
-import { archiverDeployment, archiverName, archiverPolicy } from './archiver.ts';
+import { archiverDeployment, archiverName, archiverPolicy, isArchiving } from './archiver.ts';
 import { linkDeployment, linkName, linkPolicy, linkService } from './link.ts';
 import { wantsNetworkPolicy } from './network-policy.ts';
 
@@ -34,8 +34,10 @@ export function renderedCompanions(
   const { name } = cluster.metadata;
   const archivers = archived.map((shard) => {
     const current = deployments.get(archiverName(name, shard)) ?? null;
-    const isEarly = current === null && awaitsRole(cluster);
-    return archiver(cluster, shard, isEarly ? null : archiverDeployment(cluster, members, current, shard));
+    const wanted = archiverDeployment(cluster, members, current, shard);
+    // One that restores has to run anyway: without its report, the cluster is never created.
+    const isEarly = awaitsRole(cluster) && isArchiving(wanted) && !isArchiving(current);
+    return archiver(cluster, shard, isEarly ? null : wanted);
   });
   const link = [
     { kind: 'NetworkPolicy', wanted: linkPolicy(cluster) },

@@ -5,13 +5,14 @@ import { restore } from '../../../src/backup/archive/restore.ts';
 import { folderOf } from '../../../src/backup/archive/timeline.ts';
 import { buildRelease } from '../../releases/releases.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
-import { archiverOf } from '../../support/local-archiver.ts';
+import { archiverOf, seedMember } from '../../support/local-archiver.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalClusterOptions } from '../../support/local-cluster.ts';
 import { LocalSite } from '../../support/local-site.ts';
 import { buildProgram } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
+import type { ClusterId } from '../../../src/base/ids.ts';
 
 const program = buildProgram();
 const ends: (() => unknown)[] = [];
@@ -93,6 +94,49 @@ test('a standby follows an archive across restarts and a gap, both switch over, 
   await restored.startAll();
   await restored.leader();
   expect(await redisOf(restored).incr('first')).toBe(2);
+});
+
+test.each([
+  ['with keys', ['kept']],
+  ['without keys', []],
+])('a primary that is restored in place %s takes writes, and its standby asks before it follows', async (_name, keys) => {
+  const [west, east] = await Promise.all([siteNamed('west'), siteNamed('east')]);
+  east.orders = west.orders = { primary: 'west' };
+  await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+  await Promise.all([west.until('Primary', 'Connected'), east.until('Standby', 'Connected')]);
+  east.orders = west.orders = { primary: 'east' };
+  await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
+  for (const key of keys) await east.redis.set(key, '1');
+  const { parts, round } = archiverOf(east.cluster);
+  await round();
+  await east.redis.set('unwanted', '1');
+  await arrives(west.redis, 'unwanted');
+  const { epoch } = await east.until('Primary', 'Connected');
+  await east.kill('link');
+
+  const restored = await LocalSite.of('east', program, await LocalCluster.prepare({ program, members: 1, interfaces: ['etcd'] }));
+  ends.push(() => restored.stop());
+  const [member] = restored.cluster.members;
+  await restored.cluster.startAll();
+  const { memberId } = (await restored.cluster.status(member!))!;
+  await seedMember(parts.archive, {}, member!, {
+    memberId,
+    clusterId: 'east' as ClusterId,
+    generation: { number: 2, id: '0123456789abcdef' },
+    protocol: 'Raft',
+  });
+  await restored.cluster.leader();
+  restored.orders = { primary: 'east', restoredEpoch: epoch };
+  await Promise.all([restored.startLink(west.linkPort), west.startLink(restored.linkPort)]);
+  const [{ confirmation }] = await Promise.all([west.until('Standby', 'Diverged'), restored.until('Primary', 'Disconnected')]);
+  expect(await restored.report()).toMatchObject({ role: 'Primary', epoch: 2 });
+  await redisOf(restored.cluster).set('new', '1');
+  expect((await west.redis.keys('*')).sort()).toEqual([...keys, 'unwanted']);
+
+  west.orders = { primary: 'east', discard: confirmation };
+  await west.until('Standby', 'Connected');
+  await arrives(west.redis, 'new');
+  expect((await west.redis.keys('*')).sort()).toEqual([...keys, 'new']);
 });
 
 test("a standby's archive offers no time whose writes it lacks, and its backups have the time of their data", async () => {

@@ -83,12 +83,16 @@ test('the archiver gets a template only after the members work with it, even if 
   await model.until('the archiver follows', () => container('image') === 'registry.example/quorate:0.1.1', 2000);
 });
 
-test('a new standby gets its archiver only after it has stopped being an empty primary', async () => {
+test('a new standby is only archived after it has stopped being an empty primary', async () => {
   let report: LinkReport = { state: 'Starting', role: 'Primary' };
   await model.stop();
   model = newModel({ linkReport: async () => succeed(report) });
+  restoring = refuse('no pod');
   const sites = { self: 'west', primary: 'east', peer: { address: 'orders-link.east.svc:7948' }, keySecret: 'site-key' };
   model.sync({ replicas: 1, backup, sites });
+  await model.until('an archiver looks for data to restore', () => model.exists(ARCHIVER));
+  expect(container('args.1')).toBe('seed');
+  restoring = EMPTY;
   await model.until('the link has answered', () => model.status.sites?.role === 'Primary');
   await model.clock.advance(15_000);
   expect(model.exists(ARCHIVER)).toBe(false);

@@ -11,6 +11,8 @@ import type { KubernetesRequest, KubernetesTransport } from '../../../src/kubern
 import { standingRequests } from '../../../src/operator/status/restore-drill.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
+import type { LinkReport } from '../../../src/api/site-calls.ts';
+import { restoredEpochOf } from '../../../src/operator/plan/restore-in-place.ts';
 
 const CORE = '/api/v1/namespaces/shop';
 const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';
@@ -21,6 +23,9 @@ class Scene extends GitOpsModel {
   check: Partial<CheckResult> = {};
   problem: string | null = null;
   takesBackups = true;
+  link: LinkReport = { role: 'Primary', state: 'Connected', epoch: 7, confirmation: 'h-7-0' };
+  /** What the link was last told. */
+  restoredEpoch: number | undefined;
   /** For each final backup, whether all members were frozen. */
   readonly finalBackups = new Map<string, boolean>();
   /** The arguments of each archiver that has restored. */
@@ -28,7 +33,14 @@ class Scene extends GitOpsModel {
   spec: StorageClusterSpecInput = {};
 
   start(identity: string, wrap?: (transport: KubernetesTransport) => KubernetesTransport) {
-    return this.run(identity, wrap, { archivers: { report: async (cluster) => succeed(this.#report(cluster)) } });
+    const linkReport = async (cluster: StorageCluster) => {
+      this.restoredEpoch = restoredEpochOf(cluster);
+      return succeed(this.link);
+    };
+    return this.run(identity, wrap, {
+      archivers: { report: async (cluster) => succeed(this.#report(cluster)) },
+      links: { linkReport },
+    });
   }
 
   async create(
@@ -195,6 +207,37 @@ describe('nothing is deleted, and writes work again', () => {
     await scene.untilReason('Ready', 'Restoring');
     await scene.deploy(scene.spec);
     expect([scene.status.restoreInPlace, scene.frozen, scene.uids('pods')]).toEqual([undefined, [false, false, false], pods]);
+  });
+});
+
+describe('with two sites', () => {
+  const sites = { self: 'east', primary: 'east', peer: { address: 'orders-link.west.svc:7948' }, keySecret: 'site-key' };
+
+  test('the primary is restored, and its link learns the epoch that it had', async () => {
+    await created({ replicas: 1, sites });
+    const [{ clusterId }, claims] = [scene.status, scene.uids('persistentvolumeclaims')];
+    expect(scene.restoredEpoch).toBeUndefined();
+    scene.requestRestore();
+    await expectRestored(clusterId, claims);
+    expect([scene.restoredEpoch, scene.exists(ARCHIVER.replace('archiver', 'link'))]).toEqual([7, true]);
+  });
+
+  test.each<[string, string, Partial<LinkReport>, string]>([
+    ['the spec names the other site', 'west', {}, 'not the primary'],
+    ['this site has not taken over yet', 'east', { role: 'Standby' }, 'not the primary'],
+    ['the other site was promoted', 'east', { role: 'Fenced', state: 'Diverged' }, 'not the primary'],
+    ['both sites take writes', 'east', { state: 'TwoPrimaries' }, 'both sites'],
+    ['the link is that of release 0.3.0', 'east', { epoch: undefined }, 'spec.version'],
+  ])('nothing is deleted if %s', async (_name, primary, link, message) => {
+    const claims = (await created({ replicas: 1, sites })).uids('persistentvolumeclaims');
+    scene.spec = { ...scene.spec, sites: { ...sites, primary } };
+    scene.link = { ...scene.link, ...link };
+    scene.requestRestore();
+    await scene.untilState('Refused');
+    expect([scene.status.restoreInPlace?.message, scene.uids('persistentvolumeclaims')]).toEqual([
+      expect.stringContaining(message),
+      claims,
+    ]);
   });
 });
 
