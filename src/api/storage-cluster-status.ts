@@ -148,6 +148,13 @@ const lastHealthyTemplateSchema = z.object({
   ),
 });
 
+const canarySchema = z.object({
+  member: field(z.string().min(1).max(253), 'Name of the first member with the new template.'),
+  since: field(timestamp(), 'When its trial began. spec.update.canary.deadlineSeconds counts from then.', {
+    format: 'date-time',
+  }),
+});
+
 const rolledBackSchema = z.object({
   note: field(z.string().max(2048), 'The annotation quorate.io/rolled-back of the StatefulSet: the update, and why it failed.'),
   template: field(z.string().max(65_536), 'The pod template in use, as JSON.'),
@@ -277,6 +284,7 @@ export const storageClusterStatusSchema = field(
     ),
     confirmations: confirmationsField,
     lastHealthyTemplate: field(lastHealthyTemplateSchema.optional(), 'The last pod template with which every member was ready.'),
+    canary: field(canarySchema.optional(), 'Present while the first updated member has to prove that it is healthy.'),
     rolledBack: field(
       rolledBackSchema.optional(),
       'Present while an update is rolled back. If the StatefulSet is lost, it is recreated with this template instead of the failed one.',

@@ -36,8 +36,7 @@ import type { StateMachine } from '../store/state-machine.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
-
-const FENCING_REASONS = ['OutdatedVolume', 'HigherGeneration', 'LogCorrupt', 'StateDiverged'] as const;
+import { fenceReasonOf, fenceText } from '../disk/fence.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -140,7 +139,7 @@ export class StorageNode {
       );
       const announced = (membership && this.ports.announcedGeneration?.(membership.clusterId)) ?? 0;
       if (fenced !== null) {
-        this.#halted(haltOfFence(fenced));
+        this.#halted(haltOf(fenceReasonOf(fenced), fenced));
       } else if (membership && membership.generation.number < announced) {
         await this.#fence('HigherGeneration', `this cluster has a newer generation: ${announced}`);
       } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
@@ -351,7 +350,7 @@ export class StorageNode {
       case 'corrupt':
       case 'gap':
         // The damage may hide our newest vote, so this id must never vote again, whatever the next start finds (rule S11).
-        await this.#dataFolder.fence(`LogCorrupt: ${message}`);
+        await this.#dataFolder.fence(fenceText('LogCorrupt', message));
         this.#halted({ reason: 'LogCorrupt', message, needsReplacement: true });
         return;
     }
@@ -455,7 +454,7 @@ export class StorageNode {
 
   async #fence(reason: 'OutdatedVolume' | 'HigherGeneration' | 'StateDiverged', message: string): Promise<void> {
     if (this.#halt || this.#stopping) return;
-    await this.#dataFolder.fence(`${reason}: ${message}`);
+    await this.#dataFolder.fence(fenceText(reason, message));
     this.#halted(haltOf(reason, message));
     await this.#close();
   }
@@ -500,9 +499,4 @@ export class StorageNode {
 /** A different state is evidence of a bug, so a person should examine the member before it is replaced. */
 function haltOf(reason: Halt['reason'], message: string): Halt {
   return { reason, message, needsReplacement: reason !== 'StateDiverged' };
-}
-
-/** @param fenced the text in the identity file, which begins with the reason */
-function haltOfFence(fenced: string): Halt {
-  return haltOf(FENCING_REASONS.find((reason) => fenced.startsWith(reason)) ?? 'LogCorrupt', fenced);
 }

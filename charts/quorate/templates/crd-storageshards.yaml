@@ -484,6 +484,22 @@ spec:
                       maxLength: 512
                   required:
                     - revision
+                canary:
+                  description: Present while the first updated member has to prove that it is healthy.
+                  type: object
+                  properties:
+                    member:
+                      description: Name of the first member with the new template.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                    since:
+                      description: When its trial began. spec.update.canary.deadlineSeconds counts from then.
+                      type: string
+                      format: date-time
+                  required:
+                    - member
+                    - since
                 rolledBack:
                   description: >-
                     Present while an update is rolled back. If the StatefulSet is lost, it is recreated with this template instead

@@ -15,6 +15,7 @@ import type { MemberId } from '../../base/ids.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { FolderReport, LogFacts, MemberFolder } from './folder-report.ts';
+import { fenceReasonOf } from '../../disk/fence.ts';
 
 /** A folder from which the cluster can be recovered. */
 export interface Candidate {
@@ -111,7 +112,7 @@ export function chooseFolder(reports: readonly FolderReport[], options: ChoiceOp
 
 /** A member that was fenced by a newer generation proves that there is one, even if none of its folders was given. */
 function newestKnownTo({ generation, fenced }: MemberFolder): number {
-  return generation.number + (fenced?.startsWith('HigherGeneration') === true ? 1 : 0);
+  return generation.number + (fenced !== null && fenceReasonOf(fenced) === 'HigherGeneration' ? 1 : 0);
 }
 
 /**

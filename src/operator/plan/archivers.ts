@@ -5,12 +5,16 @@ import type { Observation } from './observation.ts';
 
 type Report = Observation['archiver'];
 
+/** The archiver of release 0.2.0 would report times that lack the other shards. */
+export function cannotArchiveShards(report: Report): boolean {
+  return report?.ok === true && report.value.task === 'archive' && report.value.directory === undefined;
+}
+
 /** The report of shard 0, with the first problem of another shard. @param shards starting with shard 0 */
 export function combinedReport([first, ...others]: readonly Observation[]): Report {
   const report = first?.archiver;
   if (report?.ok !== true || report.value.task !== 'archive' || report.value.problem !== null) return report;
-  if (report.value.directory === undefined && others.length > 0)
-    return succeed({ task: 'archive', problem: SHARDS_NOT_ARCHIVED });
+  if (cannotArchiveShards(report) && others.length > 0) return succeed({ task: 'archive', problem: SHARDS_NOT_ARCHIVED });
   for (const { shard, archiver } of others) {
     if (shard.status.configuration === undefined || archiver === undefined) continue;
     const named = (text: string): string => `shard ${shard.number}: ${text}`;

@@ -6,7 +6,7 @@ import { FIRST_GENERATION, sameGeneration } from '../../base/ids.ts';
 import type { ClusterId } from '../../base/ids.ts';
 import { parseClusterId } from '../../base/ids.ts';
 import { present } from '../../base/assert.ts';
-import { EMPTY_ARCHIVE } from '../../api/archiver-calls.ts';
+import { EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { memberName } from '../render/names.ts';
@@ -25,6 +25,7 @@ import { gate, proposal } from './proposal.ts';
 import type { Activity, Proposal } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
 import type { InitialMember, Step } from './step.ts';
+import { problemCodeOf } from './old-releases.ts';
 
 export const FIRST_EPOCH = 1;
 
@@ -244,7 +245,7 @@ function planNew(facts: Facts): Proposal {
 
 /** Only the archiver can tell. Its silence, or storage that it cannot read, proves nothing. */
 function isFirstInstall({ cluster, observation: { archiver } }: Facts): boolean {
-  return continuesOwnArchive(cluster) && archiver?.ok === true && archiver.value.problem?.endsWith(EMPTY_ARCHIVE) === true;
+  return continuesOwnArchive(cluster) && archiver?.ok === true && problemCodeOf(archiver.value) === EMPTY_ARCHIVE_CODE;
 }
 
 function clusterIdOf(facts: Facts): ClusterId {

@@ -1,7 +1,7 @@
 /**
  * The first updated follower is a canary: before the next one is updated, the leader must report it as ready and caught up for a
  * while. If that takes too long, the operator restores the previous template of the StatefulSet and of this member. The deadline
- * starts when the canary's gate first appears in status. A short failure after a successful trial starts a new one.
+ * starts with `status.canary.since`. A short failure after a successful trial starts a new one.
  */
 import type { MemberObservation, RolledBack, StatefulSetObservation } from './observation.ts';
 import { answerOf } from './observation.ts';
@@ -10,11 +10,12 @@ import { isHandsOff } from './maintenance.ts';
 import { isFullyScaled, isSteady, outdatedMembers } from './outdated.ts';
 import { gate, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
+import { recordedCanaryOf } from './old-releases.ts';
 
 export type Trial =
   /** No canary is needed: it is not the first updated member, or it is already proven. */
   | { readonly kind: 'none' }
-  | { readonly kind: 'under-way'; readonly gate: Gate }
+  | { readonly kind: 'under-way'; readonly canary: string; readonly gate: Gate }
   | { readonly kind: 'failed'; readonly rollback: Proposal };
 
 /** If a quorum of members fails with the new template, the cluster is down, so they get a shorter deadline. */
@@ -44,7 +45,7 @@ export function judgeTrial(facts: Facts, nowMs: number): Trial {
   const isOutage = facts.leader === null && !isFirst;
   const isOver = isOutOfTime(facts, canary, isOutage ? Math.min(OUTAGE_SECONDS_MAX, deadlineSeconds) : deadlineSeconds, nowMs);
   if (previous === null || !isOver || (isFirst && !isToBlame(facts, canary)))
-    return { kind: 'under-way', gate: canaryGate(facts, canary) };
+    return { kind: 'under-way', canary: canary.name, gate: canaryGate(facts, canary) };
   return { kind: 'failed', rollback: planRollback(facts, statefulSet, canary, previous) };
 }
 
@@ -63,8 +64,8 @@ function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boole
 }
 
 function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, nowMs: number): boolean {
-  const before = facts.shard.status.blockedBy?.find(({ gate: name, member }) => name === 'Canary' && member === canary.name);
-  if (before === undefined) return false;
+  const before = recordedCanaryOf(facts.shard.status);
+  if (before?.member !== canary.name) return false;
   // Each new pod starts a new trial, for example after another update or a node drain.
   const sinceMs = Math.max(Date.parse(before.since), canary.pod?.createdAtMs ?? 0);
   return nowMs - sinceMs >= seconds * 1000;
@@ -111,6 +112,8 @@ function planRollback(facts: Facts, statefulSet: StatefulSetObservation, canary:
   return proposal({
     steps: [{ type: 'roll-back', revision, replicas, resourceVersion, rolledBack, because }],
     events: [{ type: 'Warning', reason: 'RolledBack', action: 'RollBack', note: because }],
+    // If the step fails, the deadline has still passed.
+    canary: canary.name,
   });
 }
 

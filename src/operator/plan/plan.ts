@@ -37,7 +37,7 @@ import { planTls } from './tls.ts';
 import { planPasswordOwners, planUsers } from './users.ts';
 import { inTurn, unlessFailedElsewhere } from './turns.ts';
 
-export interface Plan {
+export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
   readonly steps: readonly Step[];
   readonly blockedBy: readonly Gate[];
   /** The activity of the first concern that has one; null if nothing is in progress. */
@@ -155,5 +155,7 @@ function combine(concerns: readonly Proposal[]): Plan {
     blockedBy: distinctGates(concerns.flatMap((concern) => concern.blockedBy)),
     activity: concerns.find((concern) => concern.activity !== null)?.activity ?? null,
     events,
+    canary: concerns.find(({ canary }) => canary !== undefined)?.canary,
+    wantsTurn: concerns.find(({ wantsTurn }) => wantsTurn)?.wantsTurn,
   };
 }

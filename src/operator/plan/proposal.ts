@@ -31,6 +31,10 @@ export interface Proposal {
   /** Null: nothing is in progress. */
   readonly activity: Activity | null;
   readonly events: readonly PlannedEvent[];
+  /** The member whose trial as a canary begins or continues (canary.ts). */
+  readonly canary?: string | undefined;
+  /** Steps are held back until this shard has a turn (turns.ts). */
+  readonly wantsTurn?: true | undefined;
 }
 
 export const NOTHING: Proposal = { steps: [], blockedBy: [], activity: null, events: [] };

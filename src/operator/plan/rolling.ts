@@ -44,7 +44,7 @@ function planRoll(facts: Facts, nowMs: number): Proposal {
 function planAllUpdated(facts: Facts, nowMs: number): Proposal {
   const trial = facts.cluster.spec.update.strategy === 'Rolling' ? judgeTrial(facts, nowMs) : null;
   if (trial?.kind === 'failed') return trial.rollback;
-  return trial?.kind === 'under-way' ? proposal({ blockedBy: [trial.gate] }) : NOTHING;
+  return trial?.kind === 'under-way' ? proposal({ blockedBy: [trial.gate], canary: trial.canary }) : NOTHING;
 }
 
 function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs: number): Proposal {
@@ -79,11 +79,12 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   if (trial.kind === 'failed') return { ...trial.rollback, activity };
   if (facts.leader === null) {
     const message = `${names} must be updated, but no leader has a quorum.`;
-    // The canary trial continues, and its gate keeps its start time.
+    // The canary trial continues, and keeps its start time.
     const trials = trial.kind === 'under-way' ? [trial.gate] : [];
     return proposal({
       blockedBy: [gate('ConfirmedLeader', null, message, 'Waiting for a quorum of members.'), ...trials],
       activity,
+      canary: trial.kind === 'under-way' ? trial.canary : undefined,
     });
   }
   const diverged = facts.observation.members.find((member) => (answerOf(member)?.divergence ?? null) !== null);
@@ -93,7 +94,7 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   if (membersLosingVolumes(facts).length > 0) return proposal({ activity });
   const next = planNext(facts, facts.leader, outdated);
   // Update no other member before the canary's trial has succeeded. The other gates say what the canary lacks.
-  if (trial.kind === 'under-way') return proposal({ blockedBy: [...next.blockedBy, trial.gate], activity });
+  if (trial.kind === 'under-way') return proposal({ blockedBy: [...next.blockedBy, trial.gate], activity, canary: trial.canary });
   return { ...next, activity };
 }
 

@@ -11,7 +11,6 @@ import { planShards } from './slot-moves.ts';
 import type { ShardCall, ShardObservation, ShardPlan } from './slot-moves.ts';
 import { countSlots, slotsText } from '../../base/slots.ts';
 import { shardNamed, statefulSetName } from '../render/names.ts';
-import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import { nameTaken } from './children.ts';
 import { reportOf, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
@@ -24,6 +23,7 @@ import type { OwnerlessPlan } from './ownerless-slots.ts';
 import { planShardRestores } from './shard-restores.ts';
 import type { EmptyShardCall } from './shard-restores.ts';
 import { isExclusive } from './step.ts';
+import { cannotArchiveShards } from './archivers.ts';
 
 /** Maximum number of shards that one reconcile adds, or deletes. */
 export const SHARD_CHANGES_MAX = 32;
@@ -154,12 +154,9 @@ export function numberOf({ facts }: PlannedShard): number {
 
 /** All members are healthy, and none is about to be disrupted. */
 export function isSettled({ facts, plan }: PlannedShard): boolean {
-  if (!facts.configurationRecorded || !isFullyScaled(facts) || plan.steps.some(isExclusive) || wantsTurn(plan)) return false;
+  if (!facts.configurationRecorded || !isFullyScaled(facts) || plan.steps.some(isExclusive) || plan.wantsTurn === true)
+    return false;
   return facts.observation.members.every((member) => isSteady(facts, member) && member.pod?.terminating !== true);
-}
-
-function wantsTurn({ blockedBy }: Plan): boolean {
-  return blockedBy.some((closed) => closed.gate === 'ShardTurn');
 }
 
 /**
@@ -173,7 +170,7 @@ function turnsOf({ cluster, shards }: ShardingObservation, moves: readonly MoveS
   const progressing = moves.filter(({ problem }) => problem === undefined);
   const free = Math.max(0, (cluster.spec.disruptionsMax ?? 1) - kept.length - progressing.length);
   const isMoving = (number: number): boolean => progressing.some(({ source, target }) => number === source || number === target);
-  const waiting = shards.filter(({ plan }) => wantsTurn(plan)).map(numberOf);
+  const waiting = shards.filter(({ plan }) => plan.wantsTurn === true).map(numberOf);
   return [...kept, ...waiting.filter((number) => !isMoving(number)).slice(0, free)].sort((left, right) => left - right);
 }
 
@@ -195,9 +192,8 @@ function isArchiving({ spec, status }: StorageCluster): boolean {
   return spec.backup !== undefined && status?.backup?.state !== 'Failing';
 }
 
-/** The archiver of release 0.2.0 would report times that lack the other shards. */
-function hasOldArchiver({ cluster }: ShardingObservation): boolean {
-  return cluster.spec.backup !== undefined && cluster.status?.backup?.message === SHARDS_NOT_ARCHIVED;
+function hasOldArchiver({ cluster, shards: [first] }: ShardingObservation): boolean {
+  return cluster.spec.backup !== undefined && cannotArchiveShards(first?.facts.observation.archiver);
 }
 
 /** A new shard gets no data before its archive begins, or the recoverable window would have a gap. */

@@ -9,12 +9,13 @@ import type { ActionType } from './step.ts';
 
 const needsTurn: ReadonlySet<ActionType> = new Set(['evict-pod', 'remove-member', 'transfer-leadership', 'switch-protocol']);
 
-/** The gate `ShardTurn` is also the shard's request for a turn. Its text is constant, or each turn would change every shard's status. */
+/** The text of the gate is constant, or each turn would change every shard's status. */
 export function inTurn({ observation }: Facts, planned: Proposal): Proposal {
   if (observation.otherShards?.hasTurn !== false) return planned;
   const message = 'This shard has to restart or remove a member, but other shards are being changed, or slots are moving.';
   const unblock = 'Waiting for what status.sharding shows. To change more shards at once, raise spec.disruptionsMax.';
-  return heldBack(planned, gate('ShardTurn', null, message, unblock));
+  const held = heldBack(planned, gate('ShardTurn', null, message, unblock));
+  return held === planned ? planned : { ...held, wantsTurn: true };
 }
 
 /** A template that failed in one shard is not tried in the next. */

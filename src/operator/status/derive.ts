@@ -28,6 +28,7 @@ import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
 import { differsOnlyInLag, siteConfirmationsOf, sitesStatusOf } from './sites.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { recordedCanaryOf } from '../plan/old-releases.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
 export const OBSERVED_AT_REFRESH_MS = 285_000;
@@ -59,6 +60,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
+    ...canaryOf(plan, previous, nowMs),
     ...archive,
     ...site,
     ...(confirmations.length === 0 ? {} : { confirmations }),
@@ -133,6 +135,12 @@ function provenOf(facts: Facts, { lastHealthyTemplate }: StorageClusterStatus): 
     ({ pod }) => pod?.problem?.kind === 'waiting' && pod.revision === lastHealthyTemplate.revision,
   );
   return { lastHealthyTemplate: isMissing ? { revision: lastHealthyTemplate.revision } : lastHealthyTemplate };
+}
+
+function canaryOf({ canary: member }: Plan, previous: StorageClusterStatus, nowMs: number): StorageClusterStatus {
+  if (member === undefined) return {};
+  const before = recordedCanaryOf(previous);
+  return { canary: { member, since: before?.member === member ? before.since : timestampOf(nowMs) } };
 }
 
 /** As long as the StatefulSet exists, its annotation decides; afterwards, status is the only record. */

@@ -218,7 +218,7 @@ function ownFindings(
   return findings;
 }
 
-/** Those of shard 0 come first and unchanged, because its planner reads their times from this list. */
+/** Those of shard 0 come first and unchanged, because this list is also its own. */
 function gatesOf(shards: readonly ShardStatus[], own: readonly BlockedBy[]): readonly BlockedBy[] {
   const others = shards
     .slice(1)

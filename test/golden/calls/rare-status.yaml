@@ -10,6 +10,7 @@
       backup: { state: Archiving, gaps: [{ from: '2026-01-01T00:00:00Z', to: '2026-01-01T00:01:00Z' }] }
       confirmations: [{ annotation: quorate.io/promote-site, value: a, shard: 0, state: Armed, since: '2026-01-01T00:00:00Z' }]
       sentinelWarning: published
+      canary: { member: orders-shard-0-0, since: '2026-01-01T00:00:00Z' }
       sharding: { shards: 2, slotsMin: 0, slotsMax: 16384, slotsLeft: 0, lost: [1] }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
@@ -18,6 +19,7 @@
       restore: null
       users: null
       rolledBack: null
+      canary: null
       confirmations: null
       sentinelWarning: null
       replaceRequests: [{ request: orders-shard-0-0, memberId: 00000000000000aa }]

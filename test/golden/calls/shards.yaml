@@ -107,10 +107,10 @@
 # The version is outdated.
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1/status?fieldManager=quorate-operator
   as: merge
-  body: { metadata: { uid: $shard, resourceVersion: $first }, status: { term: 2 } }
+  body: { metadata: { uid: $shard, resourceVersion: $first }, status: { term: 2, canary: { member: *member, since: *time } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { members: [], blockedBy: [], retainedVolumes: null, bootstrap: null, placementWarning: null } }
+  body: { status: { members: [], blockedBy: [], retainedVolumes: null, bootstrap: null, placementWarning: null, canary: null } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1?fieldManager=quorate-operator
   as: merge
   body: { metadata: { uid: $shard }, spec: { removing: true } }

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
-import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
+import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
 import type { LinkReport } from '../../../src/api/site-calls.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
@@ -13,7 +13,7 @@ import { field } from '../../support/model-api.ts';
 const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';
 const storage = { s3: { bucket: 'backups', credentialsSecret: 's3' } };
 const backup = { storage };
-const EMPTY = succeed({ task: 'restore' as const, problem: `s3://backups/shop/orders ${EMPTY_ARCHIVE}` });
+const EMPTY = succeed({ task: 'restore' as const, problem: 'in any words', problemCode: EMPTY_ARCHIVE_CODE });
 
 let model: GitOpsModel;
 let restoring: Result<ArchiverReport, string>;
@@ -44,6 +44,15 @@ describe('a new cluster with spec.backup', () => {
   test.each([{}, { restoreFrom: { storage, cluster: 'orders' } }])('starts empty if its archive is empty: %j', async (more) => {
     await model.deploy({ replicas: 1, backup, ...more });
     expect([model.status.phase, model.status.restore, container('args.1')]).toEqual(['Ready', undefined, 'run']);
+  });
+
+  test('starts empty if an archiver of 0.3.0 says so, which has no code for it', async () => {
+    restoring = succeed({
+      task: 'restore',
+      problem: 's3://backups/shop/orders has no verified backup; check the storage and the name of the cluster',
+    });
+    await model.deploy({ replicas: 1, backup });
+    expect(model.status.phase).toBe('Ready');
   });
 
   test.each<[string, object, typeof restoring]>([

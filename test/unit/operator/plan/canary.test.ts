@@ -20,6 +20,7 @@ import {
 } from '../../../support/operator-observation.ts';
 import { timestampOf } from '../../../../src/kubernetes/time.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
+import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 
 const SECOND_MS = 1000;
 
@@ -43,10 +44,12 @@ function trial({ closedFor, pod = {}, node, spec = {}, count = 3, others = () =>
   );
   if (closedFor === null) return observation;
   const since = timestampOf(NOW_MS - closedFor * SECOND_MS);
-  const blockedBy = [{ gate: 'Canary' as const, member: nameOf(canary), since, message: '', unblock: '' }];
   return {
     ...observation,
-    shard: firstShard({ ...observation.shard.cluster, status: { ...observation.shard.cluster.status, blockedBy } }),
+    shard: firstShard({
+      ...observation.shard.cluster,
+      status: { ...observation.shard.cluster.status, canary: { member: nameOf(canary), since } },
+    }),
   };
 }
 
@@ -68,10 +71,16 @@ describe('the first updated follower is a canary', () => {
     expect(gatesOf(behind)).toEqual([`CaughtUp ${nameOf(2)}`, `Canary ${nameOf(2)}`]);
   });
 
-  test('its gate stays in status from the start to the end of the trial, so that its deadline counts', () => {
-    const observation = trial({ closedFor: 300, pod: unready });
-    const { blockedBy } = deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS);
-    expect(blockedBy?.find(({ gate }) => gate === 'Canary')?.since).toBe(timestampOf(NOW_MS - 300 * SECOND_MS));
+  test('status keeps the start of the trial, also if an operator of 0.3.0 has only recorded it in the gate', () => {
+    const canary = { member: nameOf(2), since: timestampOf(NOW_MS - 300 * SECOND_MS) };
+    const fresh = trial({ closedFor: null, pod: unready });
+    const canaryAfter = (recorded: StorageClusterStatus): StorageClusterStatus['canary'] => {
+      const observation = { ...fresh, shard: { ...fresh.shard, status: { ...fresh.shard.status, ...recorded } } };
+      return deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS).canary;
+    };
+    expect(canaryAfter({})).toEqual({ ...canary, since: timestampOf(NOW_MS) });
+    expect(canaryAfter({ canary })).toEqual(canary);
+    expect(canaryAfter({ blockedBy: [{ gate: 'Canary', ...canary, message: '', unblock: '' }] })).toEqual(canary);
   });
 
   test('there is no canary if another updated member already works, or if there is only one member', () => {
